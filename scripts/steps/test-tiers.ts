@@ -235,6 +235,7 @@ const longFiles = [
   "recordings/served",
   "recordings/shown",
   "released/adapters",
+  "released/catalog-upgrade",
   "released/directories",
   "released/evidence",
   "released/export",

@@ -8,12 +8,17 @@ import { Keys } from "../../src/indexes/catalog/keys.ts";
 import { catalogRevision, decodeManifest, encodeManifest } from "../../src/indexes/catalog/manifest.ts";
 import { copyOf } from "../../src/indexes/catalog/row-body.ts";
 import { findRows, writtenRow } from "../../src/indexes/catalog/stored-rows.ts";
+import type { Row } from "../../src/readers/rows/row.ts";
 import type { CatalogStore } from "../../src/record/store/catalog-store.ts";
 
 export const earlierMark = "earlier: ";
 
 /** Each first question gets `earlierMark`. The earlier readers have taken the contexts `unrecognized` for no conversations. */
-export async function makeEarlier(store: CatalogStore, unrecognized: readonly string[] = []): Promise<void> {
+export async function makeEarlier(
+  store: CatalogStore,
+  unrecognized: readonly string[] = [],
+  misread: Partial<Row> = {},
+): Promise<void> {
   const { version, manifest: bytes } = await store.state();
   const manifest = decodeManifest(bytes);
   if (manifest === undefined) throw new Error("there is no catalog");
@@ -23,7 +28,7 @@ export async function makeEarlier(store: CatalogStore, unrecognized: readonly st
     .map((row) => {
       const summary = { ...row.line.summary, firstQuestion: earlierMark + row.line.summary.firstQuestion };
       const twins = row.twins.filter((id) => !unrecognized.includes(id));
-      return { ...copyOf(row), twins, line: { ...row.line, summary }, isOutdated: true as const };
+      return { ...copyOf(row), ...misread, twins, line: { ...row.line, summary }, isOutdated: true as const };
     });
   const twinsOf = (ids: readonly string[]): typeof rows => rows.filter(({ id }) => ids.includes(id));
   await store.write({

@@ -118,6 +118,16 @@ test("a chat that changes is fresh, with its other half", async () => {
   expect((await list(world.call())).behind?.outdated).toBe(1);
 });
 
+test("a user's list has a changed chat in which the earlier readers saw no user", async () => {
+  const world = await upgraded(["a"]);
+  await viewOf(world.call());
+  await makeEarlier(world.catalogStore, [], { users: [] });
+  const { call, ledger } = restarted(world);
+  await append(ledger, "a", { payload: JSON.stringify({ role: "assistant", content: "Hello." }) });
+  const page = await list(call(), { user: "user-1" });
+  expect(page.conversations.map(({ id }) => id)).toEqual(["a"]);
+});
+
 test("it finds what only today's readers take for a conversation, and reads no member twice", async () => {
   const fill = async ({ ledger }: CatalogWorld): Promise<void> => {
     await storeTraced(ledger);

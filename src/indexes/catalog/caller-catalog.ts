@@ -98,14 +98,15 @@ export class GuardedCatalog implements CallerCatalog {
   async #view(call: ReadingCall, request: ViewRequest): Promise<CatalogView | Backlog | undefined> {
     const rights = this.#rights;
     const { parts, staleUsers } = this.#catalog;
-    const whole = scopeOfView(parts, rights, request);
+    const acceptsOutdated = request.acceptsOutdated === true && !this.#isExact;
+    const all = scopeOfView(parts, rights, request);
+    const whole = acceptsOutdated ? withoutUpgradeMarks(all) : all;
     const scope = request.users
       ? scopeOfUsers({ store: parts.store, staleUsers }, whole, request.users)
       : whole;
-    const snapshot =
-      request.acceptsOutdated === true && !this.#isExact
-        ? await this.#catchUp(call, withoutUpgradeMarks(scope), request)
-        : await this.#afterUpgrade(call, scope, request, () => true);
+    const snapshot = acceptsOutdated
+      ? await this.#catchUp(call, scope, request)
+      : await this.#afterUpgrade(call, scope, request, () => true);
     if (snapshot === undefined || "kind" in snapshot) return snapshot;
     const { keys } = snapshot;
     if (await this.#splitsConversations(keys, request.prefix)) return undefined;

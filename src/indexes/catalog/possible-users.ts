@@ -40,7 +40,7 @@ interface SearchParts {
 export async function coveredBy(store: CatalogStore, keys: Keys, id: string): Promise<Covered | undefined> {
   const [stored] = await findStored(store, { ids: [id], withLines: false });
   const row = stored && rowOf(stored);
-  if (row?.source === undefined || row.gap !== undefined) return undefined;
+  if (row?.source === undefined || row.gap !== undefined || row.isOutdated === true) return undefined;
   const through = new Map<string, bigint>();
   // A later span changes whose the earlier ones are, so a trace is examined whole.
   for (const { contextId, sequence } of row.source === "otel" ? [] : row.steps)
