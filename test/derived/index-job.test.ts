@@ -158,9 +158,19 @@ test("a server without upkeep indexes only after the index has stood still, and 
 });
 
 /** Returns the share of the time that the job works after a load has lasted for `seconds`. */
-function shareUnder(appendsPerSecond: number, busyCores: number, seconds: number): number {
+function shareUnder(
+  appendsPerSecond: number,
+  busyCores: number,
+  seconds: number,
+  sharesThreads = false,
+): number {
   let nowMs = 0;
-  const pace = new Pace({ clock: { monotonicMs: () => nowMs }, cpuMs: () => nowMs * busyCores, cores: 2 });
+  const pace = new Pace({
+    clock: { monotonicMs: () => nowMs },
+    cpuMs: () => nowMs * busyCores,
+    cores: 2,
+    sharesThreads,
+  });
   for (; nowMs <= 1000 * seconds; nowMs += 1000) pace.observe((appendsPerSecond * nowMs) / 1000);
   pace.worked(nowMs - 100, 100, 33_000);
   return 100 / (100 + pace.restMs);
@@ -171,4 +181,11 @@ test("the job gives way to appends that need the machine, but not for good", () 
   expect(shareUnder(20_000, 0.2, 2)).toBe(0.5);
   expect(shareUnder(20_000, 1.2, 2)).toBeWithin(0.005, 0.03);
   expect(shareUnder(20_000, 1.2, 1200)).toBe(0.5);
+});
+
+test("a job on the threads of appends spreads its steps under a steady load", () => {
+  expect([shareUnder(1000, 0.4, 2), shareUnder(500, 0.4, 2, true)]).toEqual([1, 1]);
+  expect(shareUnder(1000, 0.4, 2, true)).toBeWithin(0.25, 0.26);
+  expect(shareUnder(1000, 0.4, 200, true)).toBe(0.5);
+  expect(shareUnder(20_000, 1.2, 2, true)).toBeWithin(0.005, 0.03);
 });

@@ -37,7 +37,7 @@ const noticeName = "catalog-updates";
 const pollMs = 10_000;
 /** The rest between two passes over the marks while the ledger is busy. */
 const passEveryMs = 5000;
-const contextsPerStep = { usual: 64, underFullLoad: 8 } as const;
+const contextsPerStep = { usual: 64, underLoad: 8 } as const;
 /** The job rests to measure the load after this time, if so many entries have arrived. */
 const probeAfter = { ms: 2000, entries: 64 } as const;
 /** Small pages might never reach the end of a long or growing backlog. */
@@ -69,7 +69,7 @@ export class CatalogJob {
     const { clock } = catalog.parts;
     this.#catalog = catalog;
     this.#parts = parts;
-    this.#pace = new Pace({ ...parts, clock, entryBytes: usualEntryBytes });
+    this.#pace = new Pace({ ...parts, clock, entryBytes: usualEntryBytes, sharesThreads: true });
     this.#quiet = new QuietMarks(clock);
     this.progress = new CatalogProgress(catalog);
   }
@@ -154,10 +154,7 @@ export class CatalogJob {
   }
 
   #upgrade(signal: AbortSignal): Promise<boolean> {
-    return this.#catalog.upgrade.step(
-      { signal },
-      contextsPerStep[this.#pace.isFull ? "underFullLoad" : "usual"],
-    );
+    return this.#catalog.upgrade.step({ signal }, contextsPerStep[this.#pace.isBusy ? "underLoad" : "usual"]);
   }
 
   /** Returns undefined once all changes are marked. */
@@ -193,7 +190,7 @@ export class CatalogJob {
       for await (const marks of marksIn(parts.store, [allIds])) {
         const due = marks.filter((mark) => this.#quiet.isDue(mark)).map(({ id }) => id);
         do {
-          const ids = due.splice(0, contextsPerStep[this.#pace.isFull ? "underFullLoad" : "usual"]);
+          const ids = due.splice(0, contextsPerStep[this.#pace.isBusy ? "underLoad" : "usual"]);
           await refresher.refresh(ids, { signal, onRead }).catch((error: unknown) => {
             if (failures.length === 0) this.#failedIds = ids;
             if (error instanceof StoreError) throw error;

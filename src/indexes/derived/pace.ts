@@ -13,19 +13,23 @@ export interface PaceParts {
   readonly cores: number;
   /** The assumed size of an entry, until a step reports one. */
   readonly entryBytes?: number;
+  /** True if the steps run on the threads that answer and commit appends. They then delay appends long before the cores are full. */
+  readonly sharesThreads?: boolean;
 }
 
 /** Appends a second from which the job works half the time at most. An entry counts once more for each `bytesPerAppend`. */
 const heavyLoad = 3000;
 const bytesPerAppend = 2048;
+/** Appends a second from which a job that shares their threads spreads its steps, instead of taking them in a burst. */
+const busyLoad = 750;
 /** Cores that the process uses while the job rests, from which a heavy load counts as full. */
 const fullCores = 0.5;
 const rateMsMin = 200;
 const timerSlackMs = 10;
 const cpuMsMin = 30;
-const shares = { heavy: 0.5, full: 0.015, fullWithSpareCores: 0.25 } as const;
+const shares = { busy: 0.25, heavy: 0.5, full: 0.015, fullWithSpareCores: 0.25 } as const;
 const spareCoresFrom = 4;
-/** A full load that lasts is the normal load: the share doubles in this time, up to that of a heavy one. */
+/** A busy or full load that lasts is the normal load: the share doubles in this time, up to that of a heavy one. */
 const doublingMs = 120_000;
 
 export class Pace {
@@ -34,6 +38,7 @@ export class Pace {
   #rateFrom: { readonly end: number; readonly atMs: number } | undefined;
   #restingCores = 0;
   #restFrom: { readonly cpuMs: number; readonly atMs: number };
+  #busySinceMs: number | undefined;
   #fullSinceMs: number | undefined;
   #step = { tookMs: 0, endMs: 0 };
   #entryBytes: number;
@@ -47,6 +52,11 @@ export class Pace {
   /** True while appends need the machine. Steps should be short then. */
   get isFull(): boolean {
     return this.#fullSinceMs !== undefined;
+  }
+
+  /** True while each long step delays many appends. */
+  get isBusy(): boolean {
+    return this.#busySinceMs !== undefined || this.isFull;
   }
 
   /** The mean size of the entries that were indexed last; 0 before the first. */
@@ -73,6 +83,8 @@ export class Pace {
       this.#restingCores = (cpuMs - this.#restFrom.cpuMs) / (atMs - this.#restFrom.atMs);
       this.#restFrom = { cpuMs, atMs };
     }
+    this.#busySinceMs =
+      this.#parts.sharesThreads === true && this.#rate >= busyLoad ? (this.#busySinceMs ?? atMs) : undefined;
     this.#fullSinceMs =
       this.#isHeavy && this.#restingCores >= fullCores ? (this.#fullSinceMs ?? atMs) : undefined;
   }
@@ -99,8 +111,11 @@ export class Pace {
 
   get #share(): number {
     const { clock, cores } = this.#parts;
-    if (this.#fullSinceMs === undefined) return this.#isHeavy ? shares.heavy : 1;
-    const first = cores >= spareCoresFrom ? shares.fullWithSpareCores : shares.full;
-    return Math.min(shares.heavy, first * 2 ** ((clock.monotonicMs() - this.#fullSinceMs) / doublingMs));
+    const grown = (first: number, sinceMs: number): number =>
+      Math.min(shares.heavy, first * 2 ** ((clock.monotonicMs() - sinceMs) / doublingMs));
+    if (this.#fullSinceMs !== undefined)
+      return grown(cores >= spareCoresFrom ? shares.fullWithSpareCores : shares.full, this.#fullSinceMs);
+    if (this.#busySinceMs !== undefined) return grown(shares.busy, this.#busySinceMs);
+    return this.#isHeavy ? shares.heavy : 1;
   }
 }
