@@ -386,7 +386,7 @@ test("a context that is appended to and no longer read leaves the cache", async 
   const isCachedAfter = async (appends: number): Promise<boolean> => {
     const batch = Array.from({ length: 100 }, () => ({ payload: "p" }));
     for (let left = appends; left > 0; left -= batch.length) await appendBatch(ledger, "c", batch);
-    return ledger.inside.cache.reading.bytes > 0;
+    return ledger.cached.bytes > 0;
   };
   await appendMany(ledger, "c", 1);
   await reread(ledger);
