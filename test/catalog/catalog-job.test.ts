@@ -3,12 +3,23 @@
 import { expect, spyOn, test } from "bun:test";
 import { CatalogJob, type CatalogJobParts } from "../../src/indexes/catalog/catalog-job.ts";
 import type { CatalogParts } from "../../src/indexes/catalog/catalog-parts.ts";
-import { idleMs, QuietMarks, quietMs } from "../../src/indexes/catalog/quiet-marks.ts";
+import {
+  idleMs,
+  liveShare,
+  pauseMs,
+  QuietMarks,
+  quietMs,
+  unreadMsMax,
+} from "../../src/indexes/catalog/quiet-marks.ts";
+import type { ReadCost } from "../../src/indexes/catalog/refresher.ts";
+import { contextsOfChat, conversationIdOf } from "../conversations/long-chat.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
 import { type CatalogWorld, catalogWorld } from "./catalog-world.ts";
 import { say } from "./chats.ts";
+import { storeEntries } from "./entries-call.ts";
+import { decodedBy, shown } from "./shown-chats.ts";
 
 interface Running extends AsyncDisposable {
   readonly job: CatalogJob;
@@ -44,7 +55,7 @@ function start(
   return { job, notices, wait, [Symbol.asyncDispose]: () => running.stop() };
 }
 
-test("in a busy ledger a conversation is read once it is quiet, and in an idle one at once", async () => {
+test("in a busy ledger a conversation is read soon after its turn, also one that never pauses", async () => {
   const world = catalogWorld();
   await using running = start(world);
   await say(world.ledger, "old", "hello");
@@ -56,13 +67,78 @@ test("in a busy ledger a conversation is read once it is quiet, and in an idle o
       await running.wait(1);
     }
   };
-  await goOn(quietMs / 1000 - 1);
-  expect(world.reads).toEqual(["old"]);
-  await goOn(10);
+  await goOn(pauseMs / 1000 + 2);
   expect(world.reads).toEqual(["old", "quiet"]);
-  await running.wait(3);
+  await goOn(unreadMsMax / 1000);
   expect([...new Set(world.reads)]).toEqual(["old", "quiet", "busy"]);
-  expect(world.clock.pending).toBe(0);
+  await running.wait(3);
+  expect([world.catalogStore.tables.marks.size, world.clock.pending]).toEqual([0, 0]);
+});
+
+test("the job decodes a traced turn, and show then decodes nothing", async () => {
+  const world = catalogWorld();
+  await using running = start(world);
+  const chat = { name: "long", form: "json", turns: 8, sentences: 30 } as const;
+  const id = conversationIdOf(chat);
+  const contexts = contextsOfChat(chat);
+  const pointers = contexts.get(id) ?? [];
+  const turns = [...contexts].filter(([contextId]) => contextId !== id);
+  const decoded: number[] = [];
+  for (const [at, trace] of turns.entries()) {
+    await storeEntries(world.ledger, [trace, [id, pointers.slice(at, at + 1)]]);
+    decoded.push(await decodedBy(() => running.wait(4)));
+  }
+  expect(decoded.at(-1)).toBe(1 + (turns.at(-1)?.[1].length ?? 0));
+  expect(await decodedBy(() => shown(world.call(), id))).toBe(0);
+});
+
+/** Returns the readings in ten minutes of each of the contexts, which change every second. */
+async function readingsOf(
+  costs: ReadonlyMap<string, ReadCost>,
+  load = { isBusy: false },
+): Promise<Map<string, number>> {
+  const { catalog, ledger } = catalogWorld();
+  await say(ledger, "chat", "hello");
+  const snapshot = (await catalog.writer.follow()) ?? expect.unreachable();
+  let second = 0;
+  const quiet = new QuietMarks({ monotonicMs: () => 1000 * second });
+  const counts = new Map<string, number>();
+  const readAt = new Map<string, number>();
+  for (; second < 600; second += 1) {
+    quiet.observe({
+      ...snapshot,
+      version: second,
+      manifest: { ...snapshot.manifest, position: `${second}` },
+    });
+    for (const [id, cost] of costs) {
+      if (!quiet.isDue({ id, first: (readAt.get(id) ?? 0) + 1, last: second + 1 }, load)) continue;
+      quiet.wasRead(id, cost);
+      readAt.set(id, second);
+      counts.set(id, (counts.get(id) ?? 0) + 1);
+    }
+  }
+  return counts;
+}
+
+test("running chats share one budget, and a costly one is read less often", async () => {
+  const cpuMsOf = (id: string): number => (id.endsWith("0") ? 100 : 20);
+  const ids = Array.from({ length: 200 }, (_, at) => `chat-${at}`);
+  const counts = await readingsOf(
+    new Map(ids.map((id) => [id, { cpuMs: cpuMsOf(id), isConversation: true }])),
+  );
+  const share = ids.reduce((sum, id) => sum + cpuMsOf(id) * (counts.get(id) ?? 0), 0) / 600_000;
+  expect(share).toBeWithin(0.8 * liveShare, 1.2 * liveShare);
+  expect(counts.get("chat-199")).toBeGreaterThan(3 * (counts.get("chat-190") ?? Infinity));
+});
+
+test("no trace is read early, a part seldom, and nothing beside many appends", async () => {
+  const costs = new Map([
+    ["chat", { cpuMs: 1, isConversation: true }],
+    ["part", { cpuMs: 1, isConversation: false }],
+    [`otel/traces/${"a".repeat(32)}`, { cpuMs: 1, isConversation: true }],
+  ]);
+  expect(Object.fromEntries(await readingsOf(costs))).toEqual({ chat: 99, part: 600_000 / quietMs });
+  expect((await readingsOf(costs, { isBusy: true })).size).toBe(0);
 });
 
 test("the job measures a burst of appends during a rest, before it works", async () => {
@@ -149,7 +225,7 @@ test("a slow reading is not repeated soon", async () => {
   await say(ledger, "large", "hello");
   const snapshot = (await catalog.writer.follow()) ?? expect.unreachable();
   const quiet = new QuietMarks(clock);
-  quiet.wasRead("large", 1000);
+  quiet.wasRead("large", { cpuMs: 1000, isConversation: true });
   const due: boolean[] = [];
   for (const ms of [49_000, 1000]) {
     await clock.advance(ms);

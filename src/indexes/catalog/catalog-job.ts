@@ -16,6 +16,7 @@ import type { Catalog } from "./catalog.ts";
 import { allIds } from "./id-ranges.ts";
 import { CatalogProgress } from "./progress.ts";
 import { idleMs, QuietMarks } from "./quiet-marks.ts";
+import type { ReadCost } from "./refresher.ts";
 import { findStored, marksIn } from "./stored-rows.ts";
 
 export interface CatalogJobParts extends Omit<PaceParts, "clock"> {
@@ -35,8 +36,8 @@ type StepOutcome = "more" | "waiting" | "idle";
 
 const noticeName = "catalog-updates";
 const pollMs = 10_000;
-/** The rest between two passes over the marks while the ledger is busy. */
-const passEveryMs = 5000;
+/** The rest between two passes over the marks while the ledger is busy. It grows with their number. */
+const passRestMs = { min: 500, perMark: 1, max: 5000 } as const;
 const contextsPerStep = { usual: 64, underLoad: 8 } as const;
 /** The job rests to measure the load after this time, if so many entries have arrived. */
 const probeAfter = { ms: 2000, entries: 64 } as const;
@@ -53,7 +54,7 @@ export class CatalogJob {
   readonly #pace: Pace;
   readonly #quiet: QuietMarks;
   #pass: AsyncGenerator<void, void> | undefined;
-  #passEndedMs = -Infinity;
+  #nextPassMs = -Infinity;
   #followedMs = -Infinity;
   /** The pages since all changes were last marked. */
   #pagesInRow = 0;
@@ -146,7 +147,7 @@ export class CatalogJob {
       if (outcome === "idle" && (await this.#upgrade(signal))) return "more";
       if (outcome !== undefined) return outcome;
     }
-    if (this.#quiet.isLedgerIdle || clock.monotonicMs() - this.#passEndedMs >= passEveryMs)
+    if (this.#quiet.isLedgerIdle || clock.monotonicMs() >= this.#nextPassMs)
       this.#pass ??= this.#passOverMarks(signal);
     if ((await this.#pass?.next())?.done === false) return "more";
     if (await this.#upgrade(signal)) return "more";
@@ -184,11 +185,14 @@ export class CatalogJob {
   /** Yields after each step. A context that cannot be read fails the pass only at its end. */
   async *#passOverMarks(signal: AbortSignal): AsyncGenerator<void, void> {
     const { parts, refresher } = this.#catalog;
-    const onRead = (id: string, tookMs: number): void => this.#quiet.wasRead(id, tookMs);
+    const onRead = (id: string, cost: ReadCost): void => this.#quiet.wasRead(id, cost);
+    let restMs: number = passRestMs.min;
     const failures: unknown[] = [];
     try {
       for await (const marks of marksIn(parts.store, [allIds])) {
-        const due = marks.filter((mark) => this.#quiet.isDue(mark)).map(({ id }) => id);
+        restMs = Math.min(passRestMs.max, restMs + marks.length * passRestMs.perMark);
+        const load = { isBusy: this.#pace.isBusy };
+        const due = marks.filter((mark) => this.#quiet.isDue(mark, load)).map(({ id }) => id);
         do {
           const ids = due.splice(0, contextsPerStep[this.#pace.isBusy ? "underLoad" : "usual"]);
           await refresher.refresh(ids, { signal, onRead }).catch((error: unknown) => {
@@ -203,7 +207,7 @@ export class CatalogJob {
       if (failures.length > 0) throw failures[0];
     } finally {
       this.#pass = undefined;
-      this.#passEndedMs = failures.length > 0 ? -Infinity : parts.clock.monotonicMs();
+      this.#nextPassMs = failures.length > 0 ? -Infinity : parts.clock.monotonicMs() + restMs;
     }
   }
 

@@ -1,26 +1,48 @@
 /**
- * Decides which stale contexts the job reads. A conversation that is going on would be stale again at once.
+ * Decides which stale contexts the job reads. A conversation is read soon after its turn, while few entries are new. It will be
+ * stale again, so the conversations that are going on share one budget, in which each rests in proportion to its cost.
  *
  * @module
  */
 
 import type { Clock } from "../../core/ports.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { StaleMark } from "../../record/store/catalog-store.ts";
 import type { Snapshot } from "./catalog-writer.ts";
+import type { ReadCost } from "./refresher.ts";
 
+/** After so long without a change, a turn may be over. */
+export const pauseMs = 1000;
+/** A conversation that never pauses is read when its oldest change has this age. */
+export const unreadMsMax = 5000;
+/** After so long without a change, a context is read outside the budget. */
 export const quietMs = 30_000;
 /** After so long without any change in the ledger, all contexts count as quiet. */
 export const idleMs = 1000;
-/** A slow reading is not repeated before this multiple of its time has passed. */
+/** The part of a core for the conversations that are going on. */
+export const liveShare = 0.2;
+/** A reading is not repeated before this multiple of its time has passed, unless it was quick and the context is quiet. */
 const restFactor = 50;
 const restMsMax = 600_000;
 const slowMsMin = 50;
+/** A conversation is going on if it is read again within this time after its rest. */
+const liveMs = 60_000;
+const restsMax = 20_000;
+
+interface Rest {
+  readonly untilMs: number;
+  /** The end of the rest if the context is quiet. */
+  readonly quietUntilMs: number;
+  readonly isLive: boolean;
+}
 
 export class QuietMarks {
   readonly #clock: Pick<Clock, "monotonicMs">;
   /** The versions of the catalog within the last `quietMs`, and the one before. */
   readonly #versions: { readonly version: number; readonly atMs: number }[] = [];
-  readonly #restsUntilMs = new Map<string, number>();
+  /** The oldest first. */
+  readonly #rests = new Map<string, Rest>();
+  #liveCount = 0;
   #position: string | undefined;
   #changedMs = 0;
 
@@ -39,15 +61,44 @@ export class QuietMarks {
     this.#position = manifest.position;
     if (this.#versions.at(-1)?.version !== version) this.#versions.push({ version, atMs: nowMs });
     while ((this.#versions[1]?.atMs ?? nowMs) <= nowMs - quietMs) this.#versions.shift();
-    for (const [id, untilMs] of this.#restsUntilMs) if (untilMs <= nowMs) this.#restsUntilMs.delete(id);
+    for (const [id, { untilMs }] of this.#rests) if (untilMs + liveMs <= nowMs) this.#dropRest(id);
   }
 
-  isDue({ id, last }: StaleMark): boolean {
-    return !this.#restsUntilMs.has(id) && (this.isLedgerIdle || last <= (this.#versions[0]?.version ?? 0));
+  /** While a reading would delay many appends, only quiet contexts are due. */
+  isDue({ id, first, last }: StaleMark, { isBusy = false } = {}): boolean {
+    const nowMs = this.#clock.monotonicMs();
+    const { untilMs = nowMs, quietUntilMs = nowMs } = this.#rests.get(id) ?? {};
+    if (this.isLedgerIdle || last <= this.#versionAt(nowMs - quietMs)) return quietUntilMs <= nowMs;
+    // A trace is read with its conversation, and would be decoded twice if it came first.
+    if (isBusy || untilMs > nowMs || tracePrefixOf(id) !== undefined) return false;
+    return last <= this.#versionAt(nowMs - pauseMs) || first <= this.#versionAt(nowMs - unreadMsMax);
   }
 
-  wasRead(id: string, tookMs: number): void {
-    if (tookMs >= slowMsMin)
-      this.#restsUntilMs.set(id, this.#clock.monotonicMs() + Math.min(restMsMax, restFactor * tookMs));
+  wasRead(id: string, { cpuMs, isConversation }: ReadCost): void {
+    const nowMs = this.#clock.monotonicMs();
+    const isLive = this.#dropRest(id) && isConversation;
+    if (isLive) this.#liveCount += 1;
+    const factor = Math.max(restFactor, this.#liveCount / liveShare);
+    const restMs = Math.max(factor * cpuMs, isConversation ? 0 : quietMs);
+    const quietRestMs = cpuMs >= slowMsMin ? restFactor * cpuMs : 0;
+    this.#rests.set(id, {
+      untilMs: nowMs + Math.min(restMsMax, restMs),
+      quietUntilMs: nowMs + Math.min(restMsMax, quietRestMs),
+      isLive,
+    });
+    for (const oldest of this.#rests.keys()) {
+      if (this.#rests.size <= restsMax) break;
+      this.#dropRest(oldest);
+    }
+  }
+
+  #versionAt(ms: number): number {
+    return (this.#versions.findLast(({ atMs }) => atMs <= ms) ?? this.#versions[0])?.version ?? 0;
+  }
+
+  /** Returns false if the context has none. */
+  #dropRest(id: string): boolean {
+    if (this.#rests.get(id)?.isLive === true) this.#liveCount -= 1;
+    return this.#rests.delete(id);
   }
 }

@@ -7,6 +7,8 @@
 
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { gauge } from "../../core/memory-gauge.ts";
+import type { Row } from "../../readers/rows/row.ts";
+import { threadTime } from "../search/work-time.ts";
 import { timeSlices } from "../derived/time-slices.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { singleFlight } from "../../system/tasks/serial.ts";
@@ -16,10 +18,16 @@ import { KeptReaders } from "../../readers/kept-readers.ts";
 import { readRow } from "./read-row.ts";
 import { planReadings, type Reading } from "./store-readings.ts";
 
+export interface ReadCost {
+  /** Includes what the thread did for others meanwhile, but no waiting. */
+  readonly cpuMs: number;
+  readonly isConversation: boolean;
+}
+
 export interface RefreshOptions {
   /** Ends the call before its next context. */
   readonly signal: AbortSignal;
-  readonly onRead?: (id: string, tookMs: number) => void;
+  readonly onRead?: (id: string, cost: ReadCost) => void;
 }
 
 /** A transaction is written once it has so many rows, or so many steps. */
@@ -31,8 +39,8 @@ export class Refresher {
   readonly #parts: CatalogParts;
   readonly #writer: CatalogWriter;
   readonly #call: ReadingCall;
-  /** The contexts that are being read, or whose reading is not stored yet. */
-  readonly #begun = new Map<string, Promise<void>>();
+  /** The contexts that are being read, or whose reading is not stored yet. Each resolves with the kind of its row. */
+  readonly #begun = new Map<string, Promise<Row["kind"]>>();
   readonly #unstored: Reading[] = [];
   readonly #store = singleFlight(() => this.#storeAll());
 
@@ -66,9 +74,10 @@ export class Refresher {
     const failures: unknown[] = [];
     await inLanes(await store.marksOf(ids), lanes, async ({ id }) => {
       if (signal.aborted || this.#isOwned(id)) return;
-      const beganMs = clock.monotonicMs();
-      await this.#readOnce(id, begun).catch((error: unknown) => failures.push(error));
-      onRead?.(id, clock.monotonicMs() - beganMs);
+      const [beganMs, beganCpuMs] = [clock.monotonicMs(), threadTime.nowMs()];
+      const kind = await this.#readOnce(id, begun).catch((error: unknown) => void failures.push(error));
+      const cpuMs = Math.min(clock.monotonicMs() - beganMs, threadTime.nowMs() - beganCpuMs);
+      onRead?.(id, { cpuMs, isConversation: kind !== "part" });
       if (this.#isBatchFull) await this.#store();
     });
     await this.#store();
@@ -85,11 +94,12 @@ export class Refresher {
     return this.#unstored.some(({ row, ownsMembers }) => ownsMembers && row.members.includes(id));
   }
 
-  #readOnce(id: string, begun: Snapshot): Promise<void> {
+  #readOnce(id: string, begun: Snapshot): Promise<Row["kind"]> {
     return this.#begun.getOrInsertComputed(id, async () => {
       try {
         const reading = await readRow(this.#call, id);
         this.#unstored.push({ ...reading, begun });
+        return reading.row.kind;
       } catch (error) {
         this.#begun.delete(id);
         throw error;

@@ -1,6 +1,6 @@
 /**
- * What it costs to store and index spans, without the catalog's job. That job reads a context after 30 s, or once the ledger is idle.
- * So the load is short, and small appends keep the ledger from being idle until the index has caught up.
+ * What it costs to store and index spans. The catalog's job reads running chats meanwhile, and all else after 30 s or once the ledger
+ * is idle. So the load is short, and small appends keep the ledger from being idle until the index has caught up.
  *
  * @module
  */
@@ -42,7 +42,7 @@ export async function intakeCosts(
   await takeIn(ledger, measured);
   const seconds = (await cpuSeconds(ledger.pid)) - before.seconds;
   if (performance.now() - before.ms > quietMs)
-    bench.log(`the spans took over ${quietMs / 1000} s, so their CPU includes some of the catalog's job`);
+    bench.log(`the spans took over ${quietMs / 1000} s, so their CPU includes more of the catalog's job`);
   await settle(ledger);
   return {
     cpuMicros: (1e6 * seconds) / measured.spans,
