@@ -82,6 +82,7 @@ const longFiles = [
   "catalog/catalog-job",
   "catalog/catalog.property",
   "catalog/counts",
+  "catalog/kept-traces",
   "catalog/read-row",
   "catalog/shared-reading.property",
   "catalog/upgrade",

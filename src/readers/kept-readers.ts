@@ -8,7 +8,7 @@
 
 import { shares } from "../core/memory-shares.ts";
 import { orAborted } from "../system/tasks/or-aborted.ts";
-import type { ReadProgress } from "./read-progress.ts";
+import type { KeptTrace, ReadProgress } from "./read-progress.ts";
 
 export type Detail = "whole" | "lossless" | "brief";
 
@@ -63,6 +63,8 @@ const erasedPerLoanMax = 10_000;
 export class KeptReaders {
   /** By the id of the conversation, the longest unused first. */
   readonly #kept = new Map<string, Kept>();
+  /** By the id of a trace: the kept readers that got it last. */
+  readonly #traces = new Map<string, ReadProgress>();
   readonly #lent = new Map<string, Lending>();
   /** The bytes that were read of conversations that are not kept, by the hash of the id, the oldest first. */
   readonly #sizes = new Map<number, number>();
@@ -110,6 +112,11 @@ export class KeptReaders {
     };
   }
 
+  /** For a reading that needs no whole conversation, or not today's. It must confirm that the trace still ends with `last`. */
+  traceOf(contextId: string): KeptTrace | undefined {
+    return this.#traces.get(contextId)?.keptTrace(contextId);
+  }
+
   /** Drops the readers of each conversation that has one of the contexts. Those on loan are not taken back. */
   forget(contextIds: Iterable<string>): void {
     this.#erasures += 1;
@@ -142,13 +149,18 @@ export class KeptReaders {
     if (this.#bytes > othersBytesMax) return false;
     this.#kept.set(id, { readers, bytes, isActive });
     this.#bytes += bytes;
+    for (const traceId of readers.progress.traces.keys()) this.#traces.set(traceId, readers.progress);
     return true;
   }
 
   #remove(id: string): Kept | undefined {
     const kept = this.#kept.get(id);
+    if (kept === undefined) return undefined;
     this.#kept.delete(id);
-    this.#bytes -= kept?.bytes ?? 0;
+    this.#bytes -= kept.bytes;
+    const { progress } = kept.readers;
+    for (const traceId of progress.traces.keys())
+      if (this.#traces.get(traceId) === progress) this.#traces.delete(traceId);
     return kept;
   }
 

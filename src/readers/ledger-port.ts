@@ -9,6 +9,7 @@ import type { Entry as LedgerEntry } from "../core/entry.ts";
 import { entryOf } from "../core/erasure.ts";
 import { limits } from "../core/limits.ts";
 import { shares } from "../core/memory-shares.ts";
+import { sameBytes } from "../core/same-bytes.ts";
 import { type Entry, EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
 import { decodeStored } from "../record/ledger/data-loss.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../record/ledger/ledger-api.ts";
@@ -17,6 +18,7 @@ import { readLimits } from "./formats/conversation-reader.ts";
 import { type KeptReaders, type Loan, noLoan } from "./kept-readers.ts";
 import { type ContextReadOptions, ContextReads } from "./read-context.ts";
 import { type HoldingCall, ReadMemory } from "./read-memory.ts";
+import type { KeptTrace } from "./read-progress.ts";
 
 export interface ReadingCall extends HoldingCall, Pick<PortOptions, "onUnanswered"> {
   /** Restricted to the rights of the caller. */
@@ -100,7 +102,22 @@ export class LedgerPort implements ConversationPort, Disposable {
   /** Begins the reads for members and users, which no size refuses. They take the traces that `known` has read. */
   outlines(known?: ContextReads): ContextReads {
     const outlineBytes = this.options.bytes / 2;
-    return this.reads("", { isOutline: true, outlineBytes, known, entries: Infinity, bytes: Infinity });
+    const keptTrace = (contextId: string): Promise<KeptTrace | undefined> => this.keptTrace(contextId);
+    const unlimited = { entries: Infinity, bytes: Infinity };
+    return this.reads("", { isOutline: true, outlineBytes, known, keptTrace, ...unlimited });
+  }
+
+  /** Returns a trace of kept readers if the caller may read it, and it has not changed since. */
+  async keptTrace(contextId: string): Promise<KeptTrace | undefined> {
+    const trace = this.#call.readers?.traceOf(contextId);
+    if (trace === undefined) return undefined;
+    let isConfirmed = false;
+    for await (const { contentHash, erased } of this.entries(contextId, trace.last.sequence - 1n)) {
+      if (isConfirmed || erased !== undefined || !sameBytes(contentHash, trace.last.contentHash))
+        return undefined;
+      isConfirmed = true;
+    }
+    return isConfirmed ? trace : undefined;
   }
 
   async *entries(contextId: string, after: bigint): AsyncGenerator<Entry, void> {

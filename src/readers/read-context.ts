@@ -22,10 +22,16 @@ import {
 import type { FormatReader, HistoryOptions } from "./formats/format-reader.ts";
 import type { Candidate } from "./formats/format.ts";
 import { SharedContents } from "./formats/otel/shared-contents.ts";
-import { TraceReader } from "./formats/otel/trace-reader.ts";
+import { type ParsedRecord, readNothing, TraceReader } from "./formats/otel/trace-reader.ts";
 import { type PlacedRecord, type Trace, traceOf } from "./formats/otel/trace.ts";
 import { readerOf } from "./formats/recognise.ts";
-import { type ContextProgress, OutdatedProgress, ReadProgress, type TraceProgress } from "./read-progress.ts";
+import {
+  type ContextProgress,
+  type KeptTrace,
+  OutdatedProgress,
+  ReadProgress,
+  type TraceProgress,
+} from "./read-progress.ts";
 
 export type ReadTrace = Trace & Contents;
 
@@ -48,6 +54,8 @@ export interface ContextReadOptions extends Partial<ReadLimits>, ValueOptions {
   readonly known?: ContextReads | undefined;
   /** The readers to go on with. Reads throw `OutdatedProgress` if entries that these have got no longer stand. */
   readonly progress?: ReadProgress;
+  /** Spares reads without `progress` the decoding of a trace. It must have exactly the entries that the port gives. */
+  readonly keptTrace?: ((contextId: string) => Promise<KeptTrace | undefined>) | undefined;
   /** What other reads have used of the limits. */
   readonly used?: ReadLimits;
   /** The last part of a traced conversation's id. Its spans stay its own, even below a turn of another conversation. */
@@ -152,8 +160,27 @@ export class ContextReads implements ConversationPort {
     const other = this.#options.known;
     const known = this.#traces.get(contextId) ?? (other && other.#traces.get(contextId));
     if (known !== undefined) return known;
+    if (this.#options.isOutline === true) this.#traces.clear();
+    const trace = (await this.#keptTrace(contextId)) ?? (await this.#decodedTrace(contextId));
+    this.#traces.set(contextId, trace);
+    return trace;
+  }
+
+  async #keptTrace(contextId: string): Promise<ReadTrace | undefined> {
+    const { isOutline = false, progress, keptTrace } = this.#options;
+    const found = progress === undefined && !this.isCut ? await keptTrace?.(contextId) : undefined;
+    if (found === undefined || (found.isAbridged && !isOutline)) return undefined;
+    const { records, contents, kept } = found;
+    if (isOutline) {
+      const heads = records.map((record) => ({ ...record, readContents: readNothing }));
+      return await this.#traceOf(contextId, heads, contents);
+    }
+    await this.#count(kept.entries, contextBytes + kept.bytes);
+    return await this.#traceOf(contextId, records, contents);
+  }
+
+  async #decodedTrace(contextId: string): Promise<ReadTrace> {
     const { isOutline = false, outlineBytes = Infinity, wholeBytes } = this.#options;
-    if (isOutline) this.#traces.clear();
     const progress: TraceProgress = this.#progress.traces.get(contextId) ?? {
       reader: newTraceReader(
         isOutline ? new SharedContents() : this.#progress.shared,
@@ -165,23 +192,23 @@ export class ContextReads implements ConversationPort {
     };
     if (this.#options.progress !== undefined) this.#progress.traces.set(contextId, progress);
     await this.#advance(contextId, progress);
+    const { reader } = progress;
     if (progress.trace === undefined || progress.trace.size !== (progress.last?.sequence ?? 0n))
-      progress.trace = await this.#traceOf(contextId, progress.reader);
-    this.#traces.set(contextId, progress.trace);
+      progress.trace = await this.#traceOf(contextId, reader.format.records, reader.conversation());
     return progress.trace;
   }
 
-  async #traceOf(contextId: string, reader: ConversationReader<TraceReader>): Promise<ReadTrace> {
+  async #traceOf(contextId: string, parsed: readonly ParsedRecord[], contents: Contents): Promise<ReadTrace> {
     const records: PlacedRecord[] = [];
     const segments = new Map<unknown, string | undefined>();
-    for (const record of reader.format.records) {
+    for (const record of parsed) {
       for (const name of [record.conversationName, record.serviceName])
         if (!segments.has(name)) segments.set(name, await segmentOf(name));
       const named = segments.get(record.conversationName);
       const service = serviceSegmentOf(segments.get(record.serviceName));
       records.push({ ...record, contextId, named, service });
     }
-    return { ...reader.conversation(), ...traceOf(contextId, records, this.#options.apart) };
+    return { ...contents, ...traceOf(contextId, records, this.#options.apart) };
   }
 
   /** Reads again without the entries that an erasure has recorded but not yet removed. */
@@ -220,6 +247,7 @@ export class ContextReads implements ConversationPort {
         const { keptBytes, keptEntries } = reader;
         reader.add(entry);
         last = entry;
+        progress.readBytes = (progress.readBytes ?? 0) + entry.payload.length;
         this.#progress.readBytes += entry.payload.length;
         const pointer = pointerIn?.(entry);
         if (pointer !== undefined) pointers.set(pointer.contextId, pointer);
@@ -275,10 +303,10 @@ export function readTrace(port: ConversationPort, contextId: string): Promise<Re
 export function outlinePort(
   port: ConversationPort,
   apart?: string,
-  { pause, hold, wholeBytes }: ContextReadOptions = {},
+  { pause, hold, wholeBytes, keptTrace }: ContextReadOptions = {},
 ): ConversationPort {
   return new ContextReads(port, "", {
-    ...defined({ pause, hold, wholeBytes }),
+    ...defined({ pause, hold, wholeBytes, keptTrace }),
     isOutline: true,
     apart,
     entries: Infinity,

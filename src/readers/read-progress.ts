@@ -7,23 +7,39 @@
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import type { Told } from "./conversation.ts";
 import type { Abridgers } from "./formats/abridger.ts";
-import type { Conversation as Contents, ConversationReader } from "./formats/conversation-reader.ts";
+import type {
+  Conversation as Contents,
+  ConversationReader,
+  ReadLimits,
+} from "./formats/conversation-reader.ts";
 import type { FormatReader } from "./formats/format-reader.ts";
 import type { Candidate } from "./formats/format.ts";
 import { SharedContents } from "./formats/otel/shared-contents.ts";
-import type { TraceReader } from "./formats/otel/trace-reader.ts";
+import type { ParsedRecord, TraceReader } from "./formats/otel/trace-reader.ts";
 import type { Trace } from "./formats/otel/trace.ts";
 
 export interface ContextProgress<Format extends FormatReader = FormatReader> {
   reader: ConversationReader<Format>;
   /** The last entry that the reader has got. */
   last?: Pick<Entry, "sequence" | "contentHash"> | undefined;
+  /** Of the payloads that the reader has got. */
+  readBytes?: number;
   /** The contexts that its entries point to, by id. */
   readonly pointers: Map<string, Candidate>;
 }
 
 export interface TraceProgress extends ContextProgress<TraceReader> {
   trace?: Trace & Contents;
+}
+
+/** A trace as kept readers have read it. Their later readings do not change it. */
+export interface KeptTrace {
+  readonly records: readonly ParsedRecord[];
+  readonly contents: Contents;
+  readonly last: NonNullable<ContextProgress["last"]>;
+  readonly readBytes: number;
+  readonly kept: ReadLimits;
+  readonly isAbridged: boolean;
 }
 
 export class ReadProgress {
@@ -51,6 +67,23 @@ export class ReadProgress {
 
   get shared(): SharedContents {
     return (this.#shared ??= new SharedContents(this.abridgers?.traced, this.#packsSpans));
+  }
+
+  /** Returns none with erased entries, or with log records, which each kind of reading joins in its own way. */
+  keptTrace(contextId: string): KeptTrace | undefined {
+    const { reader, last, trace, readBytes = 0 } = this.traces.get(contextId) ?? {};
+    if (reader === undefined || last === undefined || trace?.size !== last.sequence) return undefined;
+    const records = [...reader.format.records];
+    if (trace.erased > 0 || records.some(({ facts }) => facts === undefined)) return undefined;
+    const kept = { entries: reader.keptEntries, bytes: reader.keptBytes };
+    return {
+      records,
+      contents: reader.conversation(),
+      last,
+      readBytes,
+      kept,
+      isAbridged: this.abridgers !== undefined,
+    };
   }
 
   /** Frees the readers, whoever still refers to this object. */

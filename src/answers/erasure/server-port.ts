@@ -26,7 +26,7 @@ import type { ConversationPort } from "../../readers/conversation.ts";
 import type { EntrySelection } from "../../readers/formats/format.ts";
 import { entryMessageOf } from "../../readers/ledger-port.ts";
 import { listConversations } from "../list.ts";
-import { outlinePort } from "../../readers/read-context.ts";
+import { type ContextReadOptions, outlinePort } from "../../readers/read-context.ts";
 import { type ConversationCall, conversationCall } from "../conversation-call.ts";
 import { ScanReader } from "../scan-reader.ts";
 import { listHalves } from "../list-halves.ts";
@@ -103,7 +103,13 @@ export class ServerErasurePort implements ErasurePort {
     options: ReadOptions = {},
   ): Promise<Result> {
     using reader = new ScanReader(this.call);
-    const result = await work(outlinePort(announcing(reader, options), options.apart, reader.options));
+    const keptTrace: ContextReadOptions["keptTrace"] = async (contextId) => {
+      await options.onContext?.(contextId);
+      return await reader.keptTrace(contextId);
+    };
+    const result = await work(
+      outlinePort(announcing(reader, options), options.apart, { ...reader.options, keptTrace }),
+    );
     this.#addGaps(Array.from(reader.unanswered, unansweredGap));
     return result;
   }

@@ -60,10 +60,14 @@ export async function readContexts(
   contextIds: ReadonlySet<string>,
   entriesOf: EntriesOf,
   options: DisclosedOptions,
+  keptTrace?: ReadOptions["keptTrace"],
 ): Promise<ReadDisclosed | undefined> {
   const [id = ""] = contextIds;
   const missing = new Set<string>();
-  const reads = new ContextReads(portOver(contextIds, entriesOf, missing), id, options);
+  const reads = new ContextReads(portOver(contextIds, entriesOf, missing), id, {
+    ...options,
+    keptTrace: keptTrace && (async (each) => (contextIds.has(each) ? await keptTrace(each) : undefined)),
+  });
   const chat = await readProvenChat(reads, contextIds, options);
   if (chat === undefined) return undefined;
   const conversation = [...contextIds].some(isFeedbackContext)

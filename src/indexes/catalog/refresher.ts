@@ -75,7 +75,9 @@ export class Refresher {
     await inLanes(await store.marksOf(ids), lanes, async ({ id }) => {
       if (signal.aborted || this.#isOwned(id)) return;
       const [beganMs, beganCpuMs] = [clock.monotonicMs(), threadTime.nowMs()];
-      const kind = await this.#readOnce(id, begun).catch((error: unknown) => void failures.push(error));
+      const kind = await this.#readOnce(id, begun).catch((error: unknown) => {
+        failures.push(error);
+      });
       const cpuMs = Math.min(clock.monotonicMs() - beganMs, threadTime.nowMs() - beganCpuMs);
       onRead?.(id, { cpuMs, isConversation: kind !== "part" });
       if (this.#isBatchFull) await this.#store();

@@ -3,6 +3,7 @@ import { reservedMetadataPrefix } from "../../../src/core/entry.ts";
 import { getDefaults } from "../../../src/record/ledger/ledger-api.ts";
 import { NoRoomError } from "../../../src/record/ledger/store-port.ts";
 import { freshRows, rowsIn, viewOf } from "../../catalog/fresh-reading.ts";
+import { shown } from "../../catalog/shown-chats.ts";
 import { loadRecording } from "../../recordings/recordings.ts";
 import { input } from "../../support/ledger-world.ts";
 import { patienceMs, until } from "../../support/until.ts";
@@ -200,6 +201,29 @@ test("rows do not outlive the only node that had their entries", async () => {
   expect(await outsider.users()).toEqual([]);
   expect(outsider.wipes).toBe(1);
 });
+
+test.each([false, true])(
+  "a node drops kept readers that another has erased; paused: %p",
+  async (isPaused) => {
+    using cluster = new CatalogCluster();
+    const { leader, outsider } = await cluster.begin();
+    const { readers } = outsider.catalog.refresher;
+    const payload = Buffer.from(JSON.stringify({ role: "user", content: "fern ".repeat(4000) }));
+    await leader.ledger.append("chat", input({ key: "message", payload }), { minCopies: 0 });
+    const isKept = async (): Promise<boolean> => {
+      using loan = await readers.borrow("chat", { mayWait: true });
+      return loan.readers !== undefined;
+    };
+    await using _ = outsider.runJob();
+    await until("the readers are kept", async () => {
+      await shown({ ...outsider.call, readers }, "chat");
+      return await isKept();
+    });
+    outsider.isPaused = isPaused;
+    await leader.local.erasures.erase({ ...firstEntry, from: 2n, to: 2n }, signal);
+    await until("the readers are gone", async () => !(await isKept()));
+  },
+);
 
 test("a paused catalog is emptied, and built again afterwards", async () => {
   using cluster = new CatalogCluster();

@@ -13,6 +13,7 @@ import { type ServerProcess, startServerProcess } from "../../support/server-pro
 import { testSeed } from "../../support/test-seed.ts";
 import { patienceMs } from "../../support/until.ts";
 import { cli, turnOf } from "../erasing.ts";
+import { contextsOfChat, conversationIdOf, type LongChat, turnsOfChat } from "../long-chat.ts";
 
 setDefaultTimeout(4 * patienceMs);
 
@@ -99,6 +100,21 @@ test("a damaged page of it fails no question, and is told to the operator", asyn
 });
 
 describePostgres("the catalog", (database) => {
+  test("shows nothing from its kept readers that another server has erased", async () => {
+    using folder = temporaryDirectory();
+    const flags = ["--store", await database().newDatabase(), "--key-file", `${folder.path}/key`];
+    await using showing = await startServerProcess({ flags });
+    await using erasing = await startServerProcess({ flags });
+    const chat: LongChat = { name: "long", form: "json", turns: 12, sentences: 30 };
+    const show = async (): Promise<string> => (await cli(showing.url, ["show", conversationIdOf(chat)])).out;
+    for (const records of turnsOfChat(chat)) await send(erasing.url, records);
+    expect(await show()).toContain("Bed 11:");
+    const traceId = [...contextsOfChat(chat).keys()].findLast((id) => id.includes("/traces/")) ?? "";
+    await createLedgerClient({ url: erasing.url }).erase(traceId, "all");
+    expect(await show()).toContain("Bed 10:");
+    expect(await show()).not.toContain("Bed 11:");
+  });
+
   test("is shared by two servers", async () => {
     using folder = temporaryDirectory();
     const flags = ["--store", await database().newDatabase(), "--key-file", `${folder.path}/key`];

@@ -109,6 +109,19 @@ async function readingOf(
   return formatReading({ version: pageVersion, reading: { ...cited, missing, extract } });
 }
 
+function readSigned(
+  signed: SignedEntries,
+  contextIds: ReadonlySet<string>,
+  options: DisclosedOptions,
+): Promise<ReadDisclosed | undefined> {
+  return readContexts(
+    contextIds,
+    (id) => signed.entriesOf(id),
+    options,
+    (id) => signed.keptTrace(id),
+  );
+}
+
 /** Lists all contexts but the traces without erasures, of which an extract may need few. */
 async function readWhole(
   signed: SignedEntries,
@@ -116,14 +129,14 @@ async function readWhole(
   options: DisclosedOptions,
 ): Promise<ReadDisclosed | undefined> {
   await signed.list([...contextIds].filter((id, at) => at === 0 || tracePrefixOf(id) === undefined));
-  const whole = await readContexts(contextIds, (id) => signed.entriesOf(id), options);
+  const whole = await readSigned(signed, contextIds, options);
   const withErasures =
     whole?.conversation.members.filter(
       ({ contextId, erased }) => erased > 0 && !signed.listed.has(contextId),
     ) ?? [];
   if (withErasures.length === 0) return whole;
   await signed.list(withErasures.map(({ contextId }) => contextId));
-  return await readContexts(contextIds, (id) => signed.entriesOf(id), options);
+  return await readSigned(signed, contextIds, options);
 }
 
 /** Returns undefined if the entries of all traces are candidates. */
@@ -138,10 +151,7 @@ async function neededTraces(
     of: ({ contextId }) => [contextId],
     async read(chosen) {
       const contextIds = new Set([...signed.listed.keys(), ...chosen]);
-      const read = await readContexts(contextIds, (id) => signed.entriesOf(id), {
-        ...options,
-        isExtract: true,
-      });
+      const read = await readSigned(signed, contextIds, { ...options, isExtract: true });
       return read?.reading;
     },
   });

@@ -14,6 +14,7 @@ import { sameBytes } from "../../../core/same-bytes.ts";
 import { type Entry, EntrySchema } from "../../../gen/converge/context/v1/context_pb.ts";
 import { sizeOf } from "../../../readers/entry-size.ts";
 import type { LedgerPort } from "../../../readers/ledger-port.ts";
+import type { KeptTrace } from "../../../readers/read-progress.ts";
 import { checkFileLimit } from "../file.ts";
 import { type Disclosed, erasuresOf } from "../open.ts";
 import type { Payloads } from "../payloads.ts";
@@ -62,6 +63,14 @@ export class SignedEntries implements Payloads {
   entriesOf(contextId: string): AsyncIterable<Entry> {
     const listed = this.#listed.get(contextId);
     return listed === undefined ? this.#stored(contextId) : this.loaded(contextId, listed);
+  }
+
+  /** Returns a trace of kept readers that has just the signed entries. */
+  async keptTrace(contextId: string): Promise<KeptTrace | undefined> {
+    const trace = await this.#port.keptTrace(contextId);
+    if (trace === undefined || Number(trace.last.sequence) !== this.#sizes.get(contextId)) return undefined;
+    this.#storedBytes.set(contextId, trace.readBytes);
+    return trace;
   }
 
   sizeOf(entry: Entry): number {

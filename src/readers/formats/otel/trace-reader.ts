@@ -63,7 +63,7 @@ const shortLogBytes = 4096;
 /** Repeats expire together, and a span may log for weeks. */
 const repeatsNsMax = 60_000_000_000n;
 const noContents = contentsOf({ record: {}, attributes: {}, resourceAttributes: {} }, []);
-const readNothing: ReadContents = () => noContents;
+export const readNothing: ReadContents = () => noContents;
 
 /** Parses each entry when it is added, so a caller can pause between entries. Only all traces together tell the messages. */
 export class TraceReader implements FormatReader {

@@ -1,0 +1,95 @@
+/** `why`, erasure plans and extracts of a chat whose readers are kept: the same answer as without, from fewer decoded entries. */
+
+import { expect, spyOn, test } from "bun:test";
+import { create } from "@bufbuild/protobuf";
+import { Walker } from "../../src/answers/causes/walker.ts";
+import { ConversationErasures } from "../../src/answers/erasure/conversation-erasures.ts";
+import { streamExtract } from "../../src/answers/evidence/extract/serve.ts";
+import { ScanPool } from "../../src/answers/scan/scan-pool.ts";
+import { Searcher } from "../../src/answers/search/searcher.ts";
+import { entryEraser } from "../../src/api/rpc/erasure-service.ts";
+import { SealExtractRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
+import { LedgerPort } from "../../src/readers/ledger-port.ts";
+import { contextsOfChat, conversationIdOf, type LongChat } from "../conversations/long-chat.ts";
+import { never } from "../erasure/erasing.ts";
+import { append } from "../support/ledger-world.ts";
+import { openPass } from "../support/open-pass.ts";
+import { type CatalogWorld, catalogWorld } from "./catalog-world.ts";
+import { storeEntries } from "./entries-call.ts";
+import { viewOf } from "./fresh-reading.ts";
+import { decodedBy, shown } from "./shown-chats.ts";
+
+const chat: LongChat = { name: "long", form: "json", turns: 12, sentences: 30 };
+const id = conversationIdOf(chat);
+const contexts = contextsOfChat(chat);
+const traces = [...contexts].filter(([contextId]) => contextId !== id);
+const spans = traces.flatMap(([, entries]) => entries).length;
+const lastTraceId = traces.at(-1)?.[0] ?? "";
+const unused = (): Promise<never> => Promise.reject(new Error("no search is needed"));
+const index = { find: unused, statistics: unused, histogram: unused, locate: async () => undefined };
+
+async function shownWorld(): Promise<CatalogWorld> {
+  const world = catalogWorld();
+  await storeEntries(world.ledger, contexts);
+  await viewOf(world.call());
+  await shown(world.call(), id);
+  return world;
+}
+
+function why({ ledger, clock, catalog }: CatalogWorld): Promise<unknown> {
+  const walker = new Walker({ index, clock, readers: catalog.refresher.readers });
+  const request = { effects: false, inferred: true, depth: 0, limit: 0, hold() {} };
+  return walker.walk(openPass(ledger), { ...request, contextId: lastTraceId, sequence: 1 }, never);
+}
+
+function plan({ ledger, clock, catalog }: CatalogWorld): Promise<unknown> {
+  const shared = { scans: new ScanPool(clock), catalog };
+  const erasures = new ConversationErasures({
+    ...shared,
+    searcher: new Searcher({ index, clock }),
+    eraseEntries: entryEraser(ledger.erasures, [], { addRecord() {} }),
+    notes: { ...shared, ledger, erasures: ledger.erasures, clock },
+  });
+  return Array.fromAsync(erasures.erase(openPass(ledger), { conversationId: id, dryRun: true }, never));
+}
+
+async function extract(world: CatalogWorld): Promise<unknown> {
+  const lastEntries = Array.from(contexts, ([contextId, { length }]) => ({
+    contextId,
+    sequence: BigInt(length),
+  }));
+  const request = create(SealExtractRequestSchema, { contextId: id, lastEntries });
+  const responses = await Array.fromAsync(streamExtract(world.call(), request));
+  return responses.map(({ reading }) => reading).join("");
+}
+
+test.each([why, plan, extract].map((ask) => [ask.name, ask] as const))(
+  "%s uses the kept readers",
+  async (_, ask) => {
+    const world = await shownWorld();
+    const answers: unknown[] = [];
+    const withKept = await decodedBy(async () => answers.push(await ask(world)));
+    world.catalog.refresher.readers.clear();
+    const without = await decodedBy(async () => answers.push(await ask(world)));
+    expect(answers[0]).toEqual(answers[1]);
+    expect(without - withKept).toBeGreaterThanOrEqual(spans);
+  },
+);
+
+test("a kept trace is not given once it has grown, nor to a caller who may not read it", async () => {
+  const world = await shownWorld();
+  using port = new LedgerPort(world.call());
+  using denied = new LedgerPort(world.call(id));
+  expect(await port.keptTrace(lastTraceId)).toBeDefined();
+  await expect(denied.keptTrace(lastTraceId)).rejects.toHaveProperty("code", "PERMISSION_DENIED");
+  await append(world.ledger, lastTraceId);
+  expect(await port.keptTrace(lastTraceId)).toBeUndefined();
+});
+
+test("an extract has no entry that another server has erased since it was signed", async () => {
+  const world = await shownWorld();
+  using _ = spyOn(world.catalog.refresher.readers, "forget").mockImplementation(() => {});
+  const input = { contextId: lastTraceId, from: 1n, to: 1n, by: "", reason: "", idempotencyKey: "" };
+  await world.ledger.erasures.erase(input, never);
+  await expect(extract(world)).rejects.toHaveProperty("facts.reason", "ENTRY_ERASED");
+});
