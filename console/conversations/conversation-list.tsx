@@ -5,6 +5,7 @@ import { periodName } from "../shell/period-name.ts";
 import { allTime, changedLink, conversationsLink, parameter, period } from "../shell/router.ts";
 import { ConversationRows } from "./conversation-rows.tsx";
 import type { Listing, ListState } from "./use-listing.ts";
+import { isBehind } from "./use-live.ts";
 
 const gapsShownMax = 5;
 
@@ -51,6 +52,7 @@ export function ConversationList({ listing, isLoading, loadMore }: ListState): J
       </div>
       <p class="list-end muted">
         <span role="status">{hasRows && `${counted(conversations.length, "conversation")} shown`}</span>
+        {isBehind(listing) && <span>Running chats may be a few seconds behind</span>}
         {hasMore && (
           <button type="button" aria-disabled={isLoading} onClick={loadMore}>
             Load more conversations

@@ -24,7 +24,7 @@ const usefulCountMin = 100;
 export function useCounts(filters: ConversationsOptions): CountsState {
   const selection = useMemo(() => filters, [JSON.stringify(filters)]);
   const quick = useLive(
-    (signal) => ledger.countConversations({ ...selection, quick: true, signal }),
+    (signal, allowStale) => ledger.countConversations({ ...selection, quick: true, allowStale, signal }),
     [selection],
     ({ all }) => all?.atLeast === true && all.count < usefulCountMin,
   );

@@ -3,7 +3,7 @@ import { useMemo } from "preact/hooks";
 import type { ConversationPage, ConversationsOptions } from "../../src/client/conversations.ts";
 import { ledger } from "../shell/server.ts";
 import { isFiltered } from "./filters.ts";
-import { useLive } from "./use-live.ts";
+import { isBehind, useLive } from "./use-live.ts";
 
 export interface Listing extends ConversationPage {
   readonly sort: string;
@@ -32,7 +32,7 @@ export function useListing(filters: ConversationsOptions, sort: string): ListSta
   const steps = extended.value.list === list ? extended.value.steps : 1;
   const size = { limit: steps * rowsPerStep, pagesMax: steps * pagesPerStep };
   const { value, problem } = useLive(
-    (stop) => readListing({ ...filters, ...size, signal: stop }, sort),
+    (stop, allowStale) => readListing({ ...filters, ...size, allowStale, signal: stop }, sort),
     [list, steps],
   );
   const shown = useMemo<{ listing?: Listing }>(() => ({}), [selection]);
@@ -49,9 +49,11 @@ async function readListing(options: ConversationsOptions, sort: string): Promise
   const isFirstScreen = sort === "time" && options.limit === rowsPerStep && !isFiltered();
   const page = await (isFirstScreen ? readNewest(options) : ledger.conversations({ ...options, sort }));
   const isEmpty = page.conversations.length === 0 && page.nextPageToken === "" && page.gaps.length === 0;
+  // The page must not say that nothing matches while rows are behind.
+  if (isEmpty && isBehind(page)) return await readListing({ ...options, allowStale: false }, sort);
   if (!isEmpty || options.during === undefined) return { ...page, sort, isOfAllTime: false };
   return {
-    ...(await ledger.conversations({ ...options, sort, during: undefined })),
+    ...(await ledger.conversations({ ...options, sort, during: undefined, allowStale: false })),
     sort,
     isOfAllTime: true,
   };

@@ -1,3 +1,4 @@
+import type { ConversationPage } from "../../src/client/conversations.ts";
 import { type Loaded, useLoaded } from "../shell/loading.ts";
 import { ledger } from "../shell/server.ts";
 
@@ -15,9 +16,22 @@ const ageMsMax = 60_000;
 /** An open window keeps a busy server working for at most about one part in this many. */
 const restFactor = 10;
 
-/** Loads something, and again when the ledger has changed or the answer had gaps or was provisional. */
-export function useLive<Value extends { readonly gaps: readonly string[] }>(
-  load: (signal: AbortSignal) => Promise<Value>,
+interface LiveValue {
+  readonly gaps: readonly string[];
+  readonly behind?: ConversationPage["behind"];
+}
+
+/** True if the answer may lack the last few seconds of running chats. */
+export function isBehind(value: LiveValue | undefined): boolean {
+  return (value?.behind?.changed ?? 0) > 0;
+}
+
+/**
+ * Loads something, and again when the ledger has changed or the answer had gaps, was behind or was provisional. `isPoll` is true for
+ * all loadings but the first.
+ */
+export function useLive<Value extends LiveValue>(
+  load: (signal: AbortSignal, isPoll: boolean) => Promise<Value>,
   inputs: readonly unknown[],
   isProvisional: (value: Value) => boolean = () => false,
 ): Loaded<Value> {
@@ -26,10 +40,14 @@ export function useLive<Value extends { readonly gaps: readonly string[] }>(
       const ageMs = performance.now() - (before?.endedMs ?? 0);
       if (before !== undefined && ageMs < restFactor * before.tookMs) return before;
       const change = await newestChange(signal);
-      const isFinal = before !== undefined && before.value.gaps.length === 0 && !isProvisional(before.value);
+      const isFinal =
+        before !== undefined &&
+        before.value.gaps.length === 0 &&
+        !isBehind(before.value) &&
+        !isProvisional(before.value);
       if (isFinal && before.change === change && ageMs < ageMsMax) return before;
       const startedMs = performance.now();
-      const value = await load(signal);
+      const value = await load(signal, before !== undefined);
       const endedMs = performance.now();
       return { value, change, endedMs, tookMs: Math.min(endedMs - startedMs, ageMsMax / restFactor) };
     },

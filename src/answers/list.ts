@@ -37,7 +37,7 @@ interface ListOptions {
   readonly waitsForAll?: boolean;
 }
 
-/** The waits for the catalog: of a list that the entries can answer quickly, and of any other. */
+/** The waits for the catalog: of a list that the entries can answer quickly while it is being built, and of any other. */
 const shortWaitMs = 200;
 const longWaitMs = 5000;
 const quickLimitMax = 100;
@@ -84,6 +84,7 @@ function rowsFor(call: ListCall, question: Question, waitsForAll: boolean): Prom
     prefix,
     by: "main",
     users: waitsForAll ? undefined : usersOf(question),
+    allowsStale: question.allowStale,
     waitMs: longWaitMs,
     waitToken: token.waitToken,
     // Clients plan the erasure of a user from such a list.

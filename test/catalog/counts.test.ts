@@ -104,7 +104,7 @@ test("fresh rows need no entry, and a backlog hands its token to the next part",
   const view: typeof call.catalog.view = async (reading, { waitToken, ...asked }) =>
     waitToken === "w1"
       ? await call.catalog.view(reading, asked)
-      : { kind: "backlog", waitToken: "w1", examined: 1 };
+      : { kind: "backlog", waitToken: "w1", examined: 1, isLarge: true };
   expect(await count([{ ...call, ledger, catalog: { ...call.catalog, view } }])).toEqual(all);
 });
 

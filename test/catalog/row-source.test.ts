@@ -25,11 +25,11 @@ beforeEach(async () => {
 });
 
 /** Returns a catalog whose first openings end with a backlog. */
-function behindFor(openings: number): CallerCatalog {
+function behindFor(openings: number, isLarge = true): CallerCatalog {
   const view: CallerCatalog["view"] = async (reading, asked) => {
     const count = waits.push([asked.waitMs, asked.waitToken]);
     if (count > openings) return await call.catalog.view(reading, asked);
-    return { kind: "backlog", waitToken: `w${count}`, examined: 7 };
+    return { kind: "backlog", waitToken: `w${count}`, examined: 7, isLarge };
   };
   return { ...call.catalog, view };
 }
@@ -87,4 +87,14 @@ test.each([
   const paged = { ...request, waitToken: "w0", onBacklog: "ask-again", shortcut } as const;
   expect(await openRows(call, behindFor(2), paged)).toMatchObject(each.answer);
   expect(waits.map(([ms, token]) => `${ms} ${token}`)).toEqual(["200 w0", ...each.later]);
+});
+
+test.each(["ask-again", "read-entries"] as const)("a small backlog is waited for: %s", async (onBacklog) => {
+  const shortcut = { waitMs: 200 };
+  const catalog = behindFor(1, false);
+  const opened = await (onBacklog === "ask-again"
+    ? openRows(call, catalog, { ...request, onBacklog, shortcut })
+    : openRows(call, catalog, { ...request, onBacklog, shortcut }));
+  expect(opened).toMatchObject({ kind: "rows", isBehind: false });
+  expect(waits.map(([ms]) => ms)).toEqual([200, 60_000]);
 });

@@ -19,7 +19,7 @@ import type { ListedRow } from "../../src/readers/rows/row.ts";
 import type { CatalogCall } from "./catalog-world.ts";
 import { freshRows, rowsIn, viewOf } from "./fresh-reading.ts";
 
-type Filters = Partial<Pick<ListRequest, "user" | "prefix">>;
+type Filters = Partial<Pick<ListRequest, "user" | "prefix" | "allowStale">>;
 
 function requestOf(filters: Filters): ListRequest {
   return create(ListConversationsRequestSchema, { joinTwins: true, byId: true, ...filters });

@@ -1,8 +1,13 @@
 import { afterAll, describe, expect, test } from "bun:test";
-import { create, toBinary } from "@bufbuild/protobuf";
+import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import type { Page } from "playwright-core";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
-import { CountConversationsResponseSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
+import {
+  CountConversationsResponseSchema,
+  ListConversationsRequestSchema,
+  ListConversationsResponseSchema,
+  RowsBehindSchema,
+} from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
 import { sampleOf, storeSample } from "../recordings/samples.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 import { startServerProcess } from "../support/server-process.ts";
@@ -93,6 +98,28 @@ describe.skipIf(lacksChromium)("the list of conversations (needs Chromium)", () 
     await page.getByRole("link", { name: "All 400+" }).waitFor();
     await page.getByRole("button", { name: "Count all" }).press("Enter");
     await page.getByRole("link", { name: "All 27", exact: true }).waitFor();
+  });
+
+  test("polls for recent rows, says that they are behind, and asks until they are not", async () => {
+    await using tab = await open(`${server.url}/console/conversations?prefix=many/`);
+    const { page } = tab;
+    await hasRows(page, 25);
+    let isBehind = true;
+    await page.route(/ListConversations/, async (route) => {
+      const request = fromBinary(
+        ListConversationsRequestSchema,
+        route.request().postDataBuffer() ?? Buffer.of(),
+      );
+      const answer = fromBinary(ListConversationsResponseSchema, await (await route.fetch()).body());
+      if (request.allowStale && isBehind) answer.behind = create(RowsBehindSchema, { changed: 2 });
+      const body = Buffer.from(toBinary(ListConversationsResponseSchema, answer));
+      await route.fulfill({ contentType: "application/proto", body });
+    });
+    await client.append("notes/1", "facts", "a change");
+    const notice = page.getByText("Running chats may be a few seconds behind");
+    await notice.waitFor();
+    isBehind = false;
+    await notice.waitFor({ state: "detached" });
   });
 
   test("shows other times if the period has nothing, and keeps the period across tabs", async () => {

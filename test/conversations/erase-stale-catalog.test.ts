@@ -32,7 +32,8 @@ test("a trace is found as soon as its pointer is erased", async () => {
     call,
     request,
   ) {
-    if (request.prefix === "otel/shop/") return { kind: "backlog", waitToken: "0", examined: 0 };
+    if (request.prefix === "otel/shop/")
+      return { kind: "backlog", waitToken: "0", examined: 0, isLarge: true };
     return await view.call(this, call, request);
   });
   expect(await client.eraseUser("user-1", { prefix: "otel/shop/" })).toMatchObject({ complete: true });

@@ -330,7 +330,7 @@ test("during the first build only a question about much of the ledger waits", as
   const requests: ViewRequest[] = [];
   call.catalog.view = (_, request) => {
     requests.push(request);
-    return Promise.resolve({ kind: "backlog", waitToken: "w1", examined: 7 });
+    return Promise.resolve({ kind: "backlog", waitToken: "w1", examined: 7, isLarge: true });
   };
   for (const asked of [{}, { prefix: "t/", sort: "tokens" }])
     expect((await pageOf({ ...asked, limit: 2 }, call)).conversations).toHaveLength(2);

@@ -61,7 +61,7 @@ describe("the protos", () => {
   test("have no field after those of 0.5.0 that the client would let that release ignore", () => {
     const lastReleasedField = 22;
     const unmarked = Object.entries<Filter>(listFilters)
-      .filter(([, { ignoredUpTo = "0.4.0" }]) => ignoredUpTo === "0.4.0")
+      .filter(([, { ignoredUpTo = "0.4.0", isHint }]) => ignoredUpTo === "0.4.0" && isHint !== true)
       .filter(([key, { field = key }]) =>
         ListConversationsRequestSchema.fields.some(
           ({ localName, number }) => localName === field && number > lastReleasedField,

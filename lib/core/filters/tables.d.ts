@@ -280,6 +280,13 @@ export declare const conversationFilters: {
         readonly only: readonly ["javascript"];
         readonly default: true;
     };
+    /** For polls: accepts figures of running chats that are a few seconds old. `behind.changed` then counts their contexts. */
+    readonly allowStale: {
+        readonly kind: "flag";
+        readonly help: "for polls: accepts figures of running chats that are a few seconds old; behind then counts them";
+        readonly only: readonly ["http", "javascript", "python"];
+        readonly isHint: true;
+    };
 };
 export declare const conversationOrders: {
     /** The highest first: `changed` (the default), `time` of the last message, `duration`, `tokens` or `cost`. */
@@ -587,6 +594,13 @@ export declare const listFilters: {
         readonly only: readonly ["javascript"];
         readonly default: true;
     };
+    /** For polls: accepts figures of running chats that are a few seconds old. `behind.changed` then counts their contexts. */
+    readonly allowStale: {
+        readonly kind: "flag";
+        readonly help: "for polls: accepts figures of running chats that are a few seconds old; behind then counts them";
+        readonly only: readonly ["http", "javascript", "python"];
+        readonly isHint: true;
+    };
     /** The highest first: `changed` (the default), `time` of the last message, `duration`, `tokens` or `cost`. */
     readonly sort: {
         readonly kind: "text";
@@ -691,5 +705,12 @@ export declare const usageFilters: {
         readonly mcp: {
             readonly help: "Only this application or agent. Empty for all.";
         };
+    };
+    /** For polls: accepts figures of running chats that are a few seconds old. `behind.changed` then counts their contexts. */
+    readonly allowStale: {
+        readonly kind: "flag";
+        readonly help: "for polls: accepts figures of running chats that are a few seconds old; behind then counts them";
+        readonly only: readonly ["http", "javascript", "python"];
+        readonly isHint: true;
     };
 };

@@ -1,6 +1,12 @@
 import { periodForms } from "../period.js";
 const userGuesses = ["user_id", "userId"];
 const zoneGuesses = ["tz", "timezone", "zone"];
+const allowStale = {
+    kind: "flag",
+    help: "for polls: accepts figures of running chats that are a few seconds old; behind then counts them",
+    only: ["http", "javascript", "python"],
+    isHint: true,
+};
 export const conversationFilters = {
     prefix: {
         kind: "text",
@@ -184,6 +190,7 @@ export const conversationFilters = {
         only: ["javascript"],
         default: true,
     },
+    allowStale,
 };
 export const conversationOrders = {
     sort: {
@@ -252,4 +259,5 @@ export const usageFilters = {
         command: { placeholder: "NAME" },
         mcp: { help: "Only this application or agent. Empty for all." },
     },
+    allowStale,
 };

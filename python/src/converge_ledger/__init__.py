@@ -45,6 +45,7 @@ from ._client.new_entry import NewEntry
 from ._client.notice import Notice
 from ._client.prices import Price, PriceList
 from ._client.prove_chain import ChainEvidence
+from ._client.rows_behind import RowsBehind
 from ._client.search import FoundEntry, SearchHit, SearchResult
 from ._client.selection import Selection
 from ._client.senders import Instrumentation, Sender, SenderLack, SenderList
@@ -105,6 +106,7 @@ __all__ = [
     "PriceList",
     "Receipt",
     "Remnant",
+    "RowsBehind",
     "ScoreRange",
     "SearchHit",
     "SearchResult",

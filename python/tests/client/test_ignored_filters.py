@@ -7,9 +7,9 @@ from unittest.mock import AsyncMock
 
 import pytest
 
-from converge_ledger import LedgerError
+from converge_ledger import LedgerError, RowsBehind
 from converge_ledger._client.conversation_counts import count_conversations
-from converge_ledger._client.conversations import _refuse_ignored
+from converge_ledger._client.conversations import _refuse_ignored, list_conversations
 
 
 @pytest.mark.parametrize(
@@ -45,3 +45,16 @@ def test_a_count_asks_for_the_revision_only_with_a_later_filter() -> None:
     assert transport.call.await_count == 1
     with pytest.raises(LedgerError, match="min_turns needs a server newer than"):
         asyncio.run(count_conversations(transport, {"minTurns": 3}))
+
+
+def test_a_poll_works_with_any_server_and_tells_what_is_behind() -> None:
+    transport = AsyncMock()
+    transport.call.return_value = {"behind": {"changed": 3}}
+    gaps: list[str] = []
+
+    async def poll() -> None:
+        assert [each async for each in list_conversations(transport, {"allowStale": True}, 20, gaps.append)] == []
+        assert (await count_conversations(transport, {"allowStale": True})).behind == RowsBehind(3, 0)
+
+    asyncio.run(poll())
+    assert gaps == ["the latest entries of 3 of the contexts are not read yet"]

@@ -23,7 +23,9 @@ import { ChatCounter } from "./chat-counter.ts";
 import { countOtherEntries } from "./other-entries.ts";
 import { type Counts, subsets } from "./subsets.ts";
 
-const catalogWaitMs = 2000;
+/** The waits for the catalog: while it is being built, and otherwise. */
+const shortWaitMs = 2000;
+const longWaitMs = 10_000;
 const ignored = {
   failed: false,
   waiting: false,
@@ -47,9 +49,11 @@ export async function countConversations(
     prefix: list.prefix,
     by: "main",
     users: usersOf(question),
-    waitMs: catalogWaitMs,
+    allowsStale: list.allowStale,
+    waitMs: longWaitMs,
     acceptsOutdated: true,
     onBacklog: "read-entries",
+    shortcut: { waitMs: shortWaitMs },
   });
   const text = question.words && (await TextFilter.open(listCall, question.words));
   const counter = new ChatCounter(listCall, view, text, isQuick);

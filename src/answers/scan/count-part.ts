@@ -27,6 +27,8 @@ export interface PartOptions {
   readonly counter: Counter;
   /** Gets the steps in place of the counter. The request must use no field of entries. */
   readonly observer?: ChatObserver;
+  /** As in `ViewRequest`. */
+  readonly allowsStale?: boolean;
   /** Tells if the counter has no room for more. */
   readonly isFull: () => boolean;
 }

@@ -82,7 +82,7 @@ export class StepCount {
 
   /** A count that has begun to read contexts goes on so. */
   #open(): Promise<RowSource | Backlog> {
-    const { call, slot, request } = this.#part.options;
+    const { call, slot, request, allowsStale } = this.#part.options;
     const { id: prefix, isPrefix } = request.selection.contexts;
     const { unread, waitToken } = this.#from;
     const usesCatalog = isPrefix && !prefix.startsWith(reservedPrefix) && unread === undefined;
@@ -90,6 +90,7 @@ export class StepCount {
       prefix,
       by: "member",
       users: this.#narrowing.users,
+      allowsStale,
       waitMs: catalogWaitMs,
       waitToken,
       acceptsOutdated: true,

@@ -61,6 +61,7 @@ export async function getUsageReport(
 
 class UsageCount {
   readonly #prefix: string;
+  readonly #allowsStale: boolean;
   readonly #breakdown: Breakdown;
   readonly #current: PeriodUsage;
   readonly #previous: PeriodUsage | undefined;
@@ -72,13 +73,15 @@ class UsageCount {
   #place: CountPlace = {};
 
   /** Throws INVALID_ARGUMENT. */
-  constructor({ prefix, user, agent, during, timeZone }: UsageRequest, pricer: Pricer, bytesMax: number) {
+  constructor(request: UsageRequest, pricer: Pricer, bytesMax: number) {
+    const { prefix, user, agent, during, timeZone } = request;
     const nowMs = Date.now();
     const period = during === "" ? allTime : parsePeriod(during, nowMs, timeZone);
     const before = during === "" ? undefined : periodBefore(during, nowMs, timeZone);
     const memory = { bytes: 0, freeRunBytes: exactShare * bytesMax };
     const parts = { prefix, user, agent, pricer, memory };
     this.#prefix = prefix;
+    this.#allowsStale = request.allowStale;
     this.#breakdown = new Breakdown(pricer, timeZone, memory);
     this.#current = new PeriodUsage({ ...parts, period, breakdown: this.#breakdown });
     this.#previous = before && new PeriodUsage({ ...parts, period: before });
@@ -104,6 +107,7 @@ class UsageCount {
         bounds,
         counter: new Counter(request),
         observer,
+        allowsStale: this.#allowsStale,
         isFull,
       });
       const next = await part.run(this.#place);

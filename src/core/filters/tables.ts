@@ -10,6 +10,12 @@ import type { FilterTable, Without } from "./filter.ts";
 
 const userGuesses = ["user_id", "userId"] as const;
 const zoneGuesses = ["tz", "timezone", "zone"] as const;
+const allowStale = {
+  kind: "flag",
+  help: "for polls: accepts figures of running chats that are a few seconds old; behind then counts them",
+  only: ["http", "javascript", "python"],
+  isHint: true,
+} as const;
 
 export const conversationFilters = {
   /** Only the ids that begin with this. */
@@ -212,6 +218,8 @@ export const conversationFilters = {
     only: ["javascript"],
     default: true,
   },
+  /** For polls: accepts figures of running chats that are a few seconds old. `behind.changed` then counts their contexts. */
+  allowStale,
 } as const satisfies FilterTable;
 
 export const conversationOrders = {
@@ -294,4 +302,6 @@ export const usageFilters = {
     command: { placeholder: "NAME" },
     mcp: { help: "Only this application or agent. Empty for all." },
   },
+  /** For polls: accepts figures of running chats that are a few seconds old. `behind.changed` then counts their contexts. */
+  allowStale,
 } as const satisfies FilterTable;

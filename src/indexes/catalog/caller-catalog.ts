@@ -7,8 +7,9 @@
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { rethrowForClient } from "../../record/ledger/store-failure.ts";
 import { orAborted } from "../../system/tasks/or-aborted.ts";
+import { backlogOf, isFarBehind } from "./backlog-size.ts";
 import type { Backlog, CallerCatalog, CatalogView, ViewRequest } from "./catalog-port.ts";
-import type { IdRange } from "../../record/store/catalog-store.ts";
+import { type IdRange, rowFlags } from "../../record/store/catalog-store.ts";
 import type { Snapshot } from "./catalog-writer.ts";
 import type { Catalog } from "./catalog.ts";
 import { CatchUp, type StaleScope } from "./catch-up.ts";
@@ -19,6 +20,7 @@ import type { UpgradeState } from "./manifest.ts";
 import type { RefreshOptions } from "./refresher.ts";
 import type { Rights } from "./rights.ts";
 import { type ListedRow, relativeIdsOf, type Row } from "../../readers/rows/row.ts";
+import { noneBehind } from "./rows-behind.ts";
 import { scopeOfRelatives, scopeOfView } from "./stale-scopes.ts";
 import { findRows, findStored } from "./stored-rows.ts";
 import { finishesSoon, withoutUpgradeMarks } from "./upgrade.ts";
@@ -30,6 +32,7 @@ type Wait = Pick<ViewRequest, "waitMs" | "waitToken">;
 
 const relativesWait: Wait = { waitMs: 5000 };
 const erasureWait: Wait = { waitMs: 5000 };
+const pollWait: Wait = { waitMs: 50 };
 const marksWait: Wait = { waitMs: 50 };
 
 export class GuardedCatalog implements CallerCatalog {
@@ -99,14 +102,18 @@ export class GuardedCatalog implements CallerCatalog {
     const rights = this.#rights;
     const { parts, staleUsers } = this.#catalog;
     const acceptsOutdated = request.acceptsOutdated === true && !this.#isExact;
-    const all = scopeOfView(parts, rights, request);
-    const whole = acceptsOutdated ? withoutUpgradeMarks(all) : all;
+    const marked = scopeOfView(parts, rights, request);
+    const whole = acceptsOutdated ? withoutUpgradeMarks(marked) : marked;
     const scope = request.users
       ? scopeOfUsers({ store: parts.store, staleUsers }, whole, request.users)
       : whole;
-    const snapshot = acceptsOutdated
-      ? await this.#catchUp(call, scope, request)
-      : await this.#afterUpgrade(call, scope, request, () => true);
+    const recent =
+      acceptsOutdated && request.allowsStale ? await this.#recentRows(call, scope, request) : undefined;
+    const snapshot =
+      recent?.snapshot ??
+      (await (acceptsOutdated
+        ? this.#catchUp(call, scope, request)
+        : this.#afterUpgrade(call, scope, request, () => true)));
     if (snapshot === undefined || "kind" in snapshot) return snapshot;
     const { keys } = snapshot;
     if (await this.#splitsConversations(keys, request.prefix)) return undefined;
@@ -117,7 +124,34 @@ export class GuardedCatalog implements CallerCatalog {
       call,
       snapshot,
       prefix === "" && rights.readsAll ? undefined : rights.rangesIn(prefix),
+      recent?.changed,
     );
+  }
+
+  /** Returns undefined if the stored rows cannot stand for the answer: they are far behind, or there are none. */
+  async #recentRows(
+    call: ReadingCall,
+    scope: StaleScope,
+    { prefix, users, waitMs }: ViewRequest,
+  ): Promise<{ snapshot: Snapshot; changed: number } | undefined> {
+    const first = await this.#catchUp(call, scope, pollWait);
+    if (first === undefined || !("kind" in first)) return first && { snapshot: first, changed: 0 };
+    // In a cluster, the feed empties the rows of other nodes' erasures.
+    const snapshot = await this.#catchUp(call, undefined, { waitMs });
+    if (snapshot === undefined || "kind" in snapshot) return undefined;
+    const { parts } = this.#catalog;
+    const { stale, isLarge } = await backlogOf(parts, snapshot, scope).catch(rethrowForClient);
+    const filter = {
+      keys: users?.map((user) => snapshot.keys.user(user)),
+      ranges: this.#rights.rangesIn(prefix),
+      flags: rowFlags.conversation,
+      withLines: false,
+    };
+    if (isLarge || (await findStored(parts.store, filter, 1).catch(rethrowForClient)).length === 0)
+      return undefined;
+    // An owner that the caller may not read counts, but does not tell how many there are.
+    const readable = stale.filter((id) => this.#rights.mayRead(id)).length;
+    return { snapshot, changed: Math.max(readable, Math.min(1, stale.length)) };
   }
 
   async #relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined> {
@@ -231,7 +265,8 @@ export class GuardedCatalog implements CallerCatalog {
     } catch {
       signal?.throwIfAborted();
       if (!late.signal.aborted) return undefined;
-      return { kind: "backlog", waitToken: catchUp.waitToken, examined: catchUp.examined };
+      const isLarge = await isFarBehind(this.#catalog, scope);
+      return { kind: "backlog", waitToken: catchUp.waitToken, examined: catchUp.examined, isLarge };
     } finally {
       cancel();
     }
@@ -251,8 +286,16 @@ export class GuardedCatalog implements CallerCatalog {
     );
   }
 
-  #viewOf(call: ReadingCall, snapshot: Snapshot, ranges: readonly IdRange[] | undefined): View {
+  #viewOf(call: ReadingCall, snapshot: Snapshot, ranges: readonly IdRange[] | undefined, changed = 0): View {
     const { parts, writer } = this.#catalog;
-    return new View({ store: parts.store, writer, snapshot, rights: this.#rights, call, ranges });
+    return new View({
+      store: parts.store,
+      writer,
+      snapshot,
+      rights: this.#rights,
+      call,
+      ranges,
+      behind: { ...noneBehind, changed },
+    });
   }
 }

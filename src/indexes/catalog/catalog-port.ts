@@ -17,6 +17,8 @@ export interface ViewRequest {
   readonly users?: readonly string[] | undefined;
   /** The longest wait for stale rows. */
   readonly waitMs: number;
+  /** True to use the stored rows after a brief wait, unless the backlog is large or there are none. Only with `acceptsOutdated`. */
+  readonly allowsStale?: boolean | undefined;
   /** Of the `Backlog` that the same question got before. Changes that came after its first call are not waited for. */
   readonly waitToken?: string | undefined;
   /** True if the answer tells of `CatalogView.behind`. Otherwise the view waits for the end of an upgrade. */
@@ -30,6 +32,8 @@ export interface Backlog {
   readonly waitToken: string;
   /** The contexts that were read during the wait. */
   readonly examined: number;
+  /** True while the catalog is being built, or after a large import. Otherwise waiting costs less than reading the entries. */
+  readonly isLarge: boolean;
 }
 
 /**

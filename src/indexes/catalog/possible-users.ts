@@ -36,7 +36,7 @@ interface SearchParts {
   readonly port: RowPort;
 }
 
-/** Returns undefined unless the context has the row of a whole conversation. Rejects with StoreError. */
+/** Returns undefined unless the context has the row of a whole conversation, from this revision. Rejects with StoreError. */
 export async function coveredBy(store: CatalogStore, keys: Keys, id: string): Promise<Covered | undefined> {
   const [stored] = await findStored(store, { ids: [id], withLines: false });
   const row = stored && rowOf(stored);

@@ -11,9 +11,16 @@ import type { Backlog, CallerCatalog, CatalogView, ViewQuery, ViewRequest } from
 import { pagesOf } from "./pages.ts";
 import { readRow } from "./read-row.ts";
 
+/** A shorter wait that comes first. If a large backlog is left after it, the entries answer, unless they cannot do so quickly. */
+interface Shortcut {
+  readonly waitMs: number;
+  readonly areEntriesQuick?: () => Promise<boolean>;
+}
+
 /** If stale rows are left after the wait, the entries answer. */
 interface BriefRequest extends ViewRequest {
   readonly onBacklog: "read-entries";
+  readonly shortcut?: Shortcut;
 }
 
 /** For work in the background, which waits until no stale rows are left. */
@@ -26,8 +33,7 @@ interface PatientRequest extends ViewRequest {
 /** For a question with page tokens. It gets the `Backlog`, and its client asks again. */
 interface PagedRequest extends ViewRequest {
   readonly onBacklog: "ask-again";
-  /** A shorter wait that comes first. After it the entries answer, if they can do so quickly. */
-  readonly shortcut?: { readonly waitMs: number; readonly areEntriesQuick: () => Promise<boolean> };
+  readonly shortcut?: Shortcut;
 }
 
 type RowsRequest = BriefRequest | PatientRequest | PagedRequest;
@@ -49,17 +55,26 @@ export async function openRows(
   catalog: CallerCatalog | undefined,
   request: RowsRequest,
 ): Promise<RowSource | Backlog> {
-  const { prefix, by, users, acceptsOutdated, waitMs } = request;
+  const { prefix, by, users, allowsStale, acceptsOutdated, waitMs } = request;
   const open = async (ms: number, earlier?: Backlog): Promise<Opened> => {
     const { waitToken } = earlier ?? request;
-    const opened = await catalog?.view(call, { prefix, by, users, acceptsOutdated, waitMs: ms, waitToken });
+    const opened = await catalog?.view(call, {
+      prefix,
+      by,
+      users,
+      allowsStale,
+      acceptsOutdated,
+      waitMs: ms,
+      waitToken,
+    });
     if (opened?.kind !== "backlog") return opened;
     return { ...opened, examined: opened.examined + (earlier?.examined ?? 0) };
   };
-  const shortcut = request.onBacklog === "ask-again" ? request.shortcut : undefined;
+  const shortcut = request.onBacklog === "wait" ? undefined : request.shortcut;
   let opened = await open(shortcut?.waitMs ?? waitMs);
   if (opened?.kind === "backlog" && shortcut !== undefined) {
-    if (await shortcut.areEntriesQuick()) return new RowSource(call, request, opened);
+    if (opened.isLarge && (await shortcut.areEntriesQuick?.()) !== false)
+      return new RowSource(call, request, opened);
     opened = await open(waitMs, opened);
   }
   while (opened?.kind === "backlog" && request.onBacklog === "wait") {

@@ -61,6 +61,20 @@ test.each([
   expect(await rowsIn(await viewOf(third.call))).toEqual(expected);
 });
 
+test("a question about a user leaves the chats of others stale, and finds the user in them later", async () => {
+  using cluster = new CatalogCluster();
+  const { second, outsider } = await cluster.begin();
+  const idsOf = async (user: string): Promise<string[]> => {
+    const users = [user];
+    return (await rowsIn(await viewOf(outsider.call, { users }), { users })).map(({ id }) => id);
+  };
+  await second.say("other", "user-2");
+  expect(await idsOf("user-3")).toEqual([]);
+  expect(await outsider.rows.marksOf(["other"])).toHaveLength(1);
+  await second.say("other", "user-3");
+  expect(await idsOf("user-3")).toEqual(["other"]);
+});
+
 test("no node marks a context of inert entries, and each finds its first message", async () => {
   using cluster = new CatalogCluster();
   const { second } = await cluster.begin();

@@ -37,6 +37,15 @@ async function expectFresh(url: string): Promise<void> {
   expect(JSON.parse(out)).toMatchObject({ sums: { "step.input_tokens": tokens } });
 }
 
+/** A user's list comes first, so that no other question has brought its rows up to date. */
+async function expectFreshFor(url: string, user: string): Promise<void> {
+  const client = createLedgerClient({ url });
+  await client.conversations({ user: "stranger" });
+  const own = await client.conversations({ user });
+  await expectFresh(url);
+  expect(own).toEqual(await client.conversations({ user, allowStale: true }));
+}
+
 async function play(
   starts: readonly (() => Promise<ServerProcess>)[],
   onErased: (word: string) => void = () => {},
@@ -69,6 +78,7 @@ async function play(
       await Promise.all([server.running.kill(), asked]);
       server.running = held.use(await server.start());
     }
+    await expectFreshFor(anyUrl(), user);
     await Promise.all(servers.map(({ running }) => expectFresh(running.url)));
     if (!erases) continue;
     expect(await cli(anyUrl(), ["erase", "--user", user])).toMatchObject({ code: 0 });

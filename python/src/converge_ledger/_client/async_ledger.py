@@ -385,6 +385,7 @@ class AsyncLedger:
         error: str | None = None,
         text: str | None = None,
         changed_file: str | None = None,
+        allow_stale: bool = False,
         sort: str | None = None,
         by_id: bool = False,
         limit: int | None = 20,
@@ -404,6 +405,7 @@ class AsyncLedger:
             tool: With `model` and the `error` of a usage report, what one step within `during` must have.
             text: One message has all these words and "quoted phrases".
             changed_file: A coding agent changed it, other than by a shell command: an absolute path, or its end.
+            allow_stale: For polls: accepts figures of running chats that are a few seconds old, and tells `on_gap`.
             sort: The highest first: `changed` (the default), `time` of the last message, `duration`, `tokens`, `cost`.
             by_id: Lists in the order of ids, which misses no conversation that grows meanwhile.
             limit: None lists all.
@@ -418,6 +420,7 @@ class AsyncLedger:
             "waiting": bool(waiting),
             "sort": optional_text("sort", sort),
             "byId": bool(by_id),
+            "allowStale": bool(allow_stale),
             "joinTwins": True,
         }
         return list_conversations(self._transport, filters, limit, on_gap)
@@ -438,6 +441,7 @@ class AsyncLedger:
         error: str | None = None,
         text: str | None = None,
         changed_file: str | None = None,
+        allow_stale: bool = False,
     ) -> ConversationCounts:
         """Counts what `conversations` lists, for at most 20 seconds. Raises UNIMPLEMENTED up to 0.4.0."""
         filters = {
@@ -446,6 +450,7 @@ class AsyncLedger:
             **texts_of(agent=agent, tool=tool, model=model, error=error, text=text),
             "changedFiles": [] if changed_file is None else [optional_text("changed_file", changed_file)],
             "joinTwins": True,
+            "allowStale": bool(allow_stale),
         }
         return await count_conversations(self._transport, filters)
 
@@ -461,9 +466,12 @@ class AsyncLedger:
         agent: str | None = None,
         during: str | None = None,
         time_zone: str | None = None,
+        allow_stale: bool = False,
     ) -> UsageReport:
         """Reports the failures, cost and durations of `during`, or of all time. Raises UNIMPLEMENTED up to 0.4.0."""
-        return await get_usage(self._transport, prefix, user=user, agent=agent, during=during, time_zone=time_zone)
+        return await get_usage(
+            self._transport, prefix, user=user, agent=agent, during=during, time_zone=time_zone, allow_stale=allow_stale
+        )
 
     async def prices(self, model: str | None = None) -> PriceList:
         """Returns all own prices, which needs the scope `operate`, or the own and built-in prices of one model."""

@@ -8,6 +8,7 @@ from .._wire.protobuf import Message
 from .._wire.transport import Transport
 from .conversations import refuse_ignored_by_count
 from .decode import decode
+from .rows_behind import RowsBehind
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,6 +31,7 @@ class ConversationCounts:
     gaps: list[str]
     notice: str = ""
     """Why the numbers may not be exact, while the server reads conversations again after an upgrade."""
+    behind: RowsBehind | None = None
 
 
 async def count_conversations(transport: Transport, filters: Message) -> ConversationCounts:

@@ -26,7 +26,7 @@ _READ = _SERVICE + "ReadConversation"
 _PAGE_MAX = 1000
 
 _ADDED_FIELDS = {
-    "0.4.0": "prefix user source sinceNs untilNs timeZone failed byId joinTwins",
+    "0.4.0": "prefix user source sinceNs untilNs timeZone failed byId joinTwins allowStale",
     "0.5.0": "during waiting feedback agent tool model error text changedFiles sort",
 }
 """The last release of each revision of the list, with the fields that are safe to send from that revision on."""
@@ -197,6 +197,8 @@ async def list_conversations(
         request = {**filters, "limit": min(left, _PAGE_MAX), "pageToken": token}
         page = await transport.call(_SERVICE + "ListConversations", request)
         _refuse_ignored(filters, page.get("revision", 0))
+        if on_gap is not None and (changed := page.get("behind", {}).get("changed")):
+            page.setdefault("gaps", []).append(f"the latest entries of {changed} of the contexts are not read yet")
         await gaps.tell(page)
         if not notice and (notice := page.get("behind", {}).get("notice", "")):
             logger.warning("%s", notice)

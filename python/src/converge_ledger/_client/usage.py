@@ -5,9 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime
 
+from .._wire.protobuf import Message
 from .._wire.transport import Transport
 from .arguments import checked_text, optional_text
 from .decode import decode
+from .rows_behind import RowsBehind
 from .spend import Spend
 
 
@@ -91,12 +93,24 @@ class UsageReport:
     users: list[Spender]
     gaps: list[str]
     notices: list[str]
+    behind: RowsBehind | None = None
 
 
 async def get_usage(
-    transport: Transport, prefix: str, *, user: str | None, agent: str | None, during: str | None, time_zone: str | None
+    transport: Transport,
+    prefix: str,
+    *,
+    user: str | None,
+    agent: str | None,
+    during: str | None,
+    time_zone: str | None,
+    allow_stale: bool,
 ) -> UsageReport:
-    request = {"prefix": checked_text("prefix", prefix), "timeZone": optional_text("time_zone", time_zone)}
+    request: Message = {
+        "prefix": checked_text("prefix", prefix),
+        "timeZone": optional_text("time_zone", time_zone),
+        "allowStale": bool(allow_stale),
+    }
     for name, value in {"user": user, "agent": agent, "during": during}.items():
         if value == "":
             raise ValueError(f"{name} is empty: give a value, or leave it out")

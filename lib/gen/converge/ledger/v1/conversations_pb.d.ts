@@ -139,6 +139,13 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
      * @generated from field: repeated string prefixes = 22;
      */
     prefixes: string[];
+    /**
+     * For polls: do not wait for running chats to be read, but accept rows that are a few seconds old. The response then has behind.
+     * Erased text is never returned. Servers up to version 0.5.0 ignore it, and answer exactly.
+     *
+     * @generated from field: bool allow_stale = 23;
+     */
+    allowStale: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.ListConversationsRequest.

@@ -38,6 +38,12 @@ export type GetUsageReportRequest = Message<"converge.ledger.v1.GetUsageReportRe
      * @generated from field: string page_token = 6;
      */
     pageToken: string;
+    /**
+     * As in ListConversationsRequest.
+     *
+     * @generated from field: bool allow_stale = 7;
+     */
+    allowStale: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.GetUsageReportRequest.

@@ -1,0 +1,13 @@
+"""The stored rows that an answer has used although they are not up to date."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True, slots=True)
+class RowsBehind:
+    changed: int
+    """With `allow_stale`: the contexts whose latest entries the answer may lack."""
+    outdated: int
+    """The conversations that wait to be read again after an upgrade."""
