@@ -8,6 +8,7 @@ import { availableParallelism } from "node:os";
 import { CatalogJob } from "../indexes/catalog/catalog-job.ts";
 import { Catalog } from "../indexes/catalog/catalog.ts";
 import type { CatalogReading } from "../indexes/catalog/progress.ts";
+import { startStaleUsersJob } from "../indexes/catalog/stale-users-job.ts";
 import { StoreFeed } from "../indexes/catalog/store-feed.ts";
 import { metricLines } from "../system/exposition.ts";
 import type { Check } from "../api/rpc/health-service.ts";
@@ -47,7 +48,8 @@ export function catalogFeature(server: Foundation): CatalogFeature {
     cpuMs,
     cores: availableParallelism(),
   });
-  const jobs = cluster === undefined ? [job] : [job, cluster];
+  const own = [job, { start: () => startStaleUsersJob(catalog) }];
+  const jobs = cluster === undefined ? own : [...own, cluster];
   const { progress } = job;
   // The job reports a store that fails.
   const refresh = singleFlight(async () => {

@@ -7,6 +7,7 @@ import { splitValue } from "../../src/client/split-value.ts";
 import { shares } from "../../src/core/memory-shares.ts";
 import { EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { ListConversationsRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
+import { startStaleUsersJob } from "../../src/indexes/catalog/stale-users-job.ts";
 import { storedSpans, traceContext, type WrittenSpan } from "../conversations/written-traces.ts";
 import { loadRecording } from "../recordings/recordings.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
@@ -86,6 +87,23 @@ describe("beside other people's running chats", () => {
     await say(world.ledger, "t/b", "again", "b");
     await idsOf("x");
     expect(new Set(world.reads)).toEqual(new Set(["t/b"]));
+  });
+
+  test("the job examines them ahead of the next question, once one has come", async () => {
+    const job = startStaleUsersJob(world.catalog);
+    const readsOfPass = async (): Promise<string[]> => {
+      await world.catalog.writer.follow();
+      world.reads.length = 0;
+      for (let turns = 0; turns < 50; turns += 1) await world.clock.advance(100);
+      return world.reads.splice(0);
+    };
+    expect(await readsOfPass()).toEqual([]);
+    await idsOf("x");
+    await say(world.ledger, "t/b", "again", "b");
+    expect(await readsOfPass()).toContain("t/b");
+    await idsOf("y");
+    expect(world.reads).toEqual([]);
+    await job.stop();
   });
 
   test("an erasure's list waits for all", async () => {

@@ -52,6 +52,8 @@ export class StaleUsers {
   readonly #writer: CatalogWriter;
   readonly #call: ReadingCall;
   #memory: Memory | undefined;
+  #askedMs = -Infinity;
+  #nextQuestion = Promise.withResolvers<void>();
 
   /** `stopped` ends all reads. */
   constructor(parts: CatalogParts, writer: CatalogWriter, stopped: AbortSignal) {
@@ -62,6 +64,17 @@ export class StaleUsers {
     gauge.whenShort(() => {
       this.#memory = undefined;
     });
+  }
+
+  noteQuestion(): void {
+    this.#askedMs = this.#parts.clock.monotonicMs();
+    this.#nextQuestion.resolve();
+    this.#nextQuestion = Promise.withResolvers();
+  }
+
+  /** Waits for a question about a user, unless one has come within the time. */
+  async untilWanted(withinMs: number): Promise<void> {
+    if (this.#parts.clock.monotonicMs() - this.#askedMs > withinMs) await this.#nextQuestion.promise;
   }
 
   /**

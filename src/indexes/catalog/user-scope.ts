@@ -25,6 +25,7 @@ export function scopeOfUsers(
   users: readonly string[],
 ): StaleScope {
   return async function* (keys, signal) {
+    staleUsers.noteQuestion();
     const others: StaleMark[] = [];
     let followed: Promise<void> | undefined;
     for await (const marks of scope(keys, signal)) {
