@@ -12,14 +12,14 @@ import {
 } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
 import { GetUsageReportRequestSchema } from "../../src/gen/converge/ledger/v1/usage_pb.ts";
 import { CatalogJob } from "../../src/indexes/catalog/catalog-job.ts";
-import { decodeManifest } from "../../src/indexes/catalog/manifest.ts";
+import { decodeManifest, firstOfOutdated } from "../../src/indexes/catalog/manifest.ts";
 import { CatalogProgress } from "../../src/indexes/catalog/progress.ts";
 import { anonymous } from "../../src/record/access/caller.ts";
 import { loadRecording } from "../recordings/recordings.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { append } from "../support/ledger-world.ts";
 import { type CatalogCall, type CatalogWorld, catalogWorld } from "./catalog-world.ts";
-import { eraseAll, say, storeTraced } from "./chats.ts";
+import { eraseAll, say, storeTraced, traceIds } from "./chats.ts";
 import { earlierMark, makeEarlier } from "./earlier-catalog.ts";
 import { appendEntries, freshRows, rowsIn, viewOf } from "./fresh-reading.ts";
 
@@ -103,6 +103,18 @@ test("a list does not wait for a step that a crash has ended, and the upgrade do
     false,
     0,
   ]);
+});
+
+test("it ends although a member has inherited the mark of an outdated row", async () => {
+  const { call, catalog, catalogStore } = await upgraded([], { fill: ({ ledger }) => storeTraced(ledger) });
+  await list(call());
+  await catalog.upgrade.step({ signal });
+  await catalog.writer.edit(async ({ keys, version }) => ({
+    marks: [keys.mark(traceIds[0] ?? "", firstOfOutdated, version + 1)],
+  }));
+  let steps = 0;
+  while (steps < 10 && (await catalog.upgrade.step({ signal }))) steps += 1;
+  expect([steps < 10, await catalogStore.countMarks()]).toEqual([true, 0]);
 });
 
 test("a chat that changes is fresh, with its other half", async () => {

@@ -37,6 +37,11 @@ function isUpgradeMark({ last }: StaleMark): boolean {
   return last === 0;
 }
 
+/** The reading of an outdated row may pass its mark on to members. */
+function holdsUpUpgrade(mark: StaleMark): boolean {
+  return isUpgradeMark(mark) || mark.first === firstOfOutdated;
+}
+
 export function withoutUpgradeMarks(scope: StaleScope): StaleScope {
   return async function* (...given) {
     for await (const marks of scope(...given)) yield marks.filter((mark) => !isUpgradeMark(mark));
@@ -138,9 +143,7 @@ export class CatalogUpgrade {
     }
     // A crash, a failure or another server may have left some.
     for await (const marks of markPages(store, [allIds])) {
-      const ids = marks
-        .filter((mark) => isUpgradeMark(mark) || mark.first === firstOfOutdated)
-        .map(({ id }) => id);
+      const ids = marks.filter(holdsUpUpgrade).map(({ id }) => id);
       if (ids.length > 0) return { ids, next: place };
     }
     return { ids: [], next: undefined };
@@ -158,7 +161,7 @@ export class CatalogUpgrade {
       else if (kind === "emptied") unread.set(stored.id, version + 1);
     }
     for (const id of await this.#withoutOwner(keys, rowless)) unread.set(id, version + 1);
-    for (const mark of await store.marksOf(ids)) if (isUpgradeMark(mark)) unread.set(mark.id, mark.first);
+    for (const mark of await store.marksOf(ids)) if (holdsUpUpgrade(mark)) unread.set(mark.id, mark.first);
     return unread;
   }
 
