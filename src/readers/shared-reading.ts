@@ -50,15 +50,17 @@ export async function readLean(port: LedgerPort, id: string, { cutsAtLimit = fal
   const { bytes, entries } = port.options;
   for (let readers = loan.readers ?? newReaders("whole", loan); ;) {
     const { detail, needsTexts } = readers;
+    // After a cut no member is confirmed, so kept readers would give what is erased or withheld.
+    const isLastAttempt = detail === "brief" && readers !== loan.readers;
     try {
       return await readWith(port, id, loan, readers, {
         bytes: detail === "whole" && needsTexts !== true ? Math.min(shares.smallReadBytes, bytes) : bytes,
         entries: Math.max(entries, Math.floor(bytes / entryBytesMin)),
-        cutsAtLimit: cutsAtLimit && detail === "brief",
+        cutsAtLimit: cutsAtLimit && isLastAttempt,
       });
     } catch (error) {
       if (error instanceof OutdatedProgress) readers = newReaders("whole", loan);
-      else if (!isTooLarge(error) || detail === "brief") throw error;
+      else if (!isTooLarge(error) || isLastAttempt) throw error;
       else readers = newReaders(detail === "whole" ? "lossless" : "brief", loan);
       if (!port.hasTurn) port.release();
     }

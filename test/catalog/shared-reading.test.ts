@@ -4,7 +4,9 @@ import { afterEach, expect, test } from "bun:test";
 import { ampleMemoryBytes, divideMemory, shares } from "../../src/core/memory-shares.ts";
 import { largeReads } from "../../src/readers/large-reads.ts";
 import { LedgerPort } from "../../src/readers/ledger-port.ts";
-import { readLean, readWhole } from "../../src/readers/shared-reading.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
+import { ReadProgress } from "../../src/readers/read-progress.ts";
+import { abridgersOf, readLean, readWhole } from "../../src/readers/shared-reading.ts";
 import { contextsOfChat, conversationIdOf, type LongChat, saidIn } from "../conversations/long-chat.ts";
 import { append } from "../support/ledger-world.ts";
 import { type CatalogCall, type CatalogWorld, catalogWorld } from "./catalog-world.ts";
@@ -67,6 +69,24 @@ test("a tenant goes on with the kept readers, and neither sees nor spoils a memb
   await expect(whole(world.call("other/*"), longId)).rejects.toHaveProperty("code", "PERMISSION_DENIED");
   expect(await decodedBy(() => whole(world.call(), longId))).toBe(0);
   expect(await shown(world.call(), longId)).toEqual(await shownAfresh(world.call(), longId));
+});
+
+test("a reading that is cut takes no member from kept readers without confirming it", async () => {
+  const world = catalogWorld();
+  await storeEntries(world.ledger, longContexts);
+  const progress = new ReadProgress(abridgersOf.brief());
+  {
+    using port = new LedgerPort(world.call());
+    using loan = await port.borrow(longId);
+    await readConversation(port.reads(longId, { progress }), longId);
+    loan.keep({ detail: "brief", progress }, "shown");
+  }
+  Object.assign(shares, { conversationBytes: progress.kept.bytes });
+  await append(world.ledger, traceIds[0] ?? "", { payload: "past the limit" });
+  using port = new LedgerPort(world.call("otel/garden/*", ...traceIds.slice(0, -1)));
+  const { conversation } = await readLean(port, longId, { cutsAtLimit: true });
+  const said = JSON.stringify(conversation?.messages.flatMap(({ parts }) => parts));
+  expect([said.includes("bed 10"), said.includes("bed 11")]).toEqual([true, false]);
 });
 
 test("both halves of a stored and traced chat are kept", async () => {
