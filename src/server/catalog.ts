@@ -79,6 +79,7 @@ function catalogOf(server: Foundation): Catalog {
     feed: new StoreFeed({ ...source, readableSizeOf }),
     ledger,
     ...cluster?.parts,
+    onDamage: (listener: () => void) => local.onDamage(listener),
     wipe: () => storage.store.wipe(),
     generation: config.indexGeneration,
     lanes: cluster === undefined && postgres === undefined ? 1 : remoteLanes,

@@ -57,6 +57,7 @@ export function catalogWorld(
           }),
         list: (range) => ledger.list(range),
       },
+      onDamage: (listener) => ledger.onDamage(listener),
       generation: 0,
       lanes: 1,
       clock,

@@ -2,12 +2,14 @@
 
 import { afterEach, expect, test } from "bun:test";
 import { ampleMemoryBytes, divideMemory, shares } from "../../src/core/memory-shares.ts";
+import { sampleEntries } from "../../src/readers/conversation.ts";
 import { largeReads } from "../../src/readers/large-reads.ts";
 import { LedgerPort } from "../../src/readers/ledger-port.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
 import { ReadProgress } from "../../src/readers/read-progress.ts";
 import { abridgersOf, readLean, readWhole } from "../../src/readers/shared-reading.ts";
 import { contextsOfChat, conversationIdOf, type LongChat, saidIn } from "../conversations/long-chat.ts";
+import { changePayload, damageOf } from "../erasure/erasing.ts";
 import { append } from "../support/ledger-world.ts";
 import { type CatalogCall, type CatalogWorld, catalogWorld } from "./catalog-world.ts";
 import { eraseAll, say } from "./chats.ts";
@@ -181,6 +183,19 @@ test("an erasure drops the readers of its chat, also on loan, and no others", as
     false,
     true,
   ]);
+});
+
+test("a text that was read before its damage was found is not shown afterwards", async () => {
+  const world = catalogWorld();
+  for (const said of [text, ...Array<string>(sampleEntries).fill("more"), "tulip", "last"])
+    await say(world.ledger, "chat", said);
+  changePayload(world.store, "tulip", "julip");
+  await shown(world.call(), "chat");
+  expect(await damageOf(world.ledger, "chat")).not.toEqual([]);
+  expect(await shown(world.call(), "chat")).toBe("ENTRY_DAMAGED");
+  world.store.editPage = (page) => page;
+  expect(await damageOf(world.ledger, "chat")).toEqual([]);
+  expect(await shown(world.call(), "chat")).toEqual(await shownAfresh(world.call(), "chat"));
 });
 
 test("a page that was read before an erasure does not get into kept readers", async () => {

@@ -36,6 +36,8 @@ export interface CatalogParts {
   readonly ledger: Pick<LedgerApi, "get" | "list">;
   /** True while the catalog must be neither read nor written, although its store is usable. */
   readonly isPaused?: () => boolean;
+  /** As `Ledger.onDamage`. */
+  readonly onDamage?: (listener: () => void) => unknown;
   /** As `Store.wipe`. */
   readonly wipe?: () => Promise<void>;
   /** The operator changes it to have the catalog built again. */

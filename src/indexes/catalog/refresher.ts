@@ -52,6 +52,7 @@ export class Refresher {
     this.readers = readers;
     stopped.addEventListener("abort", () => readers.clear());
     gauge.whenShort(() => readers.clear());
+    parts.onDamage?.(() => readers.clear());
     this.#call = {
       ledger: parts.ledger,
       readers,

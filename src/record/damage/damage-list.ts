@@ -89,7 +89,7 @@ export class DamageList {
     return [...this.#troubles.keys()].filter((contextId) => contextId !== undefined);
   }
 
-  /** Calls `listener` when damage was found that was not known, until the returned function is called. */
+  /** Calls `listener` when damage was found that was not known, and after `reload`, until the returned function is called. */
   onFound(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -111,6 +111,7 @@ export class DamageList {
     for (const { log, sequence, damaged } of this.#unsaved.values())
       if (damaged) this.#add(log, sequence);
       else this.#remove(log, sequence);
+    this.#tell();
   }
 
   /** Returns the first damaged sequence, `after` exclusive, `through` inclusive. Costs nothing while nothing is damaged. */

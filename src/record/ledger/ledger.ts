@@ -347,6 +347,11 @@ export class Ledger implements LedgerApi {
     return this.inside.watches.onChange(listener);
   }
 
+  /** Calls `listener` when entries that were read earlier may have been damaged, whichever server on the store has found it. */
+  onDamage(listener: () => void): () => void {
+    return this.inside.damage.onFound(listener);
+  }
+
   changedContexts(range: ChangedRange): Promise<ChangeReport> {
     return reportChanges(this.inside, range);
   }

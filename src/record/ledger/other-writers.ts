@@ -32,7 +32,7 @@ export function followOthers(ledger: LedgerInside, waits: SequenceWaits): StoreN
       for (const state of contextId === undefined ? [...watches.contexts()] : [contexts.peek(contextId)])
         if (state !== undefined) watches.advanced(state, []);
     },
-    damageChanged: () => damage.reload().then(() => cache.forget(undefined)),
+    damageChanged: () => damage.reload(),
     reconnected() {
       cache.forget(undefined);
       proofs.trees.forget();
