@@ -243,6 +243,9 @@ export class GuardedCatalog implements CallerCatalog {
     if (upgrade === undefined) return first;
     if (!isWorthWaiting(upgrade)) return undefined;
     const second = await this.#catchUp(call, scope, { waitMs }, (work) => this.#catalog.upgrade.finish(work));
+    // Few of the rows that are left have marks.
+    if (second !== undefined && "kind" in second && !finishesSoon(upgrade))
+      return { ...second, isLarge: true };
     return isUpgrading(second) === undefined ? second : undefined;
   }
 
@@ -259,8 +262,12 @@ export class GuardedCatalog implements CallerCatalog {
     const late = new AbortController();
     const cancel = parts.clock.after(waitMs, () => late.abort());
     const ended = signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]);
+    // An upgrade reads the chats of all tenants.
+    const onRead = (id: string): void => {
+      if (this.#rights.mayRead(id)) catchUp.examined += 1;
+    };
     try {
-      if (prepare) await orAborted(prepare({ signal: ended, onRead: () => (catchUp.examined += 1) }), ended);
+      if (prepare) await orAborted(prepare({ signal: ended, onRead }), ended);
       return await orAborted(catchUp.run(scope, ended), ended);
     } catch {
       signal?.throwIfAborted();
