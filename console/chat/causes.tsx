@@ -1,6 +1,6 @@
 /**
- * Finds the rows that led to a message. The page infers the links between its messages, because one entry may hold many. The server
- * adds the causes that authors have named, and those outside the page.
+ * Finds the rows that led to a message. The view has the links between its messages, because one entry may hold many. A walk adds
+ * the causes that authors have named, and those outside the page.
  *
  * @module
  */
@@ -8,20 +8,19 @@
 import type { JSX } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { WhyResult } from "../../src/client/why.ts";
-import { ConversationLinks } from "../../src/answers/causes/links.ts";
-import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { partsOf, type Row, traceOf } from "../context/rows.ts";
+import type { Row } from "../context/rows.ts";
 import type { TranscriptState } from "../context/transcript.ts";
 import { counted } from "../shell/format.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Text } from "../shell/parts.tsx";
 import { whyLink } from "../shell/router.ts";
-import { ledger } from "../shell/server.ts";
-import { type MessagePlace, placeOfRow } from "./message-place.ts";
+import { ledger, readView } from "../shell/server.ts";
+import { keyOfPlace, type MessagePlace, placeOfRow } from "./message-place.ts";
 
 export interface Causes {
   readonly asked: Row | undefined;
   readonly ask: (row: Row | undefined) => void;
+  readonly isLoading: boolean;
   /** In the order of the conversation. */
   readonly rows: ReadonlySet<Row>;
   /** The number of causes in other contexts. */
@@ -32,56 +31,52 @@ export interface Causes {
 export function useCauses(contextId: string, state: TranscriptState, all: readonly Row[]): Causes {
   const [askedKey, setAskedKey] = useState<string>();
   const asked = useMemo(() => all.find(({ key }) => key === askedKey), [all, askedKey]);
+  const place = asked && placeOfRow(asked, contextId);
   const { value: walk, problem } = useLoaded<WhyResult | undefined>(
-    async (signal) => asked && (await ledger.why(placeOfRow(asked, contextId), { inferred: true, signal })),
+    async (signal) => place && (await ledger.why(place, { inferred: true, signal })),
     [askedKey],
   );
+  const inferred = useLoaded(
+    async (signal) => {
+      if (place === undefined) return [];
+      const question = {
+        source: state.source,
+        afterSequence: state.after,
+        causesOf: { ...place, contextId: place.context },
+      };
+      const { causes } = await readView(contextId, question, signal);
+      return causes.map(({ contextId: context, sequence, index = 0 }) =>
+        keyOfPlace({ context, sequence, index }),
+      );
+    },
+    [askedKey],
+  );
+  const failure = problem ?? inferred.problem;
+  const isLoading = (!walk && !problem) || (!inferred.value && !inferred.problem);
   const linked = walk?.entries ?? [];
-  const heldEntries = (context: string): ReadonlyMap<bigint, Entry> | undefined =>
-    state.traced?.entries.get(context) ?? (context === contextId ? state.entries : undefined);
   const rows = useMemo(() => {
-    if (asked === undefined) return new Set<Row>();
-    const isInferred = inferredTest(asked, contextId, state);
+    if (asked === undefined || isLoading) return new Set<Row>();
+    const places = new Set(inferred.value);
     const named = new Set(
       linked
         .flatMap(({ links }) => links.flatMap((at) => linked[at] ?? []))
-        .map(({ context, sequence }) => heldEntries(context)?.get(sequence)),
+        .map(({ context, sequence }) => `${context}@${sequence}`),
     );
-    return new Set(
-      all.filter(
-        (row) => row !== asked && (isInferred(row) || row.entries.some((entry) => named.has(entry))),
-      ),
-    );
-  }, [asked, walk]);
+    const isCause = (row: Row): boolean =>
+      places.has(keyOfPlace(placeOfRow(row, contextId))) ||
+      row.sources.some(({ trace, sequence }) => named.has(`${trace || contextId}@${sequence}`));
+    return new Set(all.filter((row) => row !== asked && isCause(row)));
+  }, [asked, walk, inferred.value, isLoading]);
+  const isHere = (context: string): boolean =>
+    context === contextId || (state.hasTraces && state.members.some((each) => each.contextId === context));
   return {
     asked,
     ask: (row) => setAskedKey(row?.key),
+    isLoading,
     rows,
-    elsewhere: linked.filter(({ context }) => heldEntries(context) === undefined).length,
-    gaps: problem === undefined ? (walk?.gaps ?? []) : [problem],
+    elsewhere: linked.filter(({ context }) => !isHere(context)).length,
+    gaps: failure === undefined ? (walk?.gaps ?? []) : [failure],
   };
-}
-
-function inferredTest(
-  asked: Row,
-  contextId: string,
-  { conversation, traced }: TranscriptState,
-): (row: Row) => boolean {
-  const links = new ConversationLinks({
-    members: traced?.members ?? [],
-    messages: conversation.messages.map((each) => ({ ...each, contextId: traceOf(each) || contextId })),
-    ...(traced?.spans && { spans: traced.spans }),
-  });
-  const own = new Set(asked.turn?.parts);
-  const starts = links.messages.filter(({ parts }) => parts.some((part) => own.has(part)));
-  const reached = new Set(starts.flatMap(({ causes }) => causes));
-  for (const node of reached) for (const cause of node.causes) reached.add(cause);
-  const causing = new Set(
-    links.messages
-      .filter((node) => [node, ...node.wordings].some((wording) => reached.has(wording)))
-      .flatMap(({ parts }) => parts),
-  );
-  return (row) => partsOf(row).some((part) => causing.has(part));
 }
 
 interface LineProps {
@@ -90,8 +85,18 @@ interface LineProps {
   readonly reveal: (row: Row) => void;
 }
 
-export function CausesLine({ of: { rows, elsewhere, gaps }, place, reveal }: LineProps): JSX.Element {
+export function CausesLine({
+  of: { isLoading, rows, elsewhere, gaps },
+  place,
+  reveal,
+}: LineProps): JSX.Element {
   const [first] = rows;
+  if (isLoading)
+    return (
+      <p class="causes-line heading" role="status">
+        Looking for causes…
+      </p>
+    );
   return (
     <p class="causes-line heading" role="status">
       {first

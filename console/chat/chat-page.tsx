@@ -14,20 +14,22 @@ import { alarm } from "../proof/trusted-key.tsx";
 import { Badge, Heading, type Parent, Problem, Text } from "../shell/parts.tsx";
 import { ConversationView } from "./conversation-view.tsx";
 import { Facts, NextFailure } from "./facts.tsx";
-import { MemberLinks, useMembers } from "./member-links.tsx";
+import { MemberLinks } from "./member-links.tsx";
 import { Menus } from "./menus.tsx";
 import { Neighbours } from "./neighbours.tsx";
 import { Omissions } from "./omissions.tsx";
 import { useActivity } from "./use-activity.ts";
 import { useCopy } from "../shell/use-copy.tsx";
 import { useFeedback } from "./use-feedback.ts";
-import { useFigures } from "./use-figures.ts";
+import { useSummary } from "./use-summary.ts";
 
 /** Children are notices about the context. */
 interface Props extends Parent {
   readonly tools: ToolProps;
   /** Undefined while it is read, as after each jump. */
   readonly transcript: TranscriptState | undefined;
+  /** Of the entry that the address names. */
+  readonly payload: Uint8Array | undefined;
   readonly isTraced: boolean;
   readonly reading: Reading;
   readonly isReading: boolean;
@@ -37,6 +39,7 @@ interface Props extends Parent {
 export function ChatPage({
   tools,
   transcript,
+  payload,
   isTraced,
   reading,
   isReading,
@@ -45,12 +48,13 @@ export function ChatPage({
 }: Props): JSX.Element {
   const { wanted, open } = tools;
   const { contextId } = wanted;
-  const members = useMembers(contextId, transcript);
-  const id = members.value?.mainId ?? contextId;
-  const figures = useFigures(id, transcript);
-  const summary = figures.value?.summary;
+  // The head of the page stays while a jump is read.
+  const newest = useRef(transcript);
+  const known = (newest.current = transcript ?? newest.current);
+  const id = known?.id ?? contextId;
+  const { value: summary, problem: summaryProblem } = useSummary(id, known);
   const feedbacks = useFeedback(id, transcript);
-  const { isRunning, hasGrown } = useActivity(transcript?.conversation.messages);
+  const { isRunning, hasGrown } = useActivity(transcript?.messages);
   const waitsFor = summary?.waitsFor ?? "";
   const [copy, copied] = useCopy();
   const [isFinding, setFinding] = useState(false);
@@ -70,7 +74,14 @@ export function ChatPage({
             {transcript && <NextFailure of={transcript} wanted={wanted} />}
           </span>
           <Neighbours id={id} />
-          <Menus id={id} tools={tools} isTraced={isTraced} copy={copy} onFind={() => setFinding(true)} />
+          <Menus
+            id={id}
+            tools={tools}
+            isTraced={isTraced}
+            traceId={known?.members.find(({ role }) => role === "trace")?.contextId}
+            copy={copy}
+            onFind={() => setFinding(true)}
+          />
         </Heading>
         {(isFinding || isFiltered) && (
           <FindBar tools={tools} isTraced={isTraced} takesFocus={isFinding} onClose={endFinding} />
@@ -78,7 +89,7 @@ export function ChatPage({
         {copied}
         <Problem text={alarm.value} />
       </div>
-      <Facts summary={summary} users={transcript?.conversation.users ?? []} />
+      <Facts summary={summary} users={transcript?.users ?? []} />
       <div class="chat-links remark">
         <span>
           <Text of={id} />{" "}
@@ -91,9 +102,9 @@ export function ChatPage({
             Copy
           </button>
         </span>
-        {!transcript?.traced && <MemberLinks contextId={contextId} of={members} />}
+        {known && !known.hasTraces && <MemberLinks contextId={contextId} of={known} />}
       </div>
-      <Problem text={problem || figures.problem} />
+      <Problem text={problem || summaryProblem} />
       {problem && (
         <p>
           <button type="button" onClick={() => open({})}>
@@ -115,7 +126,8 @@ export function ChatPage({
           reading={reading}
           isReading={isReading}
           isRunning={hasGrown || (isRunning && waitsFor === "")}
-          figures={figures.value}
+          payload={payload}
+          waitsFor={waitsFor}
           feedbacks={feedbacks}
         />
       )}
@@ -123,9 +135,9 @@ export function ChatPage({
   );
 }
 
-/** The title until the server has answered. */
+/** The title of a conversation without a summary. */
 function firstQuestionOf(transcript: TranscriptState | undefined): string {
-  const part = transcript?.conversation.messages.find(({ role }) => role === "user")?.parts[0];
+  const part = transcript?.messages.find(({ role }) => role === "user")?.parts[0];
   return part?.kind === "text" ? shortened(part.text).trim() : "";
 }
 

@@ -6,18 +6,25 @@
 
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import type { ViewMessage } from "../../src/answers/transcript/view-items.ts";
 import { isFailure } from "../../src/readers/turns.ts";
 import { shortened } from "../../src/core/json-view.ts";
-import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { type Place, placeOf } from "../context/place.ts";
-import { entriesIn, entriesOf, partsOf, type Row, rowFilter, rowsOf, traceOf } from "../context/rows.ts";
+import {
+  ownSequencesOf,
+  partsOf,
+  type Row,
+  rowFilter,
+  rowsOf,
+  sequencesOf,
+  traceOf,
+} from "../context/rows.ts";
 import type { Reading } from "../context/scrolling.ts";
 import { linkTo } from "../context/tools.tsx";
 import type { TranscriptState } from "../context/transcript.ts";
 import type { Wanted } from "../context/use-feed.ts";
 import { OfAgent } from "../conversation/messages.tsx";
 import { Fold } from "../payload/bounded.tsx";
-import { useProofs } from "../proof/proofs.tsx";
 import { Problem, Text } from "../shell/parts.tsx";
 import { contextLink, parameter } from "../shell/router.ts";
 import { CausesLine, useCauses } from "./causes.tsx";
@@ -30,7 +37,7 @@ import { EntrySource, MemberSource } from "./message-source.tsx";
 import { OtherEntries } from "./other-entries.tsx";
 import { callStatesOf } from "./tools/call-states.ts";
 import type { Feedbacks } from "./use-feedback.ts";
-import type { Figures } from "./use-figures.ts";
+import { useSourceProofs } from "./use-source-proofs.ts";
 import { useWindow } from "./use-window.ts";
 
 interface Props {
@@ -40,16 +47,19 @@ interface Props {
   /** True if the reader is away from the end, or busy with a message. */
   readonly isReading: boolean;
   readonly isRunning: boolean;
-  readonly figures: Figures | undefined;
+  /** Of the entry that the address names. */
+  readonly payload: Uint8Array | undefined;
+  /** As in the summary. */
+  readonly waitsFor: string;
   readonly feedbacks: Feedbacks;
 }
 
 export function ConversationView(props: Props): JSX.Element {
-  const { wanted, state, reading, isReading, isRunning, figures, feedbacks } = props;
+  const { wanted, state, reading, isReading, isRunning, waitsFor, feedbacks } = props;
   const { contextId, key, search } = wanted;
   const all = useMemo(() => rowsOf(state), [state]);
-  const rows = useMemo(() => (key + search === "" ? all : all.filter(rowFilter(wanted))), [all]);
-  const [place] = useState(() => openingPlaceOf(rows, wanted, state));
+  const rows = useMemo(() => (key + search === "" ? all : all.filter(rowFilter(wanted, state))), [all]);
+  const [place] = useState(() => openingPlaceOf(rows, props));
   const window = useWindow(rows, place?.row, reading, isRunning);
   const { shown, markedKey } = window;
   useEffect(
@@ -57,8 +67,7 @@ export function ConversationView(props: Props): JSX.Element {
     [],
   );
   const why = useCauses(contextId, state, all);
-  const waitsFor = figures?.summary?.waitsFor ?? "";
-  const callStates = useMemo(() => callStatesOf(state.conversation.messages, waitsFor), [state, waitsFor]);
+  const callStates = useMemo(() => callStatesOf(state.messages, waitsFor), [state, waitsFor]);
 
   const keyOf = (row: Row): string => keyOfPlace(placeOfRow(row, contextId));
   const feedbackByPlace = useMemo(() => {
@@ -68,16 +77,16 @@ export function ConversationView(props: Props): JSX.Element {
     );
   }, [all, feedbacks.all]);
 
-  const isOwn = (entry: Entry): boolean => !state.traced || state.entries.get(entry.sequence) === entry;
-  const proofOf = useProofs(
-    contextId,
-    useMemo(() => [...new Set(shown.flatMap(({ entries }) => entries.filter(isOwn)))], [shown]),
+  const proofOf = useSourceProofs(contextId, shown.flatMap(ownSequencesOf), state.others.entries);
+  const traced = useMemo(
+    () => new Set(state.members.filter(({ isTraced }) => isTraced).map((member) => member.contextId)),
+    [state.members],
   );
-  const source = (entries: readonly Entry[], inTrace = ""): JSX.Element =>
+  const source = (sequences: readonly bigint[], inTrace = ""): JSX.Element =>
     inTrace === "" ? (
-      <EntrySource contextId={contextId} entries={entries} proofOf={proofOf} />
+      <EntrySource contextId={contextId} sequences={sequences} proofOf={proofOf} />
     ) : (
-      <MemberSource contextId={inTrace} entries={entries} />
+      <MemberSource contextId={inTrace} sequences={sequences} isTraced={traced.has(inTrace)} />
     );
 
   const drawnRow = (row: Row): JSX.Element => {
@@ -94,7 +103,7 @@ export function ConversationView(props: Props): JSX.Element {
           tabIndex={isMarked ? -1 : undefined}
         >
           <OtherEntries entries={entries} />
-          <div class="message-head">{source(entries)}</div>
+          <div class="message-head">{source(ownSequencesOf(row))}</div>
         </div>
       );
     return (
@@ -105,8 +114,8 @@ export function ConversationView(props: Props): JSX.Element {
         isCause={isCause}
         opensCalls={isMarked || search !== ""}
         callStates={callStates}
-        spend={figures?.spends.get(keyOf(row))}
-        source={(message) => source(entriesOf(message, state), traceOf(message))}
+        spend={(turn.message as ViewMessage).spend}
+        source={(message) => source(sequencesOf(message), traceOf(message))}
         why={{ isAsked, toggle: () => why.ask(isAsked ? undefined : row) }}
         feedback={{
           given: feedbackByPlace.get(keyOf(row)) ?? [],
@@ -122,7 +131,7 @@ export function ConversationView(props: Props): JSX.Element {
     why.rows.has(row) ||
     feedbackByPlace.has(keyOf(row)) ||
     partsOf(row).some(isFailure) ||
-    row.entries.some((entry) => isOwn(entry) && proofOf(entry).kind === "does not match");
+    ownSequencesOf(row).some((sequence) => proofOf(sequence).kind === "does not match");
   const groups = groupsOf(shown);
   const drawnGroup = (group: readonly Row[], index: number): JSX.Element => {
     const [first] = group;
@@ -178,12 +187,11 @@ export function ConversationView(props: Props): JSX.Element {
 }
 
 /** Returns undefined for the top. */
-function openingPlaceOf(
-  rows: readonly Row[],
-  { at, trace }: Wanted,
-  state: TranscriptState,
-): Place | undefined {
-  if (at !== undefined) return placeOf(rows, at, entriesIn(state, trace), parameter("words"));
+function openingPlaceOf(rows: readonly Row[], { wanted, state, payload }: Props): Place | undefined {
+  const { contextId, at, trace } = wanted;
+  const isOwn = trace === contextId && state.source !== "otel";
+  if (at !== undefined)
+    return placeOf(rows, { trace: isOwn ? "" : trace, sequence: at, payload }, parameter("words"));
   const row = rows.find(({ turn }) => trace !== "" && turn && traceOf(turn.message) === trace);
   return row && { row, isExact: true };
 }

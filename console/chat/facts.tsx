@@ -76,11 +76,11 @@ export function NextFailure(props: {
   readonly of: TranscriptState;
   readonly wanted: Wanted;
 }): JSX.Element | undefined {
-  const { conversation, traced } = props.of;
+  const { messages, hasTraces } = props.of;
   const { contextId, at = 0n, trace } = props.wanted;
   const failed = useMemo(
-    () => conversation.messages.flatMap((message) => message.parts.filter(isFailure).map(() => message)),
-    [conversation],
+    () => messages.flatMap((message) => message.parts.filter(isFailure).map(() => message)),
+    [messages],
   );
   const passed = failed.findLastIndex((message) => traceOf(message) === trace && message.sequence <= at);
   const next = failed[(passed + 1) % failed.length];
@@ -88,7 +88,10 @@ export function NextFailure(props: {
     next && (
       <a
         class="badge bad"
-        href={contextLink(contextId, next.sequence, { trace: traceOf(next), view: traced && "conversation" })}
+        href={contextLink(contextId, next.sequence, {
+          trace: traceOf(next),
+          view: hasTraces ? "conversation" : undefined,
+        })}
         title="Go to the next failure"
       >
         {count(failed.length)} failed

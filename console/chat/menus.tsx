@@ -9,7 +9,6 @@ import { useState } from "preact/hooks";
 import { transcriptText } from "../../src/readers/transcript-text.ts";
 import { findTraces } from "../context/find-traces.ts";
 import { Export, linkTo, type ToolProps } from "../context/tools.tsx";
-import { ConversationEvidence } from "../proof/conversation-evidence.tsx";
 import { TrustedKey } from "../proof/trusted-key.tsx";
 import { lazy } from "../shell/lazy.tsx";
 import { useLoaded } from "../shell/loading.ts";
@@ -27,10 +26,15 @@ interface Props {
   readonly id: string;
   readonly tools: ToolProps;
   readonly isTraced: boolean;
+  /** Of one of its traces. */
+  readonly traceId: string | undefined;
   readonly copy: Copy;
   readonly onFind: () => void;
 }
 
+const ConversationEvidence = lazy(
+  async () => (await import("../proof/conversation-evidence.tsx")).ConversationEvidence,
+);
 const ErasureForm = lazy(async () => (await import("../person/erasure-form.tsx")).ErasureForm);
 
 const dialogTitles = {
@@ -42,7 +46,7 @@ const dialogTitles = {
 
 type DialogName = keyof typeof dialogTitles;
 
-export function Menus({ id, tools: { wanted, state }, isTraced, copy, onFind }: Props): JSX.Element {
+export function Menus({ id, tools: { wanted, state }, isTraced, traceId, copy, onFind }: Props): JSX.Element {
   const { contextId } = wanted;
   // A dialog keeps its id: that of the page may change when an erasure parts the halves of a chat.
   const [dialog, setDialog] = useState<{ name: DialogName; id: string }>();
@@ -72,7 +76,7 @@ export function Menus({ id, tools: { wanted, state }, isTraced, copy, onFind }: 
         {isTraced && tracePrefixOf(contextId) !== undefined && (
           <a href={contextLink(contextId)}>Show as trace</a>
         )}
-        <TraceListLink contextId={contextId} entries={state.entries} />
+        <TraceListLink contextId={contextId} traceId={traceId} />
         <a href={linkTo({ ...wanted, view: "table" })}>Show as table</a>
         <button type="button" onClick={() => (showsNumbers.value = !showsNumbers.value)}>
           {showsNumbers.value ? "Hide" : "Show"} entry numbers

@@ -6,22 +6,24 @@
 
 import type { JSX } from "preact";
 import type { Caveat } from "../../src/readers/caveat.ts";
-import type { Traced, TranscriptState } from "../context/transcript.ts";
+import type { TranscriptState } from "../context/transcript.ts";
 import { count, counted } from "../shell/format.ts";
 
-export function Omissions({
-  of: { conversation, after, erasing, traced },
-}: {
+interface Props {
   readonly of: TranscriptState;
-}): JSX.Element | null {
-  const { unreadable, lacksBeginning, caveats } = conversation;
-  if (traced) return <TraceOmissions of={traced} conversation={conversation} />;
+}
+
+export function Omissions({ of }: Props): JSX.Element | null {
+  const { after, others, unreadable, firstUnreadable, lacksBeginning, caveats } = of;
+  const { erasing } = others;
+  if (of.hasTraces) return <TraceOmissions of={of} />;
   const sentences = [
     after > 0n
       ? `This conversation is too large for the page: the messages are those from entry ${count(after + 1n)} on.`
       : lacksBeginning && "The beginning of this conversation is no longer stored.",
-    unreadable.length > 0 &&
-      `${counted(unreadable.length, "entry", "entries")} could not be read, the first being entry ${unreadable[0]}: encrypted, or in an unknown format.`,
+    unreadable > 0 &&
+      `${counted(unreadable, "entry", "entries")} could not be read, the first being entry ${firstUnreadable}: encrypted, or in an unknown format.`,
+    others.isCut && "Some older entries that hold no message are left out.",
     erasing > 0 && `An erasure of ${counted(erasing, "entry", "entries")} is under way.`,
     ...caveats.map(caveatSentence),
   ].filter(Boolean);
@@ -34,12 +36,8 @@ function caveatSentence({ text }: Caveat): string {
   return `Incomplete: ${text}.`;
 }
 
-function TraceOmissions({
-  of: { members },
-  conversation: { erased, caveats },
-}: { readonly of: Traced } & Pick<TranscriptState, "conversation">): JSX.Element | null {
+function TraceOmissions({ of: { members, erased, unreadable, caveats } }: Props): JSX.Element | null {
   const withheld = members.filter(({ isWithheld }) => isWithheld).length;
-  const unreadable = members.reduce((sum, member) => sum + member.unreadable.length, 0);
   const sentences = [
     withheld > 0 &&
       `Your token may not read ${counted(withheld, "trace")} of this conversation, so messages may be missing.`,

@@ -24,7 +24,7 @@ export function useFeedback(id: string, state: TranscriptState | undefined): Fee
   const [additions, setAdditions] = useState(0);
   const { value, problem } = useLoaded<Feedback[] | undefined>(
     async (signal) => state && (await ledger.feedback(id, { signal }).catch(noneIfGone)),
-    [id, additions, state?.edition],
+    [id, additions, state?.erased],
     everyMs,
   );
   // The last list stays while the next one loads.

@@ -1,17 +1,20 @@
 import type { JSX } from "preact";
-import { useCallback, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { ChatPage } from "../chat/chat-page.tsx";
+import { isTrace } from "../payload/reading.ts";
 import { TrustedKey } from "../proof/proofs.tsx";
 import { count, counted } from "../shell/format.ts";
 import { Badge, Heading, Problem } from "../shell/parts.tsx";
 import { address, go, parameter } from "../shell/router.ts";
 import { outage } from "../shell/server.ts";
-import { TraceListLink } from "../traces/trace-list-link.tsx";
+import { listedTraceOf, TraceListLink } from "../traces/trace-list-link.tsx";
 import { EntryList, type Folds, toggled } from "./entry-list.tsx";
 import type { FeedState } from "./feed.ts";
 import { parseSequence } from "./jump.ts";
+import { rowFilter, rowsOf } from "./rows.ts";
 import { Actions, Finder, linkTo } from "./tools.tsx";
-import { useFeed, type Wanted } from "./use-feed.ts";
+import type { TranscriptState } from "./transcript.ts";
+import { useFeed, useFollowing, type Wanted } from "./use-feed.ts";
 import { useShape } from "./use-shape.ts";
 import { useTranscript } from "./use-transcript.ts";
 
@@ -20,6 +23,8 @@ interface Props {
   /** Called when the entries turn out to be spans, which have a page of their own. */
   readonly onSpans: () => void;
 }
+
+const readingEveryMs = 200;
 
 export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
   const at = parseSequence(address.value.hash);
@@ -38,28 +43,43 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
   const reading = { list, isBusy, isScrolled };
   const [isReading, setReading] = useState(false);
   const [attempt, setAttempt] = useState(0);
-  const showsChat = useRef(false);
   const showsTable = useRef(false);
-  const feed = useFeed(wanted, attempt, () => {
-    const isNow = isBusy() || isScrolled.current();
-    setReading(isNow);
-    // A conversation reads its entries itself.
-    return isNow || showsChat.current;
-  });
-  const { known, shape: fitting, format } = useShape(wanted, feed, isReading);
-  const transcript = useTranscript(contextId, fitting === "conversation" ? format : undefined, feed);
+  const feed = useFeed(wanted, attempt);
+  const { known, shape: fitting, format, isUndecided } = useShape(wanted, feed, isReading);
+  const transcript = useTranscript(wanted, fitting === "conversation" ? format : undefined, feed);
   // A graph may keep a state without messages. A conversation that is erased while it is open keeps its page.
   const hasSpoken = useRef(false);
-  hasSpoken.current ||=
-    transcript.state?.conversation.messages.some(({ role }) => role !== "notice") === true;
+  hasSpoken.current ||= transcript.state?.messages.some(({ role }) => role !== "notice") === true;
   const isSilent = wanted.view === "" && format !== "otel" && transcript.state && !hasSpoken.current;
   const [shape, chat] = isSilent ? [] : [fitting, transcript.state];
-  useLayoutEffect(() => (known === "trace" ? onSpans() : undefined), [known, feed]);
-  const isChat = (showsChat.current = shape === "conversation");
+  const hasSpans = useMemo(
+    () => known === "trace" || (transcript.state !== undefined && hasMoreSpans(transcript.state, wanted.key)),
+    [known, feed, transcript.state === undefined],
+  );
+  useLayoutEffect(() => (hasSpans ? onSpans() : undefined), [hasSpans, feed]);
+  const isChat = shape === "conversation";
+  useFollowing(feed, !isChat && !isUndecided, () => {
+    const isNow = isBusy() || isScrolled.current();
+    setReading(isNow);
+    return isNow;
+  });
+  useEffect(() => {
+    const timer = isChat
+      ? setInterval(() => setReading(isBusy() || isScrolled.current()), readingEveryMs)
+      : undefined;
+    return () => clearInterval(timer);
+  }, [isChat]);
   const isTraced = isChat && format === "otel";
   const state: FeedState = {
     ...feed.state.value,
-    ...(chat && { after: chat.after, through: chat.through, damaged: chat.damaged }),
+    ...(chat && {
+      isOpen: true,
+      latest: chat.through,
+      after: chat.after,
+      through: chat.through,
+      damaged: chat.damaged,
+      wasReset: chat.wasReset,
+    }),
   };
   const { isOpen, latest, fresh } = state;
   const problem = state.problem || transcript.problem;
@@ -96,6 +116,7 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
         <ChatPage
           tools={{ wanted, state, open }}
           transcript={chat}
+          payload={transcript.payload}
           isTraced={isTraced}
           reading={reading}
           isReading={isReading}
@@ -137,7 +158,7 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
               Show as {known}
             </a>
           )}
-          <TraceListLink contextId={contextId} entries={state.entries} />
+          <TraceListLink contextId={contextId} traceId={listedTraceOf(state.entries)} />
           <button type="button" onClick={() => setFolds({ isAll: !folds.isAll, exceptions: [] })}>
             {folds.isAll ? "Fold all" : "Unfold all"}
           </button>
@@ -155,6 +176,17 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
         <EntryList key={feed} wanted={wanted} feed={feed} reading={reading} folds={folds} toggle={toggle} />
       </div>
     </>
+  );
+}
+
+/** Tells if the entries with a key, or all, hold more spans than messages. */
+function hasMoreSpans(state: TranscriptState, key: string): boolean {
+  const rows = rowsOf(state)
+    .filter(rowFilter({ key, search: "" }, state))
+    .slice(-100);
+  return isTrace(
+    rows.flatMap(({ entries }) => entries.slice(0, 1)),
+    rows.filter(({ turn }) => turn).length,
   );
 }
 

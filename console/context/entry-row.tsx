@@ -27,7 +27,10 @@ export const columns = [
   ["Proof", "proven"],
 ] as const;
 
-export function SequenceLink({ contextId, entry: { sequence } }: Placed): JSX.Element {
+export function SequenceLink({
+  contextId,
+  entry: { sequence },
+}: Pick<Placed, "contextId"> & { readonly entry: Pick<Entry, "sequence"> }): JSX.Element {
   return <a class="sequence" href={entryLink(contextId, sequence)}>{`${sequence}`}</a>;
 }
 

@@ -1,11 +1,9 @@
 import type { JSX } from "preact";
 import { useLayoutEffect } from "preact/hooks";
-import { clientPort } from "../../src/readers/client-port.ts";
-import { conversationIdOf } from "../../src/readers/members.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Heading, Problem } from "../shell/parts.tsx";
 import { address, contextLink, go, parameter } from "../shell/router.ts";
-import { ledger } from "../shell/server.ts";
+import { readView } from "../shell/server.ts";
 import { tracePrefixOf } from "../traces/links.ts";
 import { parseSequence } from "./jump.ts";
 
@@ -17,8 +15,8 @@ export function MemberPage({ contextId }: { readonly contextId: string }): JSX.E
     async (signal) => {
       // Every other member has its messages on its own page, which leads to the main context.
       if (tracePrefixOf(contextId) === undefined) return contextLink(contextId, at, { words });
-      const id = await conversationIdOf(clientPort(ledger, { signal }), contextId);
-      if (id === undefined) return contextLink(contextId, at);
+      const id = (await readView(contextId, { idOnly: true }, signal)).summary?.id;
+      if (!id) return contextLink(contextId, at);
       return contextLink(id, at, { view: "conversation", trace: contextId, words });
     },
     [contextId],

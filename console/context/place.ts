@@ -5,10 +5,9 @@
  * @module
  */
 
-import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { visitWords } from "../../src/indexes/search/text/words.ts";
 import type { Part } from "../../src/readers/message.ts";
-import { partsOf, type Row, textsOf } from "./rows.ts";
+import { partsOf, type Row, type Source, textsOf } from "./rows.ts";
 import { textMatcher } from "./stretch.ts";
 
 export interface Place {
@@ -22,25 +21,24 @@ const candidatesMax = 30;
 const probeLength = 60;
 const searchedLengthMax = 20_000;
 
-/** `entries` are those of the context that `at` is in. Among the messages that the entry holds, prefers the one with the most of `words`, and then the nearest. */
+/** Among the messages that the entry holds, prefers the one with the most of `words`, and then the nearest. */
 export function placeOf(
   rows: readonly Row[],
-  at: bigint,
-  entries: ReadonlyMap<bigint, Entry>,
+  at: Source & { readonly payload: Uint8Array | undefined },
   words: string,
 ): Place | undefined {
   const terms = termsOf(words);
   const ranked = rows
     .map((row) => ({
       row,
-      distance: row.entries
-        .filter((entry) => entries.get(entry.sequence) === entry)
-        .reduce((least, { sequence }) => Math.min(least, Math.abs(Number(sequence - at))), 2 ** 53),
+      distance: row.sources
+        .filter(({ trace }) => trace === at.trace)
+        .reduce((least, { sequence }) => Math.min(least, Math.abs(Number(sequence - at.sequence))), 2 ** 53),
       score: terms.size && termsOf(partsOf(row).flatMap(textsOf).join(" ")).intersection(terms).size,
     }))
     .sort((one, other) => one.distance - other.distance);
   const [nearest] = ranked;
-  const payload = new TextDecoder().decode(entries.get(at)?.payload);
+  const payload = new TextDecoder().decode(at.payload);
   const isInEntry = (part: Part): boolean => {
     const probe = probeOf(part);
     return probe !== "" && textMatcher(probe)(payload);

@@ -4,43 +4,48 @@
  * @module
  */
 
+import { firstIndexWhere } from "../../src/core/bisect.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import type { Message, Part } from "../../src/readers/message.ts";
 import { messagesOfTurn, type Turn, turnsOf } from "../../src/readers/turns.ts";
 import { type Filter, matcher, textMatcher } from "./stretch.ts";
 import type { TranscriptState } from "./transcript.ts";
 
+/** An entry of a member, or with "" of the page's own context. */
+export interface Source {
+  readonly trace: string;
+  readonly sequence: bigint;
+}
+
 export interface Row {
   readonly key: string;
-  /** The entries that the row shows. Without a turn: one of another kind, or all that one erasure has emptied. */
+  /** The entries that hold what the row shows, its own first. */
+  readonly sources: readonly Source[];
+  /** Without a turn: one entry of another kind, or all that one erasure has emptied. */
   readonly entries: readonly Entry[];
   readonly turn?: Turn;
   /** The turn's position among those of its entry. */
   readonly index?: number;
 }
 
-export function rowsOf(state: TranscriptState): Row[] {
-  const { conversation, entries, through } = state;
-  const erased = [...entries.values()].filter((entry) => entry.erased && entry.sequence <= through);
-  const others = [
-    ...Map.groupBy(erased, (entry) => entry.erased?.recordSequence).values(),
-    ...conversation.foreign.map((sequence) => [entries.get(sequence) ?? []].flat()),
-  ]
-    .map((group): Row => ({ key: `entry ${group[0]?.sequence}`, entries: group }))
-    .filter((row) => row.entries.length > 0)
-    .sort((one, other) => Number(startOf(other) - startOf(one)));
+export function rowsOf({ messages, others: { entries } }: TranscriptState): Row[] {
+  const ordered = [...entries.values()].sort((one, other) => Number(one.sequence - other.sequence));
+  const groups = Map.groupBy(ordered, (entry) => (entry.erased ? entry.erased.recordSequence : entry));
+  const others = Array.from(groups.values(), (group): Row => ({
+    key: `entry ${group[0]?.sequence}`,
+    sources: group.map(({ sequence }) => ({ trace: "", sequence })),
+    entries: group,
+  })).reverse();
   const rows: Row[] = [];
   const counts = new Map<string, number>();
-  for (const turn of turnsOf(conversation.messages)) {
+  for (const turn of turnsOf(messages)) {
     const entry = `${traceOf(turn.message)}@${turn.message.sequence}`;
     const index = counts.get(entry) ?? 0;
     counts.set(entry, index + 1);
-    const row = {
-      key: `${entry} ${index}`,
-      index,
-      entries: messagesOfTurn(turn).flatMap((message) => entriesOf(message, state)),
-      turn,
-    };
+    const sources = messagesOfTurn(turn).flatMap((message) =>
+      sequencesOf(message).map((sequence) => ({ trace: traceOf(message), sequence })),
+    );
+    const row = { key: `${entry} ${index}`, index, sources, entries: [], turn };
     const start = traceOf(turn.message) === "" ? startOf(row) : 0n;
     for (let next = others.at(-1); next && startOf(next) < start; next = others.at(-1))
       rows.push(...others.splice(-1));
@@ -49,16 +54,14 @@ export function rowsOf(state: TranscriptState): Row[] {
   return rows.concat(others.reverse());
 }
 
-/** Returns the entries that hold a message, its own first. */
-export function entriesOf(message: Message, state: TranscriptState): Entry[] {
-  const { sequence = 0n, alsoIn = [] } = message;
-  const entries = entriesIn(state, traceOf(message));
-  return [sequence, ...alsoIn].flatMap((each) => entries.get(each) ?? []);
+/** Returns the sequences of the entries that hold a message, its own first. */
+export function sequencesOf({ sequence = 0n, alsoIn = [] }: Message): bigint[] {
+  return [sequence, ...alsoIn];
 }
 
-/** Returns the entries of a trace of the conversation, or with "" those of its own context. */
-export function entriesIn({ entries, traced }: TranscriptState, trace: string): TranscriptState["entries"] {
-  return traced?.entries.get(trace) ?? entries;
+/** Returns the sequences of a row's entries in the page's own context. */
+export function ownSequencesOf({ sources }: Row): bigint[] {
+  return sources.filter(({ trace }) => trace === "").map(({ sequence }) => sequence);
 }
 
 /** Returns "" for a message of the conversation's own context. */
@@ -66,18 +69,23 @@ export function traceOf(message: Message & { readonly contextId?: string }): str
   return message.contextId ?? "";
 }
 
-function startOf({ entries }: Row): bigint {
-  return entries[0]?.sequence ?? 0n;
+function startOf({ sources }: Row): bigint {
+  return sources[0]?.sequence ?? 0n;
 }
 
 /** A search looks at the messages themselves, because an entry may hold many. */
-export function rowFilter({ key, search }: Filter): (row: Row) => boolean {
+export function rowFilter({ key, search }: Filter, { ranges }: TranscriptState): (row: Row) => boolean {
   const [hasText, matches] = [textMatcher(search), matcher({ key, search })];
-  return ({ turn, entries }) =>
-    turn
-      ? (key === "" || entries.some((entry) => entry.key === key)) &&
-        (search === "" || messagesOfTurn(turn).some(({ parts }) => parts.flatMap(textsOf).some(hasText)))
-      : entries.some(matches);
+  const keyed = ranges.filter(({ kind }) => kind === "keyed");
+  const hasKey = (sequence: bigint): boolean => {
+    const range = keyed[firstIndexWhere(keyed.length, (at) => (keyed[at]?.to ?? 0n) >= sequence)];
+    return range !== undefined && range.from <= sequence;
+  };
+  return (row) =>
+    row.turn
+      ? (key === "" || ownSequencesOf(row).some(hasKey)) &&
+        (search === "" || messagesOfTurn(row.turn).some(({ parts }) => parts.flatMap(textsOf).some(hasText)))
+      : row.entries.some(matches);
 }
 
 export function textsOf(part: Part): string[] {

@@ -1,142 +1,162 @@
 /**
- * Reads a context into a conversation and keeps that up to date. A message can depend on any earlier entry, so all entries are held.
+ * Keeps the server's view of a conversation up to date. After the first answer only changes are downloaded, and between changes the
+ * server only compares the sizes of the members.
  *
  * @module
  */
 
 import { signal } from "@preact/signals";
-import type { Conversation as WholeConversation } from "../../src/readers/conversation.ts";
-import { sizeOf } from "../../src/readers/entry-size.ts";
-import { erasesMetadataName } from "../../src/core/erasure.ts";
+import {
+  decodeItem,
+  lastEntriesMax,
+  type ViewHead,
+  type ViewItem,
+  type ViewMember,
+  type ViewMessage,
+  type ViewRange,
+} from "../../src/answers/transcript/view-items.ts";
+import { type ConversationSummary, readable } from "../../src/client/conversations.ts";
 import { sameBytes } from "../../src/core/same-bytes.ts";
-import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import type {
-  Conversation,
-  ConversationReader as Reader,
-} from "../../src/readers/formats/conversation-reader.ts";
-import { type Bound, type Get, type Range, readStretch, walk } from "./stretch.ts";
+import type { ConversationSource } from "../../src/readers/conversation.ts";
+import type { ViewAnswer, ViewQuestion } from "../shell/view-reader.ts";
+import { type OtherEntries, readOthers } from "./other-entries.ts";
+import type { Bound, Get } from "./stretch.ts";
 
 export interface TranscriptSource {
+  readonly contextId: string;
+  readonly source: ConversationSource;
+  readonly read: (question: ViewQuestion) => Promise<ViewAnswer>;
+  /** Reads the page's own context. */
   readonly get: Get;
-  readonly openReader: () => Reader;
-  /** How much is read at first, from the newest entry back. With new entries, twice as much is held. */
+  /** For the entries that are no messages. */
   readonly bound: Bound;
+  readonly nowMs: () => number;
 }
 
-export interface Traced extends Pick<WholeConversation, "id" | "members" | "spans"> {
-  /** Those of each member. */
-  readonly entries: ReadonlyMap<string, TranscriptState["entries"]>;
+export interface TranscriptState extends ViewHead, Pick<TranscriptSource, "source"> {
+  /** Undefined if the server cannot read the conversation whole. */
+  readonly summary: ConversationSummary | undefined;
+  readonly members: readonly ViewMember[];
+  readonly messages: readonly ViewMessage[];
+  readonly ranges: readonly ViewRange[];
+  readonly others: OtherEntries;
+  /** True if the context has become shorter while it was shown, as by a restore. */
+  readonly wasReset: boolean;
 }
 
-export interface TranscriptState extends Range {
-  readonly conversation: Conversation;
-  /** Oldest first. It grows in place until `edition` changes. */
-  readonly entries: ReadonlyMap<bigint, Entry>;
-  /** Set if messages come from traces. `entries` is empty then, unless the context is the stored half of the chat. */
-  readonly traced?: Traced;
-  readonly damaged: readonly bigint[];
-  /** How many entries are left out because their erasure is recorded, though they still have their contents. */
-  readonly erasing: number;
-  /** Changes when earlier states must no longer be shown: after an erasure, or with another history. */
-  readonly edition: number;
+interface LastEntry {
+  readonly contextId: string;
+  readonly sequence: bigint;
 }
 
-const unfiltered = { key: "", search: "" };
+const checkEveryMs = 1000;
+/** For so long after its own context has grown, each call checks that one: an answer may be streaming. */
+const streamingMs = 3000;
+/** No size tells of a new member without a pointer, of the first trace of a stored chat, or of a new price. */
+const readEveryMs = 10_000;
+/** The rest after a reading, as a multiple of its time: before one for a change, and before one without a reason. */
+const rests = { changed: 1, idle: 20 };
+/** A reading that takes longer has waited for the server to come back. */
+const readingMsMax = 3000;
+/** Checked each time, as the contexts that are no traces are. The other members take turns. */
+const newestChecked = 8;
 
 export class Transcript {
   readonly state = signal<TranscriptState | undefined>(undefined);
   readonly #source: TranscriptSource;
-  #reader: Reader | undefined;
-  #entries = new Map<bigint, Entry>();
-  #damaged: bigint[] = [];
-  #bytes = 0;
-  #after = 0n;
-  #through = 0n;
-  #edition = 0;
-  /** Entries that an erasure record names, and that still came with their contents. The server records first and removes then. */
-  #doomed = new Set<bigint>();
-  #idleCalls = 0;
+  #items: readonly ViewItem[] = [];
+  #token: Uint8Array = new Uint8Array(0);
+  #grownAtMs = -Infinity;
+  #checkedAtMs = 0;
+  #readAtMs = 0;
+  #readingMs = 0;
+  #checked = 0;
 
   constructor(source: TranscriptSource) {
     this.#source = source;
   }
 
-  /** Reads up to `latest`, if there is a reason to; `isInDoubt` is one. Calls must not overlap. */
-  async update(latest: bigint, isInDoubt = false): Promise<void> {
-    const isDue = this.#doomed.size > 0 && (this.#idleCalls++ < 5 || this.#idleCalls % 15 === 0);
-    if (this.#reader && latest === this.#through && !isDue && !isInDoubt) return;
-    let reader = this.#reader;
-    if (!reader || !(await this.#extend(reader, latest))) reader = await this.#open(latest);
-    const erased = await this.#tombstones();
-    if (erased.size > 0 || reader.conversation().isStale)
-      reader = this.#restart(reader.restarted(), [...new Map([...this.#entries, ...erased]).values()]);
+  /** Asks the server if that is due; `isInDoubt` is a reason. Calls must not overlap. */
+  async update(isInDoubt = false): Promise<void> {
+    const before = this.state.peek();
+    const nowMs = this.#source.nowMs();
+    const restedMs = nowMs - this.#readAtMs;
+    if (before === undefined || isInDoubt) return await this.#ask([]);
+    if (restedMs < rests.changed * this.#readingMs) return;
+    if (restedMs >= Math.max(readEveryMs, rests.idle * this.#readingMs)) return await this.#ask([]);
+    const own = { contextId: this.#source.contextId, sequence: before.through };
+    if (nowMs - this.#checkedAtMs >= checkEveryMs) {
+      this.#checkedAtMs = nowMs;
+      await this.#ask([own, ...this.#nextChecked(before)]);
+      await this.#awaitErasure();
+    } else if (nowMs - this.#grownAtMs < streamingMs) await this.#ask([own]);
+  }
+
+  #nextChecked({ members }: TranscriptState): LastEntry[] {
+    const all = members.filter(
+      ({ contextId, size }) => size !== undefined && contextId !== this.#source.contextId,
+    );
+    const owners = all.filter(({ role }) => role !== "trace").slice(0, newestChecked);
+    const checked = new Set([...owners, ...all.slice(-newestChecked)]);
+    while (checked.size < Math.min(all.length, lastEntriesMax - 1)) {
+      const member = all[this.#checked++ % all.length];
+      if (member) checked.add(member);
+    }
+    return Array.from(checked, ({ contextId, size = 0n }) => ({ contextId, sequence: size }));
+  }
+
+  /** The server records an erasure first, and replaces the entries later. */
+  async #awaitErasure(): Promise<void> {
+    const state = this.state.peek();
+    if (state && state.others.erasing > 0)
+      this.state.value = { ...state, others: await this.#others(state.ranges, state) };
+  }
+
+  /** Has the conversation read, unless each of `lastEntries` is still the last of its context. */
+  async #ask(lastEntries: LastEntry[]): Promise<void> {
+    const { source, read, nowMs } = this.#source;
+    const before = this.state.peek();
+    const beganMs = nowMs();
+    const answer = await read({
+      source,
+      token: this.#token,
+      afterSequence: before?.after ?? 0n,
+      lastEntries,
+    });
+    if (answer.unchanged) return;
+    this.#checkedAtMs = this.#readAtMs = nowMs();
+    this.#readingMs = Math.min(this.#readAtMs - beganMs, readingMsMax);
+    const summary = readable(answer.summary);
+    const isSame = sameBytes(answer.token, this.#token);
+    if (before && isSame && textOf(summary) === textOf(before.summary)) return;
+    const items = answer.pieces.flatMap(({ item, keptFrom, keptCount }) =>
+      keptCount > 0 ? this.#items.slice(keptFrom, keptFrom + keptCount) : decodeItem(item),
+    );
+    const head = items[0]?.head;
+    if (head === undefined) throw new Error("The answer does not describe a conversation.");
+    const ranges = items.flatMap(({ range }) => range ?? []);
+    const isReset = head.through < (before?.through ?? 0n);
+    const others = await this.#others(ranges, isReset ? undefined : before);
+    if (before && head.through > before.through) this.#grownAtMs = nowMs();
+    [this.#items, this.#token] = [items, answer.token];
     this.state.value = {
-      conversation: reader.conversation(),
-      erasing: this.#doomed.size,
-      entries: this.#entries,
-      damaged: [...this.#damaged],
-      after: this.#after,
-      through: this.#through,
-      edition: this.#edition,
+      ...head,
+      source,
+      wasReset: isReset || before?.wasReset === true,
+      summary,
+      members: items.flatMap(({ member }) => member ?? []),
+      messages: items.flatMap(({ message }) => message ?? []),
+      ranges,
+      others,
     };
   }
 
-  async #open(latest: bigint): Promise<Reader> {
+  #others(ranges: readonly ViewRange[], before: TranscriptState | undefined): Promise<OtherEntries> {
     const { get, bound } = this.#source;
-    const tail = await readStretch(get, unfiltered, { after: 0n, through: latest }, "older", bound);
-    const reader = this.#restart(this.#source.openReader(), tail.entries.toReversed());
-    [this.#after, this.#through, this.#damaged] = [tail.after, latest, tail.damaged.toReversed()];
-    return reader;
+    return readOthers(get, ranges, before?.others.entries ?? new Map(), bound);
   }
+}
 
-  /** Returns false if the history is another one, or too much is held. */
-  async #extend(reader: Reader, latest: bigint): Promise<boolean> {
-    const { get, bound } = this.#source;
-    if (latest < this.#through || latest - this.#through > bound.entries) return false;
-    // The last entry is read again: after a restore it has another hash.
-    const last = this.#entries.get(this.#through);
-    const range = { after: last ? this.#through - 1n : this.#through, through: latest };
-    const added = await readStretch(get, unfiltered, range, "newer", bound);
-    const entries = added.entries.toReversed();
-    const again = entries[0]?.sequence === last?.sequence ? entries.shift() : undefined;
-    if (added.through < latest || (last && again && !sameBytes(again.contentHash, last.contentHash)))
-      return false;
-    for (const entry of entries) this.#add(reader, entry);
-    this.#damaged.push(...added.damaged.filter((sequence) => sequence > this.#through));
-    this.#through = latest;
-    return this.#entries.size <= 2 * bound.entries && this.#bytes <= 2 * bound.bytes;
-  }
-
-  /** Returns the doomed entries that the server has erased by now. */
-  async #tombstones(): Promise<Map<bigint, Entry>> {
-    const doomed = [...this.#doomed].sort((one, other) => Number(one - other));
-    const range = { after: (doomed[0] ?? 1n) - 1n, through: doomed.at(-1) ?? 0n };
-    const erased = new Map<bigint, Entry>();
-    for await (const item of walk(this.#source.get, range, "newer", "", Number(range.through - range.after)))
-      if (typeof item !== "bigint" && item.erased && this.#doomed.has(item.sequence))
-        erased.set(item.sequence, item);
-    return erased;
-  }
-
-  #restart(reader: Reader, entries: readonly Entry[]): Reader {
-    [this.#reader, this.#entries, this.#doomed] = [reader, new Map<bigint, Entry>(), new Set<bigint>()];
-    this.#edition += 1;
-    this.#bytes = 0;
-    for (const entry of entries) this.#add(reader, entry);
-    return reader;
-  }
-
-  #add(reader: Reader, entry: Entry): void {
-    this.#entries.set(entry.sequence, entry);
-    this.#bytes += sizeOf(entry);
-    reader.add(entry);
-    if (!entry.metadata[erasesMetadataName]) return;
-    const { from, to } = JSON.parse(new TextDecoder().decode(entry.payload)) as { from: number; to: number };
-    const first = Math.max(from, Number(this.#entries.keys().next().value));
-    for (let sequence = BigInt(first); sequence <= to && sequence < entry.sequence; sequence += 1n) {
-      const named = this.#entries.get(sequence);
-      if (named && !named.erased && !named.metadata[erasesMetadataName]) this.#doomed.add(sequence);
-    }
-    this.#idleCalls = 0;
-  }
+function textOf(summary: ConversationSummary | undefined): string | undefined {
+  return JSON.stringify(summary, (_, value: unknown) => (typeof value === "bigint" ? `${value}` : value));
 }

@@ -26,13 +26,10 @@ export function useLifetime(inputs: readonly unknown[]): AbortSignal {
   return stop.signal;
 }
 
-export function useFeed(
-  { contextId, key, search, at, trace }: Wanted,
-  attempt: number,
-  isReading: () => boolean,
-): Feed {
+/** It reads nothing before `useFollowing`. */
+export function useFeed({ contextId, key, search, at, trace }: Wanted, attempt: number): Feed {
   const signal = useLifetime([contextId, key, search, at, trace, attempt]);
-  const feed = useMemo(
+  return useMemo(
     () =>
       new Feed(
         {
@@ -45,7 +42,13 @@ export function useFeed(
       ),
     [signal],
   );
+}
+
+/** A conversation needs no entries, so it neither reads nor watches any. */
+export function useFollowing(feed: Feed, isNeeded: boolean, isReading: () => boolean): void {
+  const signal = useLifetime([feed, isNeeded]);
   useLayoutEffect(() => {
+    if (!isNeeded) return;
     let visible: AbortController | undefined;
     // A hidden tab leaves its stream to others.
     const follow = (): void => {
@@ -55,6 +58,5 @@ export function useFeed(
     };
     follow();
     document.addEventListener("visibilitychange", follow, { signal });
-  }, [feed]);
-  return feed;
+  }, [signal]);
 }

@@ -1,52 +1,59 @@
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { pause } from "../../src/client/pause.ts";
-import { clientPort } from "../../src/readers/client-port.ts";
 import type { ConversationSource } from "../../src/readers/conversation.ts";
-import { readLimits } from "../../src/readers/formats/conversation-reader.ts";
-import { readerOf } from "../../src/readers/formats/recognise.ts";
 import { hasMarkdown, loadParser } from "../markdown/markdown.tsx";
-import { explain, ledger } from "../shell/server.ts";
+import { explain, ledger, readView } from "../shell/server.ts";
 import type { Feed } from "./feed.ts";
-import { TracedTranscript } from "./traced-transcript.ts";
+import { readEntries } from "./read-entries.ts";
+import type { Get } from "./stretch.ts";
 import { Transcript, type TranscriptState } from "./transcript.ts";
-import { useLifetime } from "./use-feed.ts";
-import { useHalves } from "./use-halves.ts";
+import { useLifetime, type Wanted } from "./use-feed.ts";
 
 export interface LoadedTranscript {
   readonly state: TranscriptState | undefined;
+  /** Of the entry that the address names. */
+  readonly payload?: Uint8Array | undefined;
   readonly problem: string;
 }
 
 const everyMs = 200;
-const bound = { entries: readLimits.entries / 2, bytes: readLimits.bytes / 2 };
+const bound = { entries: 50_000, bytes: 64 * 2 ** 20 };
 
-/** Reads the conversation while a format is given. The feed says how far the context goes. */
+/** Follows the conversation while a format is given. Another feed means a jump, after which the page opens anew. */
 export function useTranscript(
-  contextId: string,
+  wanted: Wanted,
   format: ConversationSource | undefined,
   feed: Feed,
 ): LoadedTranscript {
-  const [outcome, setOutcome] = useState<{ readonly of: AbortSignal; readonly problem: string }>();
-  const halves = useHalves(contextId, format);
-  const signal = useLifetime([contextId, format, JSON.stringify(halves)]);
+  const { contextId, key } = wanted;
+  const [outcome, setOutcome] = useState<Omit<LoadedTranscript, "state"> & { readonly of: AbortSignal }>();
+  const signal = useLifetime([contextId, format, key]);
   // The transcript outlasts the feed, which changes with every jump and search.
   const kept = useMemo(() => {
-    const transcript = format && halves && transcriptOf(contextId, format, halves, signal);
+    const transcript =
+      format &&
+      new Transcript({
+        contextId,
+        source: format,
+        read: (question) => readView(contextId, { ...question, key }, signal),
+        get: (range) => ledger.get(contextId, { ...range, signal }),
+        bound,
+        nowMs: () => performance.now(),
+      });
     return { transcript, work: Promise.resolve() };
   }, [signal]);
   const { transcript } = kept;
-  const { isOpen } = feed.state.value;
-  const stop = useLifetime([signal, feed, isOpen]);
+  const stop = useLifetime([signal, feed]);
   useLayoutEffect(() => {
-    if (!transcript || !isOpen) return;
+    if (!transcript) return;
     const follow = async (): Promise<void> => {
-      await transcript.update(feed.state.peek().latest, true);
+      await transcript.update(true);
       // Before the first view, so that the messages do not move under the reader.
       if (needsParser(transcript.state.peek())) await loadParser().catch(() => {});
-      setOutcome({ of: stop, problem: "" });
+      setOutcome({ of: stop, problem: "", payload: await payloadAt(wanted, transcript.state.peek(), stop) });
       for (;;) {
         await pause(everyMs, stop);
-        if (!document.hidden) await transcript.update(feed.state.peek().latest);
+        if (!document.hidden) await transcript.update();
       }
     };
     kept.work = kept.work.then(follow).catch((error: unknown) => {
@@ -54,25 +61,23 @@ export function useTranscript(
     });
   }, [stop]);
   if (outcome?.of !== stop) return { state: undefined, problem: "" };
-  return { state: transcript?.state.value, problem: outcome.problem };
+  return { ...outcome, state: transcript?.state.value };
 }
 
-function transcriptOf(
-  contextId: string,
-  format: ConversationSource,
-  halves: readonly string[],
+/** An address may name any context as the trace, so only a member that the caller may read is asked. */
+async function payloadAt(
+  { contextId, trace, at }: Wanted,
+  state: TranscriptState | undefined,
   signal: AbortSignal,
-): Transcript | TracedTranscript {
-  if (format === "otel" || halves.length > 0)
-    return new TracedTranscript(contextId, clientPort(ledger, { signal }), halves);
-  return new Transcript({
-    get: (range) => ledger.get(contextId, { ...range, signal }),
-    openReader: () => readerOf(format),
-    bound,
-  });
+): Promise<Uint8Array | undefined> {
+  const isReadable =
+    trace === "" || state?.members.some((each) => each.contextId === trace && !each.isWithheld);
+  if (at === undefined || !isReadable) return undefined;
+  const get: Get = (range) => ledger.get(trace || contextId, { ...range, signal });
+  return (await Array.fromAsync(readEntries(get, [at])))[0]?.payload;
 }
 
 function needsParser(state: TranscriptState | undefined): boolean {
-  const messages = state?.conversation.messages ?? [];
+  const messages = state?.messages ?? [];
   return messages.some(({ parts }) => parts.some((part) => part.kind === "text" && hasMarkdown(part.text)));
 }

@@ -89,8 +89,8 @@ function lineOfPart(part: Part): string {
   return part.text;
 }
 
-/** Tells if more entries hold spans than messages. */
-export function isTrace(entries: readonly Entry[]): boolean {
+/** Tells if more entries hold spans than messages, of which there may be some elsewhere. */
+export function isTrace(entries: readonly Entry[], otherMessages = 0): boolean {
   const having = (view: View): number => entries.filter((entry) => readingOf(entry).views[0] === view).length;
-  return having("Trace") > having("Conversation");
+  return having("Trace") > having("Conversation") + otherMessages;
 }

@@ -6,9 +6,14 @@
 
 import { signal } from "@preact/signals";
 import { readFailure } from "../../src/client/failure.ts";
-import { createLedgerClient, type LedgerClient } from "../../src/client/ledger-client.ts";
+import {
+  createLedgerClient,
+  type LedgerClient,
+  type LedgerClientOptions,
+} from "../../src/client/ledger-client.ts";
 import type { WhoAmIResponse } from "../../src/gen/converge/ledger/v1/access_pb.ts";
 import { basePath, isSavedCopy } from "./router.ts";
+import { viewReader } from "./view-reader.ts";
 
 export const serverUrl = isSavedCopy ? "" : location.origin + basePath;
 
@@ -27,11 +32,8 @@ type Client = Omit<
   readonly membership: Pick<LedgerClient["membership"], "members">;
 };
 
-/** Repeats calls until they are aborted, so a restart of the server is a pause. */
-export const ledger: Client = createLedgerClient({
+const connection = {
   url: serverUrl,
-  retryMs: Infinity,
-  readYourWrites: false,
   onRetry: ({ message }) => (outage.value = message),
   interceptors: [
     (next) => async (request) => {
@@ -40,7 +42,12 @@ export const ledger: Client = createLedgerClient({
       return answer;
     },
   ],
-});
+} satisfies LedgerClientOptions;
+
+/** Repeats calls until they are aborted, so a restart of the server is a pause. */
+export const ledger: Client = createLedgerClient({ ...connection, retryMs: Infinity, readYourWrites: false });
+
+export const readView = viewReader(connection);
 
 /** Returns what to tell about a failure. If the token has ended, the page asks for another. */
 export function explain(error: unknown): string {

@@ -5,13 +5,13 @@ import { listQuery, nameOf, tracePrefixOf } from "./links.ts";
 
 interface LinkProps {
   readonly contextId: string;
-  readonly entries: readonly Entry[];
+  /** Of any trace that the context lists. It tells the prefix. */
+  readonly traceId: string | undefined;
 }
 
-/** In the context of a service or conversation, leads to the list of its traces. Its entries tell the prefix. */
-export function TraceListLink({ contextId, entries }: LinkProps): JSX.Element | null {
-  const listing = entries.find(({ key }) => key === "trace")?.payload.subarray(0, 4096);
-  const prefix = tracePrefixOf(/^\{"context":"([^"]+)"/.exec(new TextDecoder().decode(listing))?.[1] ?? "");
+/** In the context of a service or conversation, leads to the list of its traces. */
+export function TraceListLink({ contextId, traceId = "" }: LinkProps): JSX.Element | null {
+  const prefix = tracePrefixOf(traceId);
   if (prefix === undefined || !contextId.startsWith(prefix)) return null;
   const [service = "", conversation] = contextId.slice(prefix.length).split("/").map(nameOf);
   return (
@@ -19,4 +19,9 @@ export function TraceListLink({ contextId, entries }: LinkProps): JSX.Element | 
       Show traces
     </a>
   );
+}
+
+export function listedTraceOf(entries: readonly Entry[]): string | undefined {
+  const listing = entries.find(({ key }) => key === "trace")?.payload.subarray(0, 4096);
+  return /^\{"context":"([^"]+)"/.exec(new TextDecoder().decode(listing))?.[1];
 }

@@ -8,16 +8,12 @@ import { RelatedRows } from "../indexes/catalog/related-rows.ts";
 import type { Row } from "../readers/rows/row.ts";
 import { silentNodesGap } from "../core/parsed-sentences.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
-import { checkContextId } from "../core/validate.ts";
 import { withFeedback } from "../readers/feedback/read.ts";
-import type { ReadConversationResponse } from "../gen/converge/ledger/v1/conversations_pb.ts";
-import type { Pricer } from "../readers/prices/pricer.ts";
 import type { ScanSlot } from "./scan/scan-pool.ts";
 import type { ConversationCall } from "./conversation-call.ts";
 import type { Conversation } from "../readers/conversation.ts";
 import { LedgerPort, type ReadingCall } from "../readers/ledger-port.ts";
 import { conversationIdOf, noConversation } from "../readers/members.ts";
-import { responsesOf } from "../readers/transcript.ts";
 import { readWhole } from "../readers/shared-reading.ts";
 import { orderedHalves } from "../readers/twins/step-pairs.ts";
 
@@ -67,40 +63,6 @@ export class ScanReader extends LedgerPort {
     this.slot[Symbol.dispose]();
     this.release();
   }
-}
-
-/** Yields the responses of ReadConversation at the pace of the client. Throws LedgerError. */
-export async function* streamConversation(
-  call: ConversationCall,
-  contextId: string,
-): AsyncGenerator<ReadConversationResponse, void> {
-  checkContextId(contextId);
-  using reader = new ScanReader(call);
-  const responses = await responsesFrom(reader, contextId, await call.prices.load());
-  reader.slot.onEndWhileWaiting(() => {
-    responses.return();
-    reader[Symbol.dispose]();
-  });
-  for (const response of responses) {
-    if (response.summary?.problem === "") response.summary.problem = unansweredGaps(reader).join("; ");
-    reader.slot.waitForClient();
-    yield response;
-    await reader.slot.pause();
-  }
-}
-
-async function responsesFrom(
-  reader: ScanReader,
-  contextId: string,
-  pricer: Pricer,
-): Promise<Generator<ReadConversationResponse, void>> {
-  const { halves, keptBytes } = await reader.readChat(contextId);
-  const responses = responsesOf(halves, pricer);
-  if (responses === undefined) throw noConversation(contextId);
-  // A slow client must not keep the turn from other large reads.
-  reader.release();
-  reader.slot.hold("value", keptBytes);
-  return responses;
 }
 
 export function unansweredGaps({ unanswered }: ScanReader): string[] {

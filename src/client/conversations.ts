@@ -75,7 +75,8 @@ export interface ConversationsOptions extends FilterOptions<typeof listFilters> 
 
 export type ConversationPage = Omit<Readable<wire.ListConversationsResponse>, "examined" | "revision">;
 export type ConversationSummary = Readable<wire.ConversationSummary>;
-export type Transcript = ConversationSummary & Omit<Readable<wire.ReadConversationResponse>, "summary">;
+export type Transcript = ConversationSummary &
+  Omit<Readable<wire.ReadConversationResponse>, "summary" | "view">;
 export type TranscriptMessage = Readable<wire.ConversationMessage>;
 export type TranscriptPart = Readable<wire.MessagePart>;
 

@@ -34,8 +34,14 @@ export interface TranscriptItem {
   readonly turn?: Turn;
 }
 
+export interface PricedChat {
+  readonly chat: Conversation;
+  readonly summary: ConversationSummary;
+  readonly spends: MessageSpends;
+}
+
 /** Characters of text, after which a response is full. */
-const responseLength = 128 * 1024;
+export const responseLength = 128 * 1024;
 const messageOverhead = 256;
 
 export function transcriptItems(conversation: Conversation): Iterable<TranscriptItem> {
@@ -53,6 +59,12 @@ export function responsesOf(
   halves: readonly Conversation[],
   pricer: Pricer = withoutEstimates,
 ): Generator<ReadConversationResponse, void> | undefined {
+  const priced = pricedChatOf(halves, pricer);
+  return priced && responsesWith(priced.chat, priced.summary, transcriptItems(priced.chat), priced.spends);
+}
+
+/** Joins the halves of one chat, and sums it. Returns undefined for none. */
+export function pricedChatOf(halves: readonly Conversation[], pricer: Pricer): PricedChat | undefined {
   const chat = joinedChat(halves);
   if (chat === undefined) return undefined;
   const steps = stepsOf(chat);
@@ -60,7 +72,7 @@ export function responsesOf(
   const lines = orderedHalves(halves).map((half) => lineOf(half, half === chat ? steps : undefined));
   const summary = joinedSummary(lines, joined ?? []);
   summary.spend = spendOf(pricer, (joined ?? steps).map(pricedStepOf));
-  return responsesWith(chat, summary, transcriptItems(chat), messageSpends(steps, pricer));
+  return { chat, summary, spends: messageSpends(steps, pricer) };
 }
 
 function* responsesWith(

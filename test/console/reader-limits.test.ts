@@ -1,7 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { expect, test } from "bun:test";
-import { entriesOf } from "../../console/context/rows.ts";
-import type { TranscriptState } from "../../console/context/transcript.ts";
+import { sequencesOf } from "../../console/context/rows.ts";
 import { messagesIn } from "../../src/readers/formats/plain/reader.ts";
 import { formatOf, readerOf } from "../../src/readers/formats/recognise.ts";
 import { turnsOf } from "../../src/readers/turns.ts";
@@ -104,13 +103,7 @@ test("a stream of plain text keeps the chunks that begin with a colon", () => {
 test("a streamed answer is no better proven than the weakest of its entries", () => {
   const entries = streamed(["Do not"], [" cut"], [" it"]);
   const { messages } = conversationOf(entries);
-  const bySequence: TranscriptState["entries"] = new Map(entries.map((entry) => [entry.sequence, entry]));
-  const state = { entries: bySequence } as TranscriptState;
-  expect(messages.flatMap((message) => entriesOf(message, state)).map(({ sequence }) => sequence)).toEqual([
-    3n,
-    1n,
-    2n,
-  ]);
+  expect(messages.flatMap(sequencesOf)).toEqual([3n, 1n, 2n]);
   for (const kind of ["does not match", "unchecked", "hashed"] as const)
     expect(weaker({ kind: "signed", reason: "" }, { kind, reason: "" }).kind).toBe(kind);
 });

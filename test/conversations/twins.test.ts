@@ -6,7 +6,7 @@ import { RelatedRows } from "../../src/indexes/catalog/related-rows.ts";
 import { readableTranscript } from "../../src/client/conversations.ts";
 import type { PlacedMessage } from "../../src/readers/conversation.ts";
 import { jsonOf } from "../../src/readers/message.ts";
-import { streamConversation } from "../../src/answers/scan-reader.ts";
+import { streamConversation } from "../../src/answers/transcript/stream-conversation.ts";
 import { responsesOf } from "../../src/readers/transcript.ts";
 import { chatNameOf } from "../../src/readers/twins/chat-name.ts";
 import { readHalves, stepsOfHalves } from "../../src/readers/twins/chat.ts";

@@ -187,9 +187,9 @@ export function createConversationService(parts: QueryParts): ServiceImpl<typeof
       return await countConversations(callOf(parts, context), list, quick);
     },
 
-    async *readConversation({ contextId }, context) {
-      const { streamConversation } = await import("../../answers/scan-reader.ts");
-      yield* streamConversation(callOf(parts, context), contextId);
+    async *readConversation({ contextId, view }, context) {
+      const { streamConversation } = await import("../../answers/transcript/stream-conversation.ts");
+      yield* streamConversation(callOf(parts, context), contextId, view);
     },
 
     async listHalves({ contextId }, context) {

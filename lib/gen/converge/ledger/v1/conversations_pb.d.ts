@@ -1,5 +1,5 @@
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
-import type { Feedback, FeedbackSummary } from "./feedback_pb.js";
+import type { Feedback, FeedbackSummary, MessagePlace } from "./feedback_pb.js";
 import type { Spend } from "./prices_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
@@ -533,6 +533,12 @@ export type ReadConversationRequest = Message<"converge.ledger.v1.ReadConversati
      * @generated from field: string context_id = 1;
      */
     contextId: string;
+    /**
+     * For the console only: asks for `view` in place of members, messages and feedback. Servers up to version 0.5.0 ignore it.
+     *
+     * @generated from field: converge.ledger.v1.ViewRequest view = 2;
+     */
+    view?: ViewRequest | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.ReadConversationRequest.
@@ -567,6 +573,12 @@ export type ReadConversationResponse = Message<"converge.ledger.v1.ReadConversat
      * @generated from field: repeated converge.ledger.v1.Feedback general_feedback = 4;
      */
     generalFeedback: Feedback[];
+    /**
+     * Only if the request has a view. The summary is then missing if the conversation cannot be read whole.
+     *
+     * @generated from field: converge.ledger.v1.ViewChanges view = 5;
+     */
+    view?: ViewChanges | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.ReadConversationResponse.
@@ -1140,6 +1152,126 @@ export type SenderLack = Message<"converge.ledger.v1.SenderLack"> & {
  * Use `create(SenderLackSchema)` to create a new message.
  */
 export declare const SenderLackSchema: GenMessage<SenderLack>;
+/**
+ * What the console's page of a context shows. A view is a list of items in JSON, whose form may change with any release.
+ *
+ * @generated from message converge.ledger.v1.ViewRequest
+ */
+export type ViewRequest = Message<"converge.ledger.v1.ViewRequest"> & {
+    /**
+     * The form of items that the page reads. Any other than the server's is refused.
+     *
+     * @generated from field: uint32 version = 1;
+     */
+    version: number;
+    /**
+     * As in ConversationSummary: the format in which the context is read if it belongs to no conversation that can be read whole.
+     *
+     * @generated from field: string source = 2;
+     */
+    source: string;
+    /**
+     * Also name the context's entries with this key.
+     *
+     * @generated from field: string key = 3;
+     */
+    key: string;
+    /**
+     * Of an earlier answer of any server. Items of that answer are then not sent again.
+     *
+     * @generated from field: bytes token = 4;
+     */
+    token: Uint8Array;
+    /**
+     * If there are some, and each context ends with this entry, nothing is read and the answer is `unchanged`. At most 100.
+     *
+     * @generated from field: repeated converge.ledger.v1.ExtractEntry last_entries = 5;
+     */
+    lastEntries: ExtractEntry[];
+    /**
+     * Of a context that is too large to be read whole: the sequence after which an earlier answer began.
+     *
+     * @generated from field: uint64 after_sequence = 6;
+     */
+    afterSequence: bigint;
+    /**
+     * Asks for the messages that led to this one, in place of items.
+     *
+     * @generated from field: converge.ledger.v1.MessagePlace causes_of = 7;
+     */
+    causesOf?: MessagePlace | undefined;
+    /**
+     * Asks only for the summary's id, which is empty if the context belongs to no conversation.
+     *
+     * @generated from field: bool id_only = 8;
+     */
+    idOnly: boolean;
+    /**
+     * Asks only for the summary's source: the format of this context, or of its entries with `key`. Empty if it has none.
+     *
+     * @generated from field: bool source_only = 9;
+     */
+    sourceOnly: boolean;
+};
+/**
+ * Describes the message converge.ledger.v1.ViewRequest.
+ * Use `create(ViewRequestSchema)` to create a new message.
+ */
+export declare const ViewRequestSchema: GenMessage<ViewRequest>;
+/**
+ * @generated from message converge.ledger.v1.ViewChanges
+ */
+export type ViewChanges = Message<"converge.ledger.v1.ViewChanges"> & {
+    /**
+     * The next items, in order.
+     *
+     * @generated from field: repeated converge.ledger.v1.ViewPiece pieces = 1;
+     */
+    pieces: ViewPiece[];
+    /**
+     * In the last response only.
+     *
+     * @generated from field: bytes token = 2;
+     */
+    token: Uint8Array;
+    /**
+     * @generated from field: bool unchanged = 3;
+     */
+    unchanged: boolean;
+    /**
+     * @generated from field: repeated converge.ledger.v1.MessagePlace causes = 4;
+     */
+    causes: MessagePlace[];
+};
+/**
+ * Describes the message converge.ledger.v1.ViewChanges.
+ * Use `create(ViewChangesSchema)` to create a new message.
+ */
+export declare const ViewChangesSchema: GenMessage<ViewChanges>;
+/**
+ * One item, or else a run of the items of the token's answer.
+ *
+ * @generated from message converge.ledger.v1.ViewPiece
+ */
+export type ViewPiece = Message<"converge.ledger.v1.ViewPiece"> & {
+    /**
+     * @generated from field: string item = 1;
+     */
+    item: string;
+    /**
+     * @generated from field: uint32 kept_from = 2;
+     */
+    keptFrom: number;
+    /**
+     * @generated from field: uint32 kept_count = 3;
+     */
+    keptCount: number;
+};
+/**
+ * Describes the message converge.ledger.v1.ViewPiece.
+ * Use `create(ViewPieceSchema)` to create a new message.
+ */
+export declare const ViewPieceSchema: GenMessage<ViewPiece>;
 /**
  * All calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
  *

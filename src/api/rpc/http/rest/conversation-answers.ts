@@ -3,7 +3,7 @@ import { countConversations } from "../../../../answers/count/count-conversation
 import { listConversations } from "../../../../answers/list.ts";
 import { parseListToken } from "../../../../answers/list/page-token.ts";
 import type { ListRequest } from "../../../../answers/list/question.ts";
-import { streamConversation } from "../../../../answers/scan-reader.ts";
+import { streamConversation } from "../../../../answers/transcript/stream-conversation.ts";
 import { listSenders } from "../../../../answers/senders/list-senders.ts";
 import { listFilters } from "../../../../core/filters/tables.ts";
 import { limits } from "../../../../core/limits.ts";

@@ -1,0 +1,35 @@
+import { entryOf } from "../../core/erasure.ts";
+import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
+import { type ConversationSource, sampleEntries } from "../../readers/conversation.ts";
+import { pointedTrace } from "../../readers/formats/otel/pointers.ts";
+import { formatOf } from "../../readers/formats/recognise.ts";
+import { entryMessageOf } from "../../readers/ledger-port.ts";
+import { sampleOf } from "../../readers/members.ts";
+import { getDefaults } from "../../record/ledger/ledger-api.ts";
+import type { ScanReader } from "../scan-reader.ts";
+import { pastDamage } from "./read-alone.ts";
+
+const newestBytesMax = 2 ** 20;
+
+/** Tells the format of one context by its first entries or else by its newest; with a key, only by the newest that have it. */
+export async function sourceOf(
+  reader: ScanReader,
+  contextId: string,
+  key: string,
+): Promise<ConversationSource | undefined> {
+  const sourceIn = (some: readonly Entry[]): ConversationSource | undefined =>
+    formatOf(some) ?? (some.some((entry) => pointedTrace(contextId, entry)) ? "otel" : undefined);
+  const first = key === "" ? sourceIn(await sampleOf(pastDamage(reader), contextId)) : undefined;
+  if (first !== undefined) return first;
+  const { ledger, holder, signal } = reader.reading;
+  const newest = {
+    contextId,
+    key,
+    newestFirst: true,
+    limit: sampleEntries,
+    maxBytes: newestBytesMax,
+    holder,
+  };
+  const { entries } = await ledger.get({ ...getDefaults, ...newest }, signal);
+  return sourceIn(entries.flatMap((stored) => entryOf(stored) ?? []).map((entry) => entryMessageOf(entry)));
+}
