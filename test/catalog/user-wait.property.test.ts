@@ -35,7 +35,8 @@ async function talk(contexts: Map<string, Entry[]>, random: SeededRandom): Promi
   };
   const ledger = { get: slowly, list: world.ledger.list.bind(world.ledger) };
   const { writer, refresher } = catalogWorld(world, store, { ledger }).catalog;
-  const unsent = new Map(Array.from(contexts, ([id, entries]) => [id, [...entries]]));
+  const kept = Array.from(contexts, ([id, all]) => [id, all.filter(({ erased }) => !erased)] as const);
+  const unsent = new Map(kept.filter(([, entries]) => entries.length > 0));
   const begun = new Set<string>();
   const turnEntries = Math.ceil([...contexts.values()].flat().length / 8);
   const send = async (): Promise<void> => {
