@@ -82,7 +82,8 @@ export class ReadProgress {
       last,
       readBytes,
       kept,
-      isAbridged: this.abridgers !== undefined,
+      // A split value is shortened by the limit of the call that reads it.
+      isAbridged: this.abridgers !== undefined || trace.caveats.length > 0,
     };
   }
 

@@ -8,8 +8,10 @@ import { streamExtract } from "../../src/answers/evidence/extract/serve.ts";
 import { ScanPool } from "../../src/answers/scan/scan-pool.ts";
 import { Searcher } from "../../src/answers/search/searcher.ts";
 import { entryEraser } from "../../src/api/rpc/erasure-service.ts";
+import { splitValue } from "../../src/client/split-value.ts";
 import { SealExtractRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
 import { LedgerPort } from "../../src/readers/ledger-port.ts";
+import { ReadProgress } from "../../src/readers/read-progress.ts";
 import { contextsOfChat, conversationIdOf, type LongChat } from "../conversations/long-chat.ts";
 import { never } from "../erasure/erasing.ts";
 import { append } from "../support/ledger-world.ts";
@@ -92,4 +94,22 @@ test("an extract has no entry that another server has erased since it was signed
   const input = { contextId: lastTraceId, from: 1n, to: 1n, by: "", reason: "", idempotencyKey: "" };
   await world.ledger.erasures.erase(input, never);
   await expect(extract(world)).rejects.toHaveProperty("facts.reason", "ENTRY_ERASED");
+});
+
+test("a trace with a shortened span does not stand for the whole one", async () => {
+  const world = catalogWorld();
+  const [span] = contexts.get(lastTraceId) ?? [];
+  const long = {
+    ...(JSON.parse(Buffer.from(span?.payload ?? []).toString()) as object),
+    note: "a".repeat(5 << 20),
+  };
+  for await (const { key, payload, metadata } of splitValue({ key: "span", payload: long }))
+    await append(world.ledger, lastTraceId, { key, payload, metadata: Object.entries(metadata) });
+  const isAbridged = async (wholeBytes: number): Promise<boolean | undefined> => {
+    using port = new LedgerPort(world.call());
+    const progress = new ReadProgress();
+    await port.reads(lastTraceId, { progress, wholeBytes }).trace(lastTraceId);
+    return progress.keptTrace(lastTraceId)?.isAbridged;
+  };
+  expect([await isAbridged(Infinity), await isAbridged(1 << 20)]).toEqual([false, true]);
 });
