@@ -20,6 +20,8 @@ const baseBytes = 256 * 1024 * 1024;
 
 /** The part that must stay free when work of each kind is admitted. It is for the system and for what was admitted. */
 const reserves = {
+  /** Work in the background that may as well be done later. */
+  optional: 0.55,
   /** A page for a watcher, or a part of a small request. Its client may never go on, so it must leave room for calls. */
   watch: 0.45,
   /** A large call beside others. */
@@ -112,6 +114,14 @@ export class MemoryGauge {
     for (const release of this.#releasers) release();
     this.#collect(probe);
     return this.#usedBytes <= usedMax;
+  }
+
+  /** Tells whether optional work may begin. It neither collects garbage nor empties caches for that. */
+  hasSpareRoom(): boolean {
+    this.check();
+    return (
+      this.#probe === undefined || this.#usedBytes <= this.#limitBytes - this.#scaleBytes * reserves.optional
+    );
   }
 
   /** Tells whether entries of so many bytes may be handed to a stream, whose client may be slow. Small pages go first. */

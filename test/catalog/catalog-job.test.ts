@@ -13,6 +13,7 @@ import {
 } from "../../src/indexes/catalog/quiet-marks.ts";
 import type { ReadCost } from "../../src/indexes/catalog/refresher.ts";
 import { contextsOfChat, conversationIdOf } from "../conversations/long-chat.ts";
+import { gauge } from "../../src/core/memory-gauge.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
@@ -73,6 +74,27 @@ test("in a busy ledger a conversation is read soon after its turn, also one that
   expect([...new Set(world.reads)]).toEqual(["old", "quiet", "busy"]);
   await running.wait(3);
   expect([world.catalogStore.tables.marks.size, world.clock.pending]).toEqual([0, 0]);
+});
+
+test("near the memory limit a conversation is not read while it is going on", async () => {
+  const MiB = 2 ** 20;
+  let usedMiB = 150;
+  gauge.watch(256 * MiB, { usedBytes: () => usedMiB * MiB, collect() {}, monotonicMs: () => 0 });
+  using _ = { [Symbol.dispose]: () => gauge.watch(Infinity, undefined) };
+  const world = catalogWorld();
+  await using running = start(world);
+  const readsAfterTalk = async (): Promise<string[]> => {
+    for (let second = 0; second < unreadMsMax / 1000 + 3; second += 1) {
+      await say(world.ledger, "busy", "more");
+      await running.wait(1);
+    }
+    return [...new Set(world.reads)];
+  };
+  await say(world.ledger, "old", "hello");
+  await running.wait(4);
+  expect(await readsAfterTalk()).toEqual(["old"]);
+  usedMiB = 100;
+  expect(await readsAfterTalk()).toEqual(["old", "busy"]);
 });
 
 test("the job decodes a traced turn, and show then decodes nothing", async () => {

@@ -7,6 +7,7 @@
 
 import { asError } from "../../core/errors.ts";
 import type { Notices } from "../../core/log.ts";
+import { gauge } from "../../core/memory-gauge.ts";
 import { Pace, type PaceParts } from "../derived/pace.ts";
 import { nodeLogId, StoreError } from "../../record/ledger/store-port.ts";
 import { type BackgroundJob, startJob } from "../../system/tasks/background-job.ts";
@@ -191,7 +192,7 @@ export class CatalogJob {
     try {
       for await (const marks of marksIn(parts.store, [allIds])) {
         restMs = Math.min(passRestMs.max, restMs + marks.length * passRestMs.perMark);
-        const load = { isBusy: this.#pace.isBusy };
+        const load = { isBusy: this.#pace.isBusy || !gauge.hasSpareRoom() };
         const due = marks.filter((mark) => this.#quiet.isDue(mark, load)).map(({ id }) => id);
         do {
           const ids = due.splice(0, contextsPerStep[this.#pace.isBusy ? "underLoad" : "usual"]);

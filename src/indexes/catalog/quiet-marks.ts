@@ -64,7 +64,7 @@ export class QuietMarks {
     for (const [id, { untilMs }] of this.#rests) if (untilMs + liveMs <= nowMs) this.#dropRest(id);
   }
 
-  /** While a reading would delay many appends, only quiet contexts are due. */
+  /** While a reading would delay many appends or take their memory, only quiet contexts are due. */
   isDue({ id, first, last }: StaleMark, { isBusy = false } = {}): boolean {
     const nowMs = this.#clock.monotonicMs();
     const { untilMs = nowMs, quietUntilMs = nowMs } = this.#rests.get(id) ?? {};
