@@ -121,6 +121,8 @@ export function ChatPage({
       {transcript && <Omissions of={transcript} />}
       {transcript && (
         <ConversationView
+          // It keeps entries and their proofs by sequence, which a restore gives to other entries.
+          key={transcript.resets}
           wanted={wanted}
           state={transcript}
           reading={reading}

@@ -8,6 +8,8 @@ import { type ProofOf, useSourceProofs } from "./use-source-proofs.ts";
 
 export const showsNumbers = signal(false);
 
+const coverage = "This covers the stored entry, not the server's reading of it that is shown here.";
+
 interface SourceProps {
   readonly contextId: string;
   /** Of the entries that hold a message, its own first. */
@@ -20,6 +22,8 @@ export function EntrySource({
   proofOf,
 }: SourceProps & { readonly proofOf: ProofOf }): JSX.Element | undefined {
   if (sequence === undefined) return undefined;
+  const { kind, reason } = others.map(proofOf).reduce(weaker, proofOf(sequence));
+  const isChecked = kind === "signed" || kind === "hashed";
   return (
     <>
       {showsNumbers.value && (
@@ -27,7 +31,7 @@ export function EntrySource({
           entry <SequenceLink contextId={contextId} entry={{ sequence }} />
         </span>
       )}
-      <ProofBadge state={others.map(proofOf).reduce(weaker, proofOf(sequence))} />
+      <ProofBadge state={{ kind, reason: isChecked ? `${reason} ${coverage}` : reason }} />
     </>
   );
 }

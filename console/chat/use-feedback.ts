@@ -24,7 +24,8 @@ export function useFeedback(id: string, state: TranscriptState | undefined): Fee
   const [additions, setAdditions] = useState(0);
   const { value, problem } = useLoaded<Feedback[] | undefined>(
     async (signal) => state && (await ledger.feedback(id, { signal }).catch(noneIfGone)),
-    [id, additions, state?.erased],
+    // A view counts no erased entries of traces or members that it no longer has.
+    [id, additions, state?.erased, state?.hasTraces, state?.members.length === 0],
     everyMs,
   );
   // The last list stays while the next one loads.

@@ -78,7 +78,7 @@ export function ContextPage({ contextId, onSpans }: Props): JSX.Element {
       after: chat.after,
       through: chat.through,
       damaged: chat.damaged,
-      wasReset: chat.wasReset,
+      wasReset: chat.resets > 0,
     }),
   };
   const { isOpen, latest, fresh } = state;

@@ -12,16 +12,16 @@ import type { Bound, Get } from "./stretch.ts";
 
 export interface OtherEntries {
   readonly entries: ReadonlyMap<bigint, Entry>;
-  /** How many entries are left out because their erasure is recorded, though they still have their contents. */
+  /** How many entries are left out because their erasure is recorded, though the newest of them still has its contents. */
   readonly erasing: number;
-  /** True if older ones are beyond the bound. */
+  /** True if older ones are beyond the bound, or behind an erasure under way. */
   readonly isCut: boolean;
 }
 
 /** Entries that alternate with messages must not take a call each. */
 const skipMax = 4;
 
-/** Fetches only what `held` lacks, the newest first. */
+/** Fetches only what `held` lacks, the newest first. It stops at an erasure under way, which is asked about each second. */
 export async function readOthers(
   get: Get,
   ranges: readonly ViewRange[],
@@ -42,9 +42,13 @@ export async function readOthers(
   let erasing = 0;
   const missing = sequences.filter((sequence) => !entries.has(sequence));
   for await (const entry of readEntries(get, missing, skipMax)) {
-    if (isCurrent(entry)) entries.set(entry.sequence, entry);
-    else erasing += 1;
-    if ((bytes += isCurrent(entry) ? sizeOf(entry) : 0) > bound.bytes) break;
+    if (!isCurrent(entry)) {
+      const start = shown.find(({ from }) => from <= entry.sequence)?.from ?? entry.sequence;
+      erasing = missing.filter((sequence) => start <= sequence && sequence <= entry.sequence).length;
+      break;
+    }
+    entries.set(entry.sequence, entry);
+    if ((bytes += sizeOf(entry)) > bound.bytes) break;
   }
   // A new entry has gone beyond the bound, so the oldest make room.
   for (const sequence of sequences.toReversed()) {

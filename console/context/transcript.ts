@@ -40,8 +40,8 @@ export interface TranscriptState extends ViewHead, Pick<TranscriptSource, "sourc
   readonly messages: readonly ViewMessage[];
   readonly ranges: readonly ViewRange[];
   readonly others: OtherEntries;
-  /** True if the context has become shorter while it was shown, as by a restore. */
-  readonly wasReset: boolean;
+  /** How often the context has become shorter while it was shown, as by a restore. */
+  readonly resets: number;
 }
 
 interface LastEntry {
@@ -56,8 +56,6 @@ const streamingMs = 3000;
 const readEveryMs = 10_000;
 /** The rest after a reading, as a multiple of its time: before one for a change, and before one without a reason. */
 const rests = { changed: 1, idle: 20 };
-/** A reading that takes longer has waited for the server to come back. */
-const readingMsMax = 3000;
 /** Checked each time, as the contexts that are no traces are. The other members take turns. */
 const newestChecked = 8;
 
@@ -116,7 +114,6 @@ export class Transcript {
   async #ask(lastEntries: LastEntry[]): Promise<void> {
     const { source, read, nowMs } = this.#source;
     const before = this.state.peek();
-    const beganMs = nowMs();
     const answer = await read({
       source,
       token: this.#token,
@@ -125,7 +122,7 @@ export class Transcript {
     });
     if (answer.unchanged) return;
     this.#checkedAtMs = this.#readAtMs = nowMs();
-    this.#readingMs = Math.min(this.#readAtMs - beganMs, readingMsMax);
+    this.#readingMs = answer.tookMs;
     const summary = readable(answer.summary);
     const isSame = sameBytes(answer.token, this.#token);
     if (before && isSame && textOf(summary) === textOf(before.summary)) return;
@@ -142,7 +139,7 @@ export class Transcript {
     this.state.value = {
       ...head,
       source,
-      wasReset: isReset || before?.wasReset === true,
+      resets: (before?.resets ?? 0) + Number(isReset),
       summary,
       members: items.flatMap(({ member }) => member ?? []),
       messages: items.flatMap(({ message }) => message ?? []),

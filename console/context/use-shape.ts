@@ -30,6 +30,8 @@ interface Told {
 const everyMs = 500;
 const shortLength = 100n;
 const longEveryMs = 10_000;
+/** The page is empty until the first answer, which a busy server may not give. The next question holds nothing up. */
+const firstAnswerMs = 3000;
 
 /** Once it is known the shape stays, so that the page does not change under the reader. */
 export function useShape(wanted: Wanted, feed: Feed, isReading: boolean): Shapes {
@@ -62,10 +64,11 @@ function useFormat({ contextId, key, view }: Wanted, feed: Feed, isSettled: bool
         const isDue = before.latest <= shortLength || atMs - before.atMs >= longEveryMs;
         if (before.format || latest === before.latest || !isDue || !now.current.isSettled) return before;
       }
+      const stop = before ? signal : AbortSignal.any([signal, AbortSignal.timeout(firstAnswerMs)]);
       // After a failure the table is shown, whose own calls tell what is wrong.
       const answer =
         tracePrefixOf(contextId) === undefined
-          ? await readView(contextId, question, signal).catch(() => {})
+          ? await readView(contextId, question, stop).catch(() => {})
           : undefined;
       return { format: (answer?.summary?.source || undefined) as Told["format"], latest, atMs };
     },

@@ -47,7 +47,7 @@ const connection = {
 /** Repeats calls until they are aborted, so a restart of the server is a pause. */
 export const ledger: Client = createLedgerClient({ ...connection, retryMs: Infinity, readYourWrites: false });
 
-export const readView = viewReader(connection);
+export const readView = viewReader({ ...connection, isHidden: () => document.hidden });
 
 /** Returns what to tell about a failure. If the token has ended, the page asks for another. */
 export function explain(error: unknown): string {

@@ -143,8 +143,8 @@ export class LedgerPort implements ConversationPort, Disposable {
   }
 
   /** Yields none that is erased. */
-  async *entriesWithKey(contextId: string, key: string): AsyncGenerator<Entry, void> {
-    for (let next: Page["next"] = {}; next !== undefined;) {
+  async *entriesWithKey(contextId: string, key: string, after = 0n): AsyncGenerator<Entry, void> {
+    for (let next: Page["next"] = { afterSequence: after }; next !== undefined;) {
       await this.#call.pause();
       const page: Page = await this.page({ contextId, key, limit: limits.readPageEntries, ...next });
       yield* page.entries.filter((entry) => entry.key === key);

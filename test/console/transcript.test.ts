@@ -1,6 +1,7 @@
 import { Database } from "bun:sqlite";
 import { afterAll, expect, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
+import { Code, ConnectError } from "@connectrpc/connect";
 import { readOthers } from "../../console/context/other-entries.ts";
 import { rowFilter, rowsOf } from "../../console/context/rows.ts";
 import type { Get } from "../../console/context/stretch.ts";
@@ -9,6 +10,7 @@ import { type ViewAnswer, viewReader } from "../../console/shell/view-reader.ts"
 import { readFailure } from "../../src/client/failure.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { ErrorInfoSchema } from "../../src/gen/google/rpc/error_details_pb.ts";
 import type { ConversationSource } from "../../src/readers/conversation.ts";
 import { describePostgres } from "../postgres/with-postgres.ts";
 import { withEntryTable } from "../store/entry-table.ts";
@@ -49,9 +51,9 @@ async function sendTurn(conversation: string, turn: number, prefix: string): Pro
 function follow(
   contextId: string,
   source: ConversationSource,
-  how: { urls?: string[]; token?: string; key?: string } = { token },
+  how: { urls?: string[]; token?: string; key?: string; tookMs?: number } = { token },
 ) {
-  const { urls = [url], key = "", ...rest } = how;
+  const { urls = [url], key = "", tookMs = 0, ...rest } = how;
   const answers: ViewAnswer[] = [];
   let nowMs = 0;
   const client = createLedgerClient({ url: urls, ...rest });
@@ -62,7 +64,7 @@ function follow(
       const read = viewReader({ url: urls[answers.length % urls.length] ?? "", ...rest, onRetry() {} });
       const answer = await read(contextId, { ...question, key }, signal);
       answers.push(answer);
-      return answer;
+      return { ...answer, tookMs };
     },
     get: (range) => client.get(contextId, range),
     bound,
@@ -89,6 +91,68 @@ test("a quiet conversation is checked once a second and not read; a streaming on
   expect(wordsOf(last)).toBe("a,b,c");
   expect(await after(10_000)).toBe(last);
   expect(answers.slice(3).map(sentItems)).toEqual([3, 3, 0]);
+});
+
+test("after a slow reading the page rests as long, and 20 times as long without a change", async () => {
+  await admin.append("slow", said("a"));
+  const { answers, after } = follow("slow", "plain", { token, tookMs: 20_000 });
+  await after(0);
+  for (const ms of [19_999, 1, 379_000, 1000]) await after(ms);
+  expect(answers.map(({ unchanged }) => unchanged)).toEqual([false, true, true, false]);
+});
+
+test("an overloaded server is asked ever more rarely, and not by a hidden page", async () => {
+  await admin.append("busy", said("a"));
+  const overloaded = new ConnectError("busy", Code.Unavailable, undefined, [
+    { desc: ErrorInfoSchema, value: { domain: "converge-ledger", reason: "OVERLOADED" } },
+  ]);
+  const events: string[] = [];
+  const delays: number[] = [];
+  const hidden = [true, true, false];
+  const read = viewReader({
+    url,
+    token,
+    interceptors: [
+      (next) => (request) => {
+        events.push("call");
+        return delays.length < 2 ? Promise.reject(overloaded) : next(request);
+      },
+    ],
+    onRetry: (_, delayMs) => void delays.push(delayMs),
+    isHidden() {
+      const isHidden = hidden.shift() ?? false;
+      if (isHidden) events.push("hidden");
+      return isHidden;
+    },
+  });
+  expect((await read("busy", { sourceOnly: true }, signal)).summary?.source).toBe("plain");
+  expect(events).toEqual(["call", "hidden", "hidden", "call", "call"]);
+  expect(delays[1]).toBeGreaterThanOrEqual(1000);
+});
+
+test("each time that the context becomes shorter counts as a reset", async () => {
+  const lengths = [3, 2, 4, 1];
+  for (const length of lengths)
+    await admin.appendBatch(
+      `restored/${length}`,
+      Array.from({ length }, () => said("a")),
+    );
+  const read = viewReader({ url, token, onRetry() {} });
+  let length = 0;
+  const transcript = new Transcript({
+    contextId: "restored",
+    source: "plain",
+    read: (question) => read(`restored/${length}`, question, signal),
+    get: (range) => admin.get(`restored/${length}`, range),
+    bound,
+    nowMs: () => 0,
+  });
+  const resets: unknown[] = [];
+  for (length of lengths) {
+    await transcript.update(true);
+    resets.push(transcript.state.value?.resets);
+  }
+  expect(resets).toEqual([0, 1, 1, 2]);
 });
 
 test("a late trace and an erasure change earlier messages, and the result is that of a fresh page", async () => {
@@ -167,6 +231,19 @@ test("an entry leaves when its erasure is recorded, and its tombstone comes late
   expect((await read("erased", held)).entries.get(1n)?.erased?.reason).toBe("on request");
 });
 
+test("an erasure under way is not downloaded", async () => {
+  let fetched = 0;
+  const get: Get = async function* () {
+    for (let sequence = 1000n; sequence > 0n; sequence -= 1n) {
+      fetched += 1;
+      yield await Promise.resolve(create(EntrySchema, { sequence, payload: Uint8Array.of(1) }));
+    }
+  };
+  const ranges = [{ kind: "erased", from: 1n, to: 1000n }] as const;
+  const { erasing, isCut } = await readOthers(get, ranges, new Map(), { ...bound, entries: 5000 });
+  expect([fetched, erasing, isCut]).toEqual([1, 1000, false]);
+});
+
 test("a damaged entry is named and left out", async () => {
   await using first = await startServerProcess();
   await createLedgerClient({ url: first.url }).appendBatch("c", [said("a"), said("b"), said("c")]);
@@ -176,8 +253,12 @@ test("a damaged entry is named and left out", async () => {
     withEntryTable(file, () => file.run("DELETE FROM entry WHERE sequence = 2"));
   }
   await using second = await startServerProcess({ data: first.data });
-  const state = await follow("c", "plain", { urls: [second.url] }).after(0);
-  expect([wordsOf(state), state.damaged]).toEqual(["a,c", [2n]]);
+  const state = await follow("c", "plain", { urls: [second.url], key: "messages" }).after(0);
+  expect([wordsOf(state), state.damaged, state.caveats]).toEqual(["a,c", [2n], []]);
+  expect(state.ranges.map(({ kind, from, to }) => `${kind} ${from}-${to}`)).toEqual([
+    "keyed 1-1",
+    "keyed 3-3",
+  ]);
 });
 
 test("a bad question is refused with its field", async () => {

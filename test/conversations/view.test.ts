@@ -1,12 +1,19 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
+import { create } from "@bufbuild/protobuf";
 import fc from "fast-check";
+import { ScanReader } from "../../src/answers/scan-reader.ts";
 import { digestOf, piecesOf, tokenOf } from "../../src/answers/transcript/list-changes.ts";
 import { readAlone } from "../../src/answers/transcript/read-alone.ts";
+import { rangesOf, readView, type View } from "../../src/answers/transcript/read-view.ts";
 import { decodeItem, encodeItem } from "../../src/answers/transcript/view-items.ts";
 import { refused } from "../../src/core/reasons.ts";
-import { LedgerPort } from "../../src/readers/ledger-port.ts";
+import { ViewRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
+import { LedgerPort, type Page, type PageRange } from "../../src/readers/ledger-port.ts";
 import { jsonOf } from "../../src/readers/message.ts";
-import { catalogWorld } from "../catalog/catalog-world.ts";
+import { entryDamaged } from "../../src/record/ledger/data-loss.ts";
+import { type CatalogWorld, catalogWorld } from "../catalog/catalog-world.ts";
+import { appendEntries } from "../catalog/fresh-reading.ts";
+import { loadRecording, recordingFiles } from "../recordings/recordings.ts";
 import { append } from "../support/ledger-world.ts";
 
 const digestsOf = (items: readonly number[]): Buffer =>
@@ -52,6 +59,16 @@ test("an item keeps any text, JSON and sequence", () => {
   );
 });
 
+test("the bytes of a Buffer do not become an array of numbers", () => {
+  const value = Buffer.from("[1]");
+  const toJSON = spyOn(Buffer.prototype, "toJSON");
+  const parts = [{ kind: "data", label: "", value }] as const;
+  const text = encodeItem({ message: { contextId: "", role: "user", sequence: 1n, parts } });
+  const calls = toJSON.mock.calls.length;
+  toJSON.mockRestore();
+  expect([text.includes('{"$json":"[1]"}'), calls]).toEqual([true, 0]);
+});
+
 test("a context by itself is read past damage, and from its end if it is too large", async () => {
   const world = catalogWorld();
   for (const content of "abcdefghij")
@@ -72,4 +89,62 @@ test("a context by itself is read past damage, and from its end if it is too lar
   expect(await read()).toEqual(["1,2,3,4,5,6,7,8,10", 0n, [9n]]);
   port.options.entries = 8;
   expect(await read()).toEqual(["7,8,10", 6n, [9n]]);
+});
+
+/** Finds damage in entries that the catalog has read well. */
+class DamagedReader extends ScanReader {
+  isDamaged = (_contextId: string, _sequence: bigint): boolean => false;
+
+  protected override async page(range: PageRange): Promise<Page> {
+    const page = await super.page(range);
+    const at = page.entries.findIndex(({ sequence }) => this.isDamaged(range.contextId, sequence));
+    const lost = page.entries[at]?.sequence;
+    if (lost === undefined) return page;
+    if (at === 0) throw entryDamaged(Number(lost));
+    return { ...page, entries: page.entries.slice(0, at), next: { afterSequence: lost - 1n } };
+  }
+}
+
+async function viewOf(world: CatalogWorld, reader: ScanReader, id: string, source: string): Promise<View> {
+  const call = { reader, ledger: world.ledger, pricer: await world.call().prices.load() };
+  return await readView(call, id, create(ViewRequestSchema, { source }));
+}
+
+test("a key selects entries past damage, and only in the part that is shown", async () => {
+  const world = catalogWorld();
+  for (const content of "abcdefghij")
+    await append(world.ledger, "c", { key: "said", payload: JSON.stringify({ role: "user", content }) });
+  using reader = new DamagedReader({ ...world.call(), readers: undefined });
+  reader.isDamaged = (_, sequence) => sequence === 9n;
+  reader.options.entries = 8;
+  expect(await rangesOf(reader, "c", await viewOf(world, reader, "c", "plain"), "said")).toEqual([
+    { kind: "keyed", from: 7n, to: 8n },
+    { kind: "keyed", from: 10n, to: 10n },
+  ]);
+});
+
+test("a stored chat says so if its traces cannot be read", async () => {
+  const world = catalogWorld();
+  const file = recordingFiles("twins").find(({ name }) => name === "openai-agents");
+  if (file === undefined) throw new Error("The recording is missing.");
+  const { head, contexts } = loadRecording(file);
+  for (const [id, entries] of contexts) await appendEntries(world.ledger, id, entries);
+  const read = async (prepare: (reader: DamagedReader) => unknown): Promise<unknown> => {
+    using reader = new DamagedReader({ ...world.call(), readers: undefined });
+    prepare(reader);
+    const { hasTraces, caveats } = (await viewOf(world, reader, head.context, "openai-agents")).head;
+    return [
+      hasTraces,
+      ...caveats.filter(({ affectsSums }) => affectsSums).map(({ text }) => text.split(",")[0]),
+    ];
+  };
+  expect(await read(() => {})).toEqual([true]);
+  expect(await read((reader) => (reader.options.entries = contexts.get(head.context)?.length ?? 0))).toEqual([
+    false,
+    "the whole conversation is too large for the server",
+  ]);
+  expect(await read((reader) => (reader.isDamaged = (id) => id.includes("/traces/")))).toEqual([
+    false,
+    "a part of the conversation is damaged",
+  ]);
 });

@@ -8,8 +8,10 @@
 import { readable } from "../../client/conversations.ts";
 import { readFailure } from "../../client/failure.ts";
 import type { ConversationSummary, ViewRequest } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import type { Caveat } from "../../readers/caveat.ts";
 import type {
   Conversation,
+  ConversationPort,
   ConversationSource,
   Member,
   PlacedMessage,
@@ -50,29 +52,47 @@ interface Whole extends PricedChat {
   readonly keptBytes: number;
 }
 
+interface WholeReading {
+  readonly whole?: Whole | undefined;
+  /** Says why there is no `whole`, if the conversation exists. */
+  readonly caveat?: Caveat;
+}
+
+/** The failures, by reason or code, after which a stored context may still be readable by itself. */
+const obstacles: Partial<Record<string, string>> = {
+  CONVERSATION_TOO_LARGE: "the whole conversation is too large for the server",
+  DATA_LOSS: "a part of the conversation is damaged",
+  PERMISSION_DENIED: "your token may not read the whole conversation",
+};
+
 /** Rejects with LedgerError. A conversation that is erased has a view without messages. */
 export async function readView(call: ViewCall, contextId: string, request: ViewRequest): Promise<View> {
   const source = request.source as ConversationSource;
   const through = await latestOf(call.ledger, contextId);
   const after = request.afterSequence < through ? request.afterSequence : 0n;
   const isTooLarge = source !== "otel" && after > 0n;
-  const whole = isTooLarge ? undefined : await readWhole(call, contextId, source);
+  const reading = isTooLarge ? {} : await readWhole(call, contextId, source);
+  const { whole } = reading;
   if (whole !== undefined && (source === "otel" || whole.halves.some(({ id }) => id === contextId)))
     return viewOfWhole(whole, contextId, through);
   if (source === "otel") return emptyView(contextId, through);
-  return await viewOfOne(call.reader, contextId, source, { after, through }, whole);
+  return await viewOfOne(call.reader, contextId, source, { after, through }, reading);
 }
 
 /** Returns the ranges of the page's own context, each kind in order. */
 export async function rangesOf(
   reader: ScanReader,
   contextId: string,
-  { own }: View,
+  { own, head }: View,
   key: string,
 ): Promise<ViewRange[]> {
   const keyed: bigint[] = [];
+  const withKey: ConversationPort = {
+    contexts: (prefix) => reader.contexts(prefix),
+    entries: (id, after) => reader.entriesWithKey(id, key, after),
+  };
   if (own !== undefined && key !== "")
-    for await (const { sequence } of reader.entriesWithKey(contextId, key)) keyed.push(sequence);
+    for await (const { sequence } of pastDamage(withKey).entries(contextId, head.after)) keyed.push(sequence);
   return [
     ...(own?.gaps ?? []).map(({ from, to }): ViewRange => ({ kind: "erased", from, to })),
     ...joinedRanges("foreign", own?.foreign ?? []),
@@ -90,23 +110,23 @@ export async function latestOf(ledger: ViewCall["ledger"], contextId: string): P
   }
 }
 
-/** Returns undefined if there is no conversation, or if only the stored context by itself may be readable. */
 async function readWhole(
   { reader, pricer }: ViewCall,
   contextId: string,
   source: ConversationSource,
-): Promise<Whole | undefined> {
+): Promise<WholeReading> {
   try {
     const { halves, keptBytes } = await reader.readChat(contextId);
     const priced = pricedChatOf(halves, pricer);
-    return priced && { ...priced, halves, keptBytes };
+    return { whole: priced && { ...priced, halves, keptBytes } };
   } catch (error) {
     const { code, reason } = readFailure(error);
-    const isPartial =
-      reason === "CONVERSATION_TOO_LARGE" || code === "DATA_LOSS" || code === "PERMISSION_DENIED";
-    if (code !== "NOT_FOUND" && (source === "otel" || !isPartial)) throw error;
+    const obstacle = source === "otel" ? undefined : (obstacles[reason] ?? obstacles[code]);
+    if (code !== "NOT_FOUND" && obstacle === undefined) throw error;
     reader.release();
-    return undefined;
+    if (obstacle === undefined) return {};
+    const text = `${obstacle}, so only this context was read: open any traces and subagents one by one`;
+    return { caveat: { kind: "cut", text, affectsSums: true } };
   }
 }
 
@@ -150,13 +170,15 @@ async function viewOfOne(
   contextId: string,
   format: Format,
   range: Pick<ViewHead, "after" | "through">,
-  whole: Whole | undefined,
+  { whole, caveat }: WholeReading,
 ): Promise<View> {
   const { id, members } = whole
     ? { id: whole.chat.id, members: membersOfWhole(whole) }
     : await unreadMembers(reader, contextId);
   const { contents, after, damaged, keptBytes } = await readAlone(reader, contextId, format, range);
-  const { users, caveats, lacksBeginning, unreadable } = contents;
+  const { users, lacksBeginning, unreadable } = contents;
+  const isExplained = after > 0n || damaged.length > 0;
+  const caveats = caveat && !isExplained ? [...contents.caveats, caveat] : contents.caveats;
   const messages = contents.messages.map((message) => ({ ...message, contextId }));
   return {
     summary: whole?.summary,

@@ -62,12 +62,17 @@ export interface ViewItem {
 
 /** Stored values stay text, so no name of a user's can pass for one of the two tags. */
 export function encodeItem(item: ViewItem): string {
-  return JSON.stringify(item, function (this: Record<string, unknown>, name, value: unknown) {
-    // `value` has passed the `toJSON` of a Buffer.
-    const original = this[name];
-    if (original instanceof Uint8Array) return { $json: decodeUtf8(original) };
-    return typeof value === "bigint" ? { $int: `${value}` } : value;
+  return JSON.stringify(item, (_, value: unknown) => {
+    // The parent converts its fields: the `toJSON` of a Buffer runs before a replacer, and makes a number of each byte.
+    if (typeof value !== "object" || value === null) return value;
+    if (Array.isArray(value)) return value.map(tagged);
+    return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, tagged(field)]));
   });
+}
+
+function tagged(value: unknown): unknown {
+  if (value instanceof Uint8Array) return { $json: decodeUtf8(value) };
+  return typeof value === "bigint" ? { $int: `${value}` } : value;
 }
 
 export function decodeItem(text: string): ViewItem {
