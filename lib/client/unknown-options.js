@@ -6,7 +6,7 @@ const warned = new Set();
 const checkedFields = new Set();
 export function warnOfUnknownOptions(call, options, names) {
     if (typeof options === "string")
-        warnOnce(`${call} ignores a text in the place of its options`, () => takes(names));
+        warnOnce(`${call} was given a text in the place of its options`, () => takes(names));
     if (typeof options !== "object" || options === null)
         return;
     // A proxy may throw.

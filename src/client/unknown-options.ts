@@ -38,7 +38,7 @@ const checkedFields = new Set<string>();
 /** Warns once for each call and name. It reads no value, and accepts anything as `options`. */
 export function warnOfUnknownOptions(call: string, options: unknown, names: Names): void {
   if (typeof options === "string")
-    warnOnce(`${call} ignores a text in the place of its options`, () => takes(names));
+    warnOnce(`${call} was given a text in the place of its options`, () => takes(names));
   if (typeof options !== "object" || options === null) return;
   // A proxy may throw.
   for (const name of unlessThrown(() => givenNames(options)) ?? [])

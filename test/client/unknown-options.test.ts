@@ -76,7 +76,7 @@ test("a text in the place of the options, and a misspelt field of an entry, get 
     await attempt(() => client.append("c", { ...read, key: "k", idempotency_key: "a" }));
     await attempt(() => client.appendBatch("c", [{ key: "k", idempotency_key: "a" }, { key: "k", meta: {} }]));`);
   expect(warnings).toEqual([
-    expect.stringMatching(/: conversations ignores a text in the place of its options; it takes .*prefix/),
+    expect.stringMatching(/: conversations was given a text in the place of its options; it takes .*prefix/),
     'converge-ledger: an entry has no field "idempotency_key", so it is ignored; did you mean idempotencyKey?',
     'converge-ledger: an entry has no field "meta", so it is ignored; did you mean metadata?',
   ]);
