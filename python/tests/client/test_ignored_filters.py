@@ -54,7 +54,7 @@ def test_a_poll_works_with_any_server_and_tells_what_is_behind() -> None:
 
     async def poll() -> None:
         assert [each async for each in list_conversations(transport, {"allowStale": True}, 20, gaps.append)] == []
-        assert (await count_conversations(transport, {"allowStale": True})).behind == RowsBehind(3, 0)
+        assert (await count_conversations(transport, {"allowStale": True})).behind == RowsBehind(3, 0, "")
 
     asyncio.run(poll())
     assert gaps == ["the latest entries of 3 of the contexts are not read yet"]

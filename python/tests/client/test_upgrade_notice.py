@@ -25,8 +25,9 @@ def test_a_list_logs_the_notice_once_and_has_no_gap(caplog: pytest.LogCaptureFix
     assert caplog.messages == [_BEHIND["notice"]]
 
 
-@pytest.mark.parametrize(("answer", "notice"), [({"behind": _BEHIND}, _BEHIND["notice"]), ({}, "")])
-def test_a_count_has_the_notice(answer: dict[str, object], notice: str) -> None:
+@pytest.mark.parametrize(("answer", "notice"), [({"behind": _BEHIND}, _BEHIND["notice"]), ({}, None)])
+def test_a_count_has_the_notice(answer: dict[str, object], notice: str | None) -> None:
     transport = AsyncMock()
     transport.call.return_value = answer
-    assert asyncio.run(count_conversations(transport, {})).notice == notice
+    behind = asyncio.run(count_conversations(transport, {})).behind
+    assert (behind and behind.notice) == notice

@@ -29,12 +29,10 @@ class ConversationCounts:
     agents: list[str]
     """Values for the filter `agent`, the most frequent first."""
     gaps: list[str]
-    notice: str = ""
-    """Why the numbers may not be exact, while the server reads conversations again after an upgrade."""
     behind: RowsBehind | None = None
 
 
 async def count_conversations(transport: Transport, filters: Message) -> ConversationCounts:
     await refuse_ignored_by_count(transport, filters)
     answer = await transport.call("/converge.ledger.v1.ConversationService/CountConversations", {"list": filters})
-    return decode(ConversationCounts, {**answer, "notice": answer.get("behind", {}).get("notice", "")})
+    return decode(ConversationCounts, answer)

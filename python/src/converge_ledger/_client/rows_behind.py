@@ -11,3 +11,5 @@ class RowsBehind:
     """With `allow_stale`: the contexts whose latest entries the answer may lack."""
     outdated: int
     """The conversations that wait to be read again after an upgrade."""
+    notice: str
+    """Why the answer may not be exact during an upgrade; empty otherwise."""
