@@ -75,6 +75,12 @@ test("a list, a count and usage read no entry, and say how many rows are outdate
   expect([(await list(call())).behind, (await usage())?.behind]).toEqual([undefined, undefined]);
 });
 
+test("the progress has the outdated rows before anything has taken the catalog over", async () => {
+  const { catalog } = await upgraded(["a", "b", "c"]);
+  const reading = await new CatalogProgress(catalog).measure();
+  expect(reading).toEqual({ state: "catching-up", lag: 3, percent: 0, outdated: 3 });
+});
+
 test("rows are replaced newest first and once, also across restarts", async () => {
   let world = await upgraded(["b", "d", "a", "c"]);
   await list(world.call());

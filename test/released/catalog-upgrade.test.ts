@@ -43,6 +43,8 @@ test("the catalog of 0.5.0", async () => {
   const ids = async (): Promise<string[]> =>
     (await client.conversations({ byId: true, limit: 1000 })).conversations.map(({ id }) => id);
 
+  // Neither a question nor the job need have taken the catalog over.
+  expect(await get("/readyz?verbose")).toMatch(notice);
   const before = await ids();
   for (const answer of await answers()) expect(answer).toMatch(notice);
   expect(await get("/metrics")).toMatch(/catalog_outdated_rows [1-9]/);

@@ -81,6 +81,13 @@ export class CatalogWriter {
     return { version, manifest, keys: new Keys(manifest.keySeed ?? manifest.seed) };
   }
 
+  /** Returns the number of conversations in a catalog of an earlier revision that this server has yet to take over. */
+  async awaitingUpgrade(): Promise<number | undefined> {
+    const stored = this.#decodable(await this.state());
+    const isAwaiting = stored !== undefined && stored.revision < catalogRevision && stored.position !== "";
+    return isAwaiting ? await this.#countRows() : undefined;
+  }
+
   /** Writes what `plan` returns, if anything. Calls it again after each conflict with another server. */
   edit(plan: (snapshot: Snapshot) => Promise<Edit | undefined>): Promise<Snapshot | undefined> {
     return this.#queue.run(async () => {
@@ -169,16 +176,16 @@ export class CatalogWriter {
    * leave it alone.
    */
   async #beginUpgrade(): Promise<Snapshot | undefined> {
-    const { store, generation, random, log } = this.#parts;
+    const { store, random, log } = this.#parts;
     let total: number | undefined;
     for (;;) {
-      const { version, manifest: bytes, isUsable } = await this.state();
-      const stored = isUsable ? decodeManifest(bytes) : undefined;
-      if (stored?.generation !== generation || stored.revision < oldestDecodableRevision) return undefined;
+      const state = await this.state();
+      const stored = this.#decodable(state);
+      if (stored === undefined) return undefined;
       if (stored.revision >= catalogRevision) return await this.snapshot();
       // A busy server of the earlier revision would write again during each count.
       if (total === undefined) {
-        total = (await store.tally(allRows)).reduce((sum, { count }) => sum + count, 0);
+        total = await this.#countRows();
         continue;
       }
       const manifest = encodeManifest({
@@ -188,12 +195,23 @@ export class CatalogWriter {
         keySeed: stored.keySeed ?? stored.seed,
         upgrade: stored.position === "" ? undefined : { total, left: total, place: { walk: "rows" } },
       });
-      if (await store.write({ version, manifest }))
+      if (await store.write({ version: state.version, manifest }))
         log.info("the catalog is upgraded in the background", {
           from: stored.revision,
           conversations: total,
         });
     }
+  }
+
+  /** Returns the manifest if this server can decode the rows. */
+  #decodable({ manifest, isUsable }: CatalogState): CatalogManifest | undefined {
+    const stored = isUsable ? decodeManifest(manifest) : undefined;
+    const fits = stored?.generation === this.#parts.generation && stored.revision >= oldestDecodableRevision;
+    return fits ? stored : undefined;
+  }
+
+  async #countRows(): Promise<number> {
+    return (await this.#parts.store.tally(allRows)).reduce((sum, { count }) => sum + count, 0);
   }
 
   /** Servers that differ must not rebuild in turns. */

@@ -42,6 +42,8 @@ export class CatalogProgress {
     const snapshot = await writer.snapshot();
     if (snapshot === undefined && !(await writer.state()).isUsable)
       return (this.reading = { state: "paused", lag: 0, percent: 0 });
+    const total = snapshot === undefined ? await writer.awaitingUpgrade() : undefined;
+    if (total !== undefined) return (this.reading = readingOfUpgrade({ total, left: total }, 0));
     const behind = await parts.feed.behind(snapshot?.manifest.position ?? "");
     const stale = snapshot === undefined ? 0 : await parts.store.countMarks();
     const upgrade = snapshot?.manifest.upgrade;
@@ -72,7 +74,7 @@ export class CatalogProgress {
 }
 
 /** After the last row, the other contexts are still to be looked at. */
-function readingOfUpgrade({ total, left }: UpgradeState, lag: number): CatalogReading {
+function readingOfUpgrade({ total, left }: Omit<UpgradeState, "place">, lag: number): CatalogReading {
   const percent = Math.min(99, Math.floor((100 * (total - left)) / Math.max(1, total)));
   return { state: "catching-up", lag: Math.max(1, lag + left), percent, outdated: left };
 }
