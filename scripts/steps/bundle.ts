@@ -19,6 +19,7 @@ export async function bundle(stamp: Stamp, options: Partial<Bun.BuildConfig>): P
       `${projectRoot}/src/main.ts`,
       `${projectRoot}/src/server/store-writer.ts`,
       `${projectRoot}/src/server/reader-thread-entry.ts`,
+      `${projectRoot}/src/server/conversation-thread-entry.ts`,
       `${projectRoot}/src/indexes/search/index/engine-worker-entry.ts`,
     ],
     root: `${projectRoot}/src`,

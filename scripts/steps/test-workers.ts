@@ -4,6 +4,7 @@ import { projectRoot } from "./project.ts";
 const entries = [
   "src/server/store-writer.ts",
   "src/server/reader-thread-entry.ts",
+  "src/server/conversation-thread-entry.ts",
   "src/indexes/search/index/engine-worker-entry.ts",
 ];
 

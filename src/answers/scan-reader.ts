@@ -8,13 +8,11 @@ import { RelatedRows } from "../indexes/catalog/related-rows.ts";
 import type { Row } from "../readers/rows/row.ts";
 import { silentNodesGap } from "../core/parsed-sentences.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
-import { withFeedback } from "../readers/feedback/read.ts";
 import type { ScanSlot } from "./scan/scan-pool.ts";
 import type { ConversationCall } from "./conversation-call.ts";
-import type { Conversation } from "../readers/conversation.ts";
 import { LedgerPort, type ReadingCall } from "../readers/ledger-port.ts";
-import { conversationIdOf, noConversation } from "../readers/members.ts";
-import { readWhole } from "../readers/shared-reading.ts";
+import { runTask } from "../readers/threads/reading-task.ts";
+import { type ChatHost, mainContextOf, ownerTask } from "./chat-reader.ts";
 import { orderedHalves } from "../readers/twins/step-pairs.ts";
 
 export class ScanReader extends LedgerPort {
@@ -22,6 +20,12 @@ export class ScanReader extends LedgerPort {
   readonly reading: ReadingCall;
   /** The nodes that have not answered a list. */
   readonly unanswered = new Set<string>();
+  readonly chatHost: ChatHost = {
+    halfIdsOf: async (id) => {
+      const halves = await this.#halvesOf(id);
+      return halves.length === 0 ? [id] : halves.map((half) => half.id);
+    },
+  };
   readonly #related: RelatedRows;
 
   /** Throws UNAVAILABLE if the caller has no room. */
@@ -38,25 +42,21 @@ export class ScanReader extends LedgerPort {
 
   /** Returns the main context of a member, and the ordered halves of its chat if that has several. Rejects with LedgerError. */
   async chatOf(contextId: string): Promise<{ readonly id: string; readonly halves: readonly Row[] }> {
-    const id = await conversationIdOf(this.outlines(), contextId);
-    if (id === undefined) throw noConversation(contextId);
-    // The search for relatives may need the turn of large reads itself.
-    if (this.hasTurn) this.release();
-    const rows = await this.#related.of(tracePrefixOf(id) === undefined ? [id] : []);
-    const halves = [id, ...(rows.get(id)?.twins ?? [])].flatMap((each) => rows.get(each) ?? []);
-    return { id, halves: halves.length > 1 ? orderedHalves(halves) : [] };
+    const id = await mainContextOf(this, contextId);
+    return { id, halves: await this.#halvesOf(id) };
   }
 
-  /** Reads each half of the chat of a member, with its feedback. Rejects with LedgerError. */
-  async readChat(
-    contextId: string,
-  ): Promise<{ readonly halves: Conversation[]; readonly keptBytes: number }> {
-    const { id, halves: rows } = await this.chatOf(contextId);
-    const ids = rows.length === 0 ? [id] : rows.map((row) => row.id);
-    const readings = await readWhole(this, ids, { isShown: true });
-    const read = readings.flatMap(({ conversation }) => conversation ?? []);
-    const halves = await Array.fromAsync(read, (half) => withFeedback(this, half, { acceptsGaps: true }));
-    return { halves, keptBytes: readings.reduce((sum, { kept }) => sum + kept.bytes, 0) };
+  /** Returns the id that sends a task about a member to the thread of its chat. */
+  async routeOf(contextId: string): Promise<string> {
+    if ((this.reading.threads?.all.length ?? 1) === 1) return contextId;
+    // The task meets a failure too, and may get past it.
+    return (await runTask(ownerTask, this.reading, contextId, contextId).catch(() => undefined)) ?? contextId;
+  }
+
+  async #halvesOf(id: string): Promise<Row[]> {
+    const rows = await this.#related.of(tracePrefixOf(id) === undefined ? [id] : []);
+    const halves = [id, ...(rows.get(id)?.twins ?? [])].flatMap((each) => rows.get(each) ?? []);
+    return halves.length > 1 ? orderedHalves(halves) : [];
   }
 
   override [Symbol.dispose](): void {

@@ -12,6 +12,8 @@ export interface MemoryProbe {
   usedBytes(): number;
   /** Collects all garbage of this thread, at once. */
   collect(): void;
+  /** Frees the compiled code of this thread, soon. Code that is still in use is compiled again. */
+  dropCode?(): void;
   monotonicMs(): number;
 }
 
@@ -45,6 +47,8 @@ const readStep = 1 / 512;
 const collectIntervalMs = { watch: 2000, other: 100 } as const;
 /** The interval is longer by so many times the duration of the last collection, so that a large heap leaves time for calls. */
 const restPerCollection = 4;
+/** Compiled code only grows. It is dropped if a collection leaves less than this part free, at most once in the interval. */
+const codeDrop = { reserve: 0.25, intervalMs: 120_000 } as const;
 const smallPageBytesMax = 16 * 1024;
 /** As entries, encoded, and in the buffer of the connection. */
 const copiesPerPage = 3;
@@ -52,6 +56,9 @@ const copiesPerPage = 3;
 const trickleBytesPerMs = 2048;
 /** What a watcher, a connection or a call takes before it holds any data. */
 export const overheadBytes = 16 * 1024;
+
+/** Calls that hold no more than this together count as one. Refusing them would free next to nothing. */
+export const smallPoolBytesMax = 1.5 * 1024 * 1024;
 
 export class MemoryGauge {
   #limitBytes = Number.POSITIVE_INFINITY;
@@ -64,6 +71,7 @@ export class MemoryGauge {
   #unreadBytes = 0;
   #restedMs = Number.NEGATIVE_INFINITY;
   #trickledMs = Number.NEGATIVE_INFINITY;
+  #codeDroppedMs = Number.NEGATIVE_INFINITY;
   readonly #releasers = new Set<() => void>();
 
   /** Until this is called there is room for everything. */
@@ -72,7 +80,7 @@ export class MemoryGauge {
     this.#scaleBytes = Math.min(limitBytes, Math.sqrt(limitBytes * baseBytes));
     this.#probe = probe;
     this.#usedBytes = this.#lowBytes = 0;
-    this.#restedMs = this.#trickledMs = Number.NEGATIVE_INFINITY;
+    this.#restedMs = this.#trickledMs = this.#codeDroppedMs = Number.NEGATIVE_INFINITY;
   }
 
   /** Calls `release` before each collection that is made because work finds no room. */
@@ -116,11 +124,13 @@ export class MemoryGauge {
     return this.#usedBytes <= usedMax;
   }
 
-  /** Tells whether optional work may begin. It neither collects garbage nor empties caches for that. */
-  hasSpareRoom(): boolean {
-    this.check();
+  /** Like `hasRoom`, for work that can wait or has a leaner way. A lack of room causes no collection, and empties no cache. */
+  hasSpareRoom(bytes = 0, kind: keyof typeof reserves = "optional"): boolean {
+    if (bytes === 0) this.check();
+    else this.allocated(bytes);
     return (
-      this.#probe === undefined || this.#usedBytes <= this.#limitBytes - this.#scaleBytes * reserves.optional
+      this.#probe === undefined ||
+      this.#usedBytes + bytes <= this.#limitBytes - this.#scaleBytes * reserves[kind]
     );
   }
 
@@ -155,6 +165,10 @@ export class MemoryGauge {
     const endMs = probe.monotonicMs();
     this.#restedMs = endMs + (endMs - startMs) * restPerCollection;
     this.#usedBytes = this.#lowBytes = probe.usedBytes();
+    const isShort = this.#usedBytes > this.#limitBytes - this.#scaleBytes * codeDrop.reserve;
+    if (!isShort || endMs - this.#codeDroppedMs < codeDrop.intervalMs) return;
+    this.#codeDroppedMs = endMs;
+    probe.dropCode?.();
   }
 }
 

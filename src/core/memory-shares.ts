@@ -66,18 +66,26 @@ export function sharesOf(limitBytes: number) {
     // Caches
     tailBytes: share(limits.tailBytesMax, 4),
     readCacheBytes: share(64 * MiB, 16),
-    /** The readers of active conversations, counted like `conversationBytes`. */
+    /** The readers of active conversations, counted like `conversationBytes`. Their objects take several times as much. */
     keptReadersBytes: share(128 * MiB, 8),
     /** The users that the new entries of stale conversations name. In full, for about 20,000 contexts. */
-    staleUsersBytes: share(32 * MiB, 8),
+    staleUsersBytes: share(32 * MiB, 4),
     contextsCached: share(limits.contextsCachedMax, 8),
     writerCacheBytes: share(16 * MiB, 4),
+    /** The logs that have a filter of their ids, and whose heads the writer knows: about 180 bytes each. */
+    logSlots: share(2 ** 17, 8),
+    /** Of the usual number of unmerged entries, which the writer and each reader of a file have in memory. */
+    unmergedPercent: share(100, 4),
     keyTablesBytes: share(64 * MiB, 8),
     segmentCacheBytes: share(24 * MiB, 4),
+    /** A thread remembers the terms of two to this power words, of about 400 bytes each. */
+    wordCacheBits: Math.floor(Math.log2(share(2 ** 15, 8))),
     freshSegmentsBytes: share(4 * limits.searchFreshBytesMax, 4),
     /** In full, 100,000 vectors of 384 dimensions. */
     vectorCacheBytes: share(40 * MiB, 8),
 
+    /** Code must run so many times as often before it is compiled. That of a busy server would take 60 MB. */
+    compileDelay: 64 ** scarcity,
     /** What the thread of the search index allocates between two collections. */
     indexGarbageBytes: share(16 * MiB, 2),
   } as const;

@@ -24,6 +24,8 @@ export interface ConversationPort {
   entries(contextId: string, after: bigint, isProbe?: boolean): AsyncIterable<Entry>;
   /** Yields the ids of the contexts with a prefix, in byte order. */
   contexts(prefix: string): AsyncIterable<string>;
+  /** Is told the contexts that will probably be read next from their start, in order. */
+  expect?(contextIds: readonly string[]): void;
   /** Where `sampleOf` may keep its result for a context that begins with split values, which take long to read. */
   readonly splitSamples?: Map<string, Entry[]> | undefined;
 }

@@ -5,19 +5,14 @@
  */
 
 import { LedgerError } from "../core/errors.ts";
-import type { Conversation } from "./conversation.ts";
+import type { Derivation } from "./derivation.ts";
 import { conversationSegmentOf } from "./formats/otel/pointers.ts";
-import { readLean, readWhole } from "./shared-reading.ts";
 import { LedgerPort, type ReadingCall } from "./ledger-port.ts";
-import { conversationIdOf, ownsMembers } from "./members.ts";
-
-type Sized<Value> = readonly [Value, bytes: number];
+import { conversationIdOf } from "./members.ts";
+import { runTask } from "./threads/reading-task.ts";
 
 interface Keeping<Value> {
-  /** Returns the value with the memory that it takes. `bytes` is what the readers have kept. */
-  readonly derive: (conversation: Conversation, bytes: number) => Sized<Value> | Promise<Sized<Value>>;
-  /** True if `derive` needs only the steps, so that a conversation may have any size in bytes. */
-  readonly isLean?: boolean;
+  readonly derivation: Derivation<Value>;
   /** Above it, all values are dropped before the next is read. */
   readonly bytesMax: number;
   /** The conversation is passed over unless this throws. */
@@ -42,8 +37,6 @@ export class KeptConversations<Value> {
   readonly #owners = new Map<string, string | undefined>();
   readonly #kept = new Map<string, Kept<Value>>();
   #bytes = 0;
-  /** `derive` may ask for owners, while its conversation is still in memory. */
-  #isDeriving = false;
   /** The port has the first entries of the last owner, whose conversation is usually read next. */
   #lastOwner: string | undefined;
 
@@ -93,26 +86,15 @@ export class KeptConversations<Value> {
   }
 
   async #read(id: string): Promise<Kept<Value> | undefined> {
-    if (this.#lastOwner !== id) this.#release();
-    const [reading] =
-      this.#call.isLean === true ? [await readLean(this.#port, id)] : await readWhole(this.#port, [id]);
-    if (reading?.conversation === undefined) return undefined;
-    const { conversation, reads, kept } = reading;
-    const { members } = conversation;
-    if (await ownsMembers(this.#port.outlines(reads), conversation))
-      for (const { contextId } of members) this.#owners.set(contextId, id);
-    const [value, bytes] = await this.#derive(conversation, kept.bytes);
-    const sharers = new Map(members.map(({ contextId, sharedWith }) => [contextId, sharedWith]));
-    return { value, bytes: bytes + members.length * memberBytes, sharers };
-  }
-
-  async #derive(conversation: Conversation, keptBytes: number): Promise<Sized<Value>> {
-    this.#isDeriving = true;
-    try {
-      return await this.#call.derive(conversation, keptBytes);
-    } finally {
-      this.#isDeriving = false;
-    }
+    const { derivation, threads } = this.#call;
+    if (this.#lastOwner !== id || threads !== undefined) this.#release();
+    const derived = await (threads
+      ? runTask(derivation, this.#call, id, id)
+      : derivation.read(this.#port, id));
+    if (derived === undefined) return undefined;
+    const { value, bytes, sharers, ownsMembers } = derived;
+    if (ownsMembers) for (const contextId of sharers.keys()) this.#owners.set(contextId, id);
+    return { value, bytes: bytes + sharers.size * memberBytes, sharers };
   }
 
   async #orGap<Result>(contextId: string, read: Promise<Result>): Promise<Result | undefined> {
@@ -128,7 +110,7 @@ export class KeptConversations<Value> {
 
   #release(): void {
     this.#lastOwner = undefined;
-    if (!this.#isDeriving) this.#port.release();
+    this.#port.release();
   }
 
   #hold(bytes: number): void {

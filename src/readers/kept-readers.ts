@@ -9,6 +9,8 @@
 import { shares } from "../core/memory-shares.ts";
 import { orAborted } from "../system/tasks/or-aborted.ts";
 import type { KeptTrace, ReadProgress } from "./read-progress.ts";
+import type { ReadingThreads } from "./threads/reading-threads.ts";
+import { gauge } from "../core/memory-gauge.ts";
 
 export type Detail = "whole" | "lossless" | "brief";
 
@@ -20,8 +22,8 @@ export interface Readers {
   readonly needsTexts?: boolean;
 }
 
-/** `part`: the context is not the main one of a conversation. `shown`: somebody looks at this conversation. */
-export type Use = "part" | "conversation" | "shown";
+/** `part`: the context is not the main one of a conversation. `recent`: it may be going on. `shown`: somebody looks at this conversation. */
+export type Use = "part" | "conversation" | "recent" | "shown";
 
 /** Only its holder uses the readers. They go back when it is disposed of, unless they are discarded. */
 export interface Loan extends Disposable {
@@ -54,9 +56,11 @@ interface Lending {
 export const noLoan: Loan = { readers: undefined, isKnown: false, keep() {}, [Symbol.dispose]() {} };
 
 /** Less is read again quickly. The traces of a long chat are large too, but few of them grow. */
-const keptFromBytes = { active: 2 ** 14, conversation: 2 ** 20, part: 8 * 2 ** 20 };
+const keptFromBytes = { active: 2 ** 14, recent: 2 ** 16, conversation: 2 ** 20, part: 8 * 2 ** 20 };
 /** The objects of a short message take far more memory than its contents. */
 const entryBytesMin = 512;
+/** Of their share, while the process is near its memory limit. */
+const partNearLimit = 1 / 8;
 const rememberedSizesMax = 16_384;
 const erasedPerLoanMax = 10_000;
 
@@ -68,8 +72,18 @@ export class KeptReaders {
   readonly #lent = new Map<string, Lending>();
   /** The bytes that were read of conversations that are not kept, by the hash of the id, the oldest first. */
   readonly #sizes = new Map<number, number>();
+  readonly #threads: Pick<ReadingThreads, "forget"> | undefined;
   #bytes = 0;
   #erasures = 0;
+
+  /** With `threads`, the readers are kept there, and `forget` and `clear` reach them. */
+  constructor(threads?: Pick<ReadingThreads, "forget">) {
+    this.#threads = threads;
+  }
+
+  get isEmpty(): boolean {
+    return this.#kept.size === 0;
+  }
 
   /** Grows with each `forget` and `clear`. */
   get erasures(): number {
@@ -92,7 +106,7 @@ export class KeptReaders {
       progress.isResumable && lending.erased?.isDisjointFrom(progress.contextIds) === true;
     const takeOffer = ({ readers, use }: NonNullable<typeof offer>): boolean => {
       const { readBytes } = readers.progress;
-      const hasGrown = use === "conversation" && readBytes > (sizeBefore ?? Infinity);
+      const hasGrown = use !== "part" && readBytes > (sizeBefore ?? Infinity);
       const isActive = use === "shown" || hasGrown || borrowed?.isActive === true;
       if (use !== "part") this.#rememberSize(id, readBytes);
       const isLarge = readBytes >= keptFromBytes[isActive ? "active" : use];
@@ -121,6 +135,7 @@ export class KeptReaders {
   forget(contextIds: Iterable<string>): void {
     this.#erasures += 1;
     const erased = new Set(contextIds);
+    this.#threads?.forget([...erased]);
     for (const [id, { readers }] of this.#kept)
       if (!readers.progress.contextIds.isDisjointFrom(erased)) this.#remove(id);
     for (const lending of this.#lent.values()) {
@@ -130,6 +145,7 @@ export class KeptReaders {
   }
 
   clear(): void {
+    this.#threads?.forget(undefined);
     this.#erasures += 1;
     for (const id of this.#kept.keys()) this.#remove(id);
     for (const lending of this.#lent.values()) lending.erased = undefined;
@@ -139,7 +155,7 @@ export class KeptReaders {
   #add(id: string, readers: Readers, isActive: boolean): boolean {
     const { kept } = readers.progress;
     const bytes = Math.max(kept.bytes, kept.entries * entryBytesMin);
-    const othersBytesMax = shares.keptReadersBytes - bytes;
+    const othersBytesMax = shares.keptReadersBytes * (gauge.hasSpareRoom() ? 1 : partNearLimit) - bytes;
     if (othersBytesMax < 0) return false;
     for (const displacesActive of isActive ? [false, true] : [false])
       for (const [otherId, other] of this.#kept) {

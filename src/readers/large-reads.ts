@@ -1,5 +1,5 @@
 /**
- * The queue in which the large reads of conversations take turns, so that a server has the memory of only one at a time. A read
+ * The queue in which the large reads of conversations take turns, so that a thread has the memory of only one at a time. A read
  * that has the turn waits for nothing but the store.
  *
  * @module
@@ -72,5 +72,5 @@ function haveSameCaller(one: WaitingCall, other: WaitingCall): boolean {
   return one.holder?.id === other.holder?.id;
 }
 
-/** One for the process, like its limit of memory. */
+/** The queue of this thread. */
 export const largeReads: LargeReads = new LargeReads();

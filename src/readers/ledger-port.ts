@@ -9,7 +9,6 @@ import type { Entry as LedgerEntry } from "../core/entry.ts";
 import { entryOf } from "../core/erasure.ts";
 import { limits } from "../core/limits.ts";
 import { shares } from "../core/memory-shares.ts";
-import { sameBytes } from "../core/same-bytes.ts";
 import { type Entry, EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
 import { decodeStored } from "../record/ledger/data-loss.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../record/ledger/ledger-api.ts";
@@ -18,7 +17,12 @@ import { readLimits } from "./formats/conversation-reader.ts";
 import { type KeptReaders, type Loan, noLoan } from "./kept-readers.ts";
 import { type ContextReadOptions, ContextReads } from "./read-context.ts";
 import { type HoldingCall, ReadMemory } from "./read-memory.ts";
-import type { KeptTrace } from "./read-progress.ts";
+import type { KeptTrace, LastEntry } from "./read-progress.ts";
+import { type ContextEnds, endsOf, unchangedAmong } from "./context-ends.ts";
+import { keptOutlineOf } from "./kept-outlines.ts";
+import type { ReadingThreads } from "./threads/reading-threads.ts";
+import type { GetResult } from "../record/ledger/reader.ts";
+import { bytesOfPage, ReadAhead } from "./read-ahead.ts";
 
 export interface ReadingCall extends HoldingCall, Pick<PortOptions, "onUnanswered"> {
   /** Restricted to the rights of the caller. */
@@ -27,6 +31,14 @@ export interface ReadingCall extends HoldingCall, Pick<PortOptions, "onUnanswere
   readonly pause: () => Promise<void> | undefined;
   /** Without them, each conversation is read from its start. */
   readonly readers?: KeptReaders | undefined;
+  /** Without them, its tasks run on its own thread. */
+  readonly threads?: ReadingThreads | undefined;
+  /** On a reading thread: has `unchangedAmong` run beside the ledger, which saves a message for each context. */
+  readonly unchangedAmong?: (ends: ContextEnds) => Promise<boolean[]>;
+  /** True if each read waits for another thread. */
+  readonly readsAhead?: boolean;
+  /** Is told the processor time of its tasks on reading threads. */
+  readonly onThreadTime?: (ms: number) => void;
   /** Is told the size of each entry. */
   readonly onRead?: (bytes: number) => void;
   /** Is told how much of each entry the readers keep. */
@@ -40,7 +52,8 @@ export interface Page {
   readonly next: Partial<Pick<GetRequest, "resumeToken" | "afterSequence">> | undefined;
 }
 
-export type PageRange = Pick<GetRequest, "contextId" | "limit"> & Partial<GetRequest>;
+export type PageRange = Pick<GetRequest, "contextId" | "limit"> &
+  Partial<GetRequest> & { readonly isFirst?: true };
 
 const pageBytes = 256 * 1024;
 
@@ -59,6 +72,7 @@ export class LedgerPort implements ConversationPort, Disposable {
   readonly #memory: ReadMemory;
   /** The beginning of a context tells its format and its owner, and is then read again. */
   readonly #firstPages = new Map<string, Page>();
+  readonly #ahead = new ReadAhead((contextId) => this.#get({ contextId, limit: sampleEntries }));
   #firstPagesBytes = 0;
   /** As `KeptReaders.erasures`, before the first pages were read. */
   #erasures: number | undefined;
@@ -89,6 +103,7 @@ export class LedgerPort implements ConversationPort, Disposable {
     if (readers === undefined) return noLoan;
     const loan = await readers.borrow(id, { signal, mayWait: !this.hasTurn && isAlwaysSmall !== true });
     // The loan knows only of later erasures.
+    this.#ahead.expect([]);
     if (this.#erasures !== readers.erasures) this.#dropFirstPages();
     this.#erasures = readers.erasures;
     return loan;
@@ -109,15 +124,26 @@ export class LedgerPort implements ConversationPort, Disposable {
 
   /** Returns a trace of kept readers if the caller may read it, and it has not changed since. */
   async keptTrace(contextId: string): Promise<KeptTrace | undefined> {
-    const trace = this.#call.readers?.traceOf(contextId);
+    const trace = this.#call.readers?.traceOf(contextId) ?? (await keptOutlineOf(this.#call, contextId));
     if (trace === undefined) return undefined;
-    let isConfirmed = false;
-    for await (const { contentHash, erased } of this.entries(contextId, trace.last.sequence - 1n)) {
-      if (isConfirmed || erased !== undefined || !sameBytes(contentHash, trace.last.contentHash))
-        return undefined;
-      isConfirmed = true;
-    }
-    return isConfirmed ? trace : undefined;
+    this.noteProbe(contextId);
+    return (await this.unchangedAmong(new Map([[contextId, trace.last]]))).size > 0 ? trace : undefined;
+  }
+
+  /** Returns those of the contexts that the caller may read, and that still end with the given entry. */
+  async unchangedAmong(lastEntries: ReadonlyMap<string, LastEntry>): Promise<Set<string>> {
+    if (lastEntries.size === 0) return new Set();
+    const ends = endsOf(lastEntries);
+    const answers = await unchangedAmong(this.#call, ends);
+    return new Set(ends.contextIds.filter((_, at) => answers[at]));
+  }
+
+  /** Is told of a context that the result depends on, even if none of its entries is read. */
+  noteProbe(_contextId: string): void {}
+
+  expect(contextIds: readonly string[]): void {
+    if (this.#call.readsAhead === true)
+      this.#ahead.expect(contextIds.filter((id) => !this.#firstPages.has(id)));
   }
 
   async *entries(contextId: string, after: bigint): AsyncGenerator<Entry, void> {
@@ -125,7 +151,7 @@ export class LedgerPort implements ConversationPort, Disposable {
     let page =
       after === 0n
         ? await this.#firstPage(contextId)
-        : await this.page({ contextId, afterSequence: after, limit: 1 });
+        : await this.page({ contextId, afterSequence: after, limit: sampleEntries });
     for (;;) {
       try {
         this.#memory.add(page.bytes);
@@ -164,6 +190,7 @@ export class LedgerPort implements ConversationPort, Disposable {
 
   release(): void {
     this.splitSamples.clear();
+    this.#ahead.expect([]);
     this.#dropFirstPages();
     this.#memory.release();
   }
@@ -182,7 +209,7 @@ export class LedgerPort implements ConversationPort, Disposable {
   async #firstPage(contextId: string): Promise<Page> {
     const known = this.#firstPages.get(contextId);
     if (known !== undefined) return known;
-    const page = await this.page({ contextId, limit: sampleEntries });
+    const page = await this.page({ contextId, limit: sampleEntries, isFirst: true });
     if (this.#firstPagesBytes + page.bytes > shares.smallReadBytes / 4) this.#dropFirstPages();
     this.#firstPages.set(contextId, page);
     this.#firstPagesBytes += page.bytes;
@@ -206,10 +233,15 @@ export class LedgerPort implements ConversationPort, Disposable {
     }
   }
 
+  #get(range: PageRange): Promise<GetResult> {
+    const { ledger, holder, signal } = this.#call;
+    return ledger.get({ ...getDefaults, ...range, maxBytes: pageBytes, holder }, signal);
+  }
+
   async #pageIfRoom(range: PageRange): Promise<Page | undefined> {
-    const { ledger, holder, signal, onRead } = this.#call;
-    const page = await ledger.get({ ...getDefaults, ...range, maxBytes: pageBytes, holder }, signal);
-    const bytes = page.entries.reduce((sum, { wire }) => sum + wire.length, 0);
+    const { onRead } = this.#call;
+    const page = await (range.isFirst ? this.#ahead.take(range.contextId) : this.#get(range));
+    const bytes = bytesOfPage(page);
     if (this.#memory.needsTurn(bytes)) return undefined;
     const entries: Entry[] = [];
     for (const stored of page.entries) {

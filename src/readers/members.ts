@@ -84,11 +84,28 @@ export async function identify(port: ConversationPort, contextId: string): Promi
   return await identityOf(port, contextId, await sampleOf(port, contextId));
 }
 
+/** Tells if a main context is a whole conversation, and stays one until an erasure, whatever is appended anywhere. */
+export async function standsAlone(port: ConversationPort, { id, source }: Identity): Promise<boolean> {
+  if (source === "plain" || layoutOf(source) !== undefined) return false;
+  const [first] = await sampleOf(port, id);
+  // The sample may have a value whose parts are still coming.
+  if (first === undefined || port.splitSamples?.has(id) === true) return false;
+  return (await possibleOwnersOf(id, first)).length === 0;
+}
+
 export async function conversationIdOf(
   port: ConversationPort,
   contextId: string,
 ): Promise<string | undefined> {
   return (await identify(port, contextId))?.id;
+}
+
+/** Returns {@link conversationIdOf} with a memory. Each new context is read through a port of its own. */
+export function ownerFinder(
+  newPort: () => ConversationPort,
+): (contextId: string) => Promise<string | undefined> {
+  const owners = new Map<string, Promise<string | undefined>>();
+  return (contextId) => owners.getOrInsertComputed(contextId, () => conversationIdOf(newPort(), contextId));
 }
 
 /** Each member comes after the one that points to it, the main context first. Returns none unless `id` is a main context. */
@@ -144,6 +161,7 @@ export async function membersOfKnown(
     else if (source === "otel" && furtherTraces !== undefined)
       for (const contextId of await furtherTraces(owner.contextId))
         candidates.push({ contextId, role: "trace" });
+    port.expect?.((candidates ?? []).map(({ contextId }) => contextId).filter((each) => !seen.has(each)));
     for (const found of candidates ?? []) {
       // Calls and evaluations without a trace are stored beside the pointers.
       if (found.role === "trace" && found.contextId === owner.contextId)

@@ -28,6 +28,7 @@ import { readerOf } from "./formats/recognise.ts";
 import {
   type ContextProgress,
   type KeptTrace,
+  type LastEntry,
   OutdatedProgress,
   ReadProgress,
   type TraceProgress,
@@ -54,6 +55,8 @@ export interface ContextReadOptions extends Partial<ReadLimits>, ValueOptions {
   readonly known?: ContextReads | undefined;
   /** The readers to go on with. Reads throw `OutdatedProgress` if entries that these have got no longer stand. */
   readonly progress?: ReadProgress;
+  /** Tells if a trace of `progress` is known to have no further entries, and to be readable. */
+  readonly isUnchanged?: (contextId: string) => boolean;
   /** Spares reads without `progress` the decoding of a trace. It must have exactly the entries that the port gives. */
   readonly keptTrace?: ((contextId: string) => Promise<KeptTrace | undefined>) | undefined;
   /** What other reads have used of the limits. */
@@ -102,6 +105,11 @@ export class ContextReads implements ConversationPort {
     return this.#excess;
   }
 
+  /** Undefined unless a later reading may go on with these reads. */
+  get progress(): ReadProgress | undefined {
+    return this.#options.progress;
+  }
+
   get keptBytes(): number {
     return this.#kept.bytes;
   }
@@ -133,6 +141,12 @@ export class ContextReads implements ConversationPort {
 
   entries(contextId: string, after: bigint, isProbe?: boolean): AsyncIterable<Entry> {
     return this.#port.entries(contextId, after, isProbe);
+  }
+
+  expect(contextIds: readonly string[]): void {
+    // Traces that others have read may need no entries.
+    if (this.#options.progress === undefined) return;
+    this.#port.expect?.(contextIds.filter((contextId) => !this.#progress.traces.has(contextId)));
   }
 
   contexts(prefix: string): AsyncIterable<string> {
@@ -191,7 +205,7 @@ export class ContextReads implements ConversationPort {
       pointers: new Map(),
     };
     if (this.#options.progress !== undefined) this.#progress.traces.set(contextId, progress);
-    await this.#advance(contextId, progress);
+    if (this.#options.isUnchanged?.(contextId) !== true) await this.#advance(contextId, progress);
     const { reader } = progress;
     if (progress.trace === undefined || progress.trace.size !== (progress.last?.sequence ?? 0n))
       progress.trace = await this.#traceOf(contextId, reader.format.records, reader.conversation());
@@ -263,10 +277,7 @@ export class ContextReads implements ConversationPort {
   }
 
   /** A replaced history has another entry in the place of `last`, or none. */
-  async *#entriesAfter(
-    contextId: string,
-    last: Pick<Entry, "sequence" | "contentHash">,
-  ): AsyncGenerator<Entry, void> {
+  async *#entriesAfter(contextId: string, last: LastEntry): AsyncGenerator<Entry, void> {
     let isConfirmed = false;
     for await (const entry of this.#port.entries(contextId, last.sequence - 1n)) {
       if (isConfirmed) yield entry;

@@ -28,7 +28,7 @@ import { usersOfSpans } from "./formats/otel/trace.ts";
 import { tellChats } from "./formats/otel/users/tell-chats.ts";
 import { type Format, readerOf } from "./formats/recognise.ts";
 import { withTrueSpeaker } from "./formats/speakers.ts";
-import { identify, type MemberOptions, membersOfKnown } from "./members.ts";
+import { identify, type MemberOptions, membersOfKnown, standsAlone } from "./members.ts";
 import type { Message } from "./message.ts";
 import { type ContextReadOptions, ContextReads, type ReadTrace } from "./read-context.ts";
 
@@ -45,9 +45,12 @@ export async function readConversation(
   options: ReadOptions = {},
 ): Promise<Conversation | undefined> {
   const reads = ContextReads.of(port, id, options);
-  const identity = await identify(reads, id);
+  const { progress } = reads;
+  const settled = progress?.settledSource;
+  const identity = settled === undefined ? await identify(reads, id) : { id, source: settled };
   if (identity?.id !== id) return undefined;
   const { source } = identity;
+  const settles = progress !== undefined && settled === undefined && (await standsAlone(reads, identity));
   const traces = new Map<string, ReadTrace>();
   const keep = (trace: ReadTrace): unknown => traces.set(trace.contextId, trace);
   if (source === "otel" && tracePrefixOf(id) !== undefined) keep(await reads.trace(id));
@@ -70,6 +73,7 @@ export async function readConversation(
     const { size, updatedAtNs, erased, gaps, unreadable, foreign } = contents;
     read.push({ ...contents, member: { ...member, size, updatedAtNs, erased, gaps, unreadable, foreign } });
   }
+  if (settles) progress.settledSource = source;
   const told =
     source === "otel"
       ? await reads.toldOnce([...traces.values()], (all) => toldByTraces(id, all, options))

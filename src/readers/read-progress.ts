@@ -5,7 +5,7 @@
  */
 
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
-import type { Told } from "./conversation.ts";
+import type { ConversationSource, Told } from "./conversation.ts";
 import type { Abridgers } from "./formats/abridger.ts";
 import type {
   Conversation as Contents,
@@ -18,10 +18,12 @@ import { SharedContents } from "./formats/otel/shared-contents.ts";
 import type { ParsedRecord, TraceReader } from "./formats/otel/trace-reader.ts";
 import type { Trace } from "./formats/otel/trace.ts";
 
+export type LastEntry = Pick<Entry, "sequence" | "contentHash">;
+
 export interface ContextProgress<Format extends FormatReader = FormatReader> {
   reader: ConversationReader<Format>;
   /** The last entry that the reader has got. */
-  last?: Pick<Entry, "sequence" | "contentHash"> | undefined;
+  last?: LastEntry | undefined;
   /** Of the payloads that the reader has got. */
   readBytes?: number;
   /** The contexts that its entries point to, by id. */
@@ -36,7 +38,7 @@ export interface TraceProgress extends ContextProgress<TraceReader> {
 export interface KeptTrace {
   readonly records: readonly ParsedRecord[];
   readonly contents: Contents;
-  readonly last: NonNullable<ContextProgress["last"]>;
+  readonly last: LastEntry;
   readonly readBytes: number;
   readonly kept: ReadLimits;
   readonly isAbridged: boolean;
@@ -54,6 +56,8 @@ export class ReadProgress {
   readonly contextIds = new Set<string>();
   /** False if the readers lack entries, are past a limit, or may have contents of entries that are erased or replaced. */
   isResumable = true;
+  /** Set if the conversation stands alone, so that its first entries need not be read again. */
+  settledSource: ConversationSource | undefined;
   /** What the traces told at the last reading. */
   told: { readonly traces: readonly Trace[]; readonly told: Told } | undefined;
   readonly #packsSpans: boolean;
@@ -67,6 +71,14 @@ export class ReadProgress {
 
   get shared(): SharedContents {
     return (this.#shared ??= new SharedContents(this.abridgers?.traced, this.#packsSpans));
+  }
+
+  /** By the id of each trace that was read to its end. One whose reading broke off may have an erasure that has not taken effect. */
+  get lastEntriesOfTraces(): Map<string, LastEntry> {
+    const lastEntries = new Map<string, LastEntry>();
+    for (const [contextId, { last, trace }] of this.traces)
+      if (last !== undefined && trace?.size === last.sequence) lastEntries.set(contextId, last);
+    return lastEntries;
   }
 
   /** Returns none with erased entries, or with log records, which each kind of reading joins in its own way. */

@@ -34,6 +34,8 @@ export const abridgersOf = { whole: () => undefined, lossless: losslessAbridgers
 /** The memory for the objects and the step of an entry or a message. It only raises the number of entries that any server reads. */
 const entryBytesMin = 256;
 
+const recentMs = 10 * 60_000;
+
 const comparedByEnds: Caveat = {
   kind: "cut",
   text: "it is so large that edits and quotations were found only by the ends of long texts: give the server more memory",
@@ -114,11 +116,20 @@ async function readWith(
   { name = id, isShown, ...options }: Attempt,
 ): Promise<Reading> {
   const { detail, progress } = readers;
-  const reads = port.reads(name, { ...options, progress });
+  let unchanged: ReadonlySet<string> = new Set();
+  const isUnchanged = (contextId: string): boolean => {
+    if (unchanged.has(contextId)) port.noteProbe(contextId);
+    return unchanged.has(contextId);
+  };
+  const reads = port.reads(name, { ...options, progress, isUnchanged });
   try {
     await reads.holdKept();
+    unchanged = await port.unchangedAmong(progress.lastEntriesOfTraces);
     const read = await readConversation(reads, id, port.options);
-    loan.keep(readers, read === undefined ? "part" : isShown === true ? "shown" : "conversation");
+    loan.keep(
+      readers,
+      read === undefined ? "part" : isShown === true ? "shown" : isRecent(read) ? "recent" : "conversation",
+    );
     const conversation =
       read && detail === "brief" ? { ...read, caveats: [...read.caveats, comparedByEnds] } : read;
     return { conversation, reads, detail, kept: { ...progress.kept } };
@@ -129,6 +140,11 @@ async function readWith(
   } finally {
     if (port.hasSkippedEntries) progress.isResumable = false;
   }
+}
+
+/** By the messages' own times, which an import keeps. */
+function isRecent({ messages }: Conversation): boolean {
+  return Math.abs(Date.now() - Number((messages.at(-1)?.timeNs ?? 0n) / 1_000_000n)) < recentMs;
 }
 
 function isTooLarge(error: unknown): boolean {

@@ -14,12 +14,14 @@ import { metricLines } from "../system/exposition.ts";
 import type { Check } from "../api/rpc/health-service.ts";
 import { SqliteCatalog } from "../record/store/catalog/sqlite-catalog.ts";
 import { systemRandom } from "../system/system-clock.ts";
-import { allJobs } from "../system/tasks/background-job.ts";
+import { allJobs, type BackgroundJob } from "../system/tasks/background-job.ts";
 import { singleFlight } from "../system/tasks/serial.ts";
 import { within } from "../system/tasks/within.ts";
 import { cpuMs, measureMs, stopTimeoutMs } from "./derived-indexes.ts";
 import type { Feature } from "../api/feature.ts";
 import type { Foundation } from "./foundation.ts";
+import { createReadingThreads, readingThreadCount } from "./conversation-threads.ts";
+import { findMemoryLimit } from "../system/memory-limit.ts";
 
 export interface CatalogFeature extends Feature {
   readonly catalog: Catalog;
@@ -27,7 +29,7 @@ export interface CatalogFeature extends Feature {
 
 const partName = "catalog";
 const damageNotice = "catalog-damage";
-const remoteLanes = 4;
+const lanesPerThread = 4;
 
 export function catalogFeature(server: Foundation): CatalogFeature {
   const { storage, postgres, local, clock, notices } = server;
@@ -50,6 +52,16 @@ export function catalogFeature(server: Foundation): CatalogFeature {
   });
   const own = [job, { start: () => startStaleUsersJob(catalog) }];
   const jobs = cluster === undefined ? own : [...own, cluster];
+  const start = async (): Promise<BackgroundJob> => {
+    const running = allJobs(jobs.map((each) => each.start()));
+    return {
+      crashed: running.crashed,
+      async stop() {
+        await running.stop();
+        await catalog.parts.threads?.stop();
+      },
+    };
+  };
   const { progress } = job;
   // The job reports a store that fails.
   const refresh = singleFlight(async () => {
@@ -58,7 +70,7 @@ export function catalogFeature(server: Foundation): CatalogFeature {
   const measure = (): Promise<void> => within(clock, measureMs, refresh(), () => {});
   return {
     catalog,
-    early: [{ name: partName, stopTimeoutMs, start: async () => allJobs(jobs.map((each) => each.start())) }],
+    early: [{ name: partName, stopTimeoutMs, start }],
     started: measure,
     measure,
     metrics: () => catalogLines(progress.reading),
@@ -74,7 +86,14 @@ function catalogOf(server: Foundation): Catalog {
   // Without gossip, the uncommitted entries of a former node's replicas never become readable.
   const readableSizeOf = (contextId: string): number | undefined =>
     extension?.isShared(contextId) === true ? undefined : local.readableSizeOf(contextId);
+  const threadCount = readingThreadCount(config.readingThreads, findMemoryLimit(config.memoryMib).bytes);
+  if (threadCount < (config.readingThreads ?? 0))
+    log.warn("the memory limit allows fewer threads than --reading-threads asks for", {
+      threads: threadCount,
+    });
+  const readsWait = cluster !== undefined || postgres !== undefined || threadCount > 0;
   const parts = {
+    threads: createReadingThreads(threadCount, log),
     store: postgres?.catalog ?? fileCatalogOf(server),
     feed: new StoreFeed({ ...source, readableSizeOf }),
     ledger,
@@ -82,7 +101,7 @@ function catalogOf(server: Foundation): Catalog {
     onDamage: (listener: () => void) => local.onDamage(listener),
     wipe: () => storage.store.wipe(),
     generation: config.indexGeneration,
-    lanes: cluster === undefined && postgres === undefined ? 1 : remoteLanes,
+    lanes: readsWait ? lanesPerThread * Math.max(1, threadCount) : 1,
     clock,
     random: systemRandom,
     log,

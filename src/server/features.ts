@@ -57,7 +57,9 @@ export async function createFeatures(server: Foundation): Promise<Features> {
   const conversations = catalogFeature(server);
   const index = server.extension?.searchIndex(embeddings.index) ?? embeddings.index;
   const prices = new Prices(server.ledger, server.clock);
+  const { threads } = conversations.catalog.parts;
   const searcher = new Searcher({
+    threads,
     index,
     questions: embeddings.questions,
     prices,
@@ -66,6 +68,7 @@ export async function createFeatures(server: Foundation): Promise<Features> {
     clock: server.clock,
   });
   const scans = new ScanPool(createSystemClock());
+  scans.threads = threads;
   const erasure = erasureFeature(server, quotas.charges, { scans, searcher, catalog: conversations.catalog });
   const features = [
     postgresFeature(server),
@@ -91,6 +94,11 @@ export async function createFeatures(server: Foundation): Promise<Features> {
     prices,
     conversationErasures: erasure.conversations,
     catalog: conversations.catalog,
-    walker: new Walker({ index, readers: conversations.catalog.refresher.readers, clock: server.clock }),
+    walker: new Walker({
+      index,
+      readers: conversations.catalog.refresher.readers,
+      threads,
+      clock: server.clock,
+    }),
   };
 }

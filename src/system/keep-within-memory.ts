@@ -1,11 +1,16 @@
+import { edenGC } from "bun:jsc";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import { gauge } from "../core/memory-gauge.ts";
-import { ampleMemoryBytes, divideMemory } from "../core/memory-shares.ts";
+import { ampleMemoryBytes, divideMemory, shares } from "../core/memory-shares.ts";
 import { readText } from "./memory-limit.ts";
+import { threadTime } from "./thread-time.ts";
 
 const limitKey = "memory limit";
 /** Finds the garbage of work that does not report to the gauge. */
 const checkIntervalMs = 50;
+/** Of this thread's processor time. */
+const youngIntervalMs = 60;
+let youngCollectedMs = 0;
 /** A process may try to start its server many times. */
 let checking: Timer | undefined;
 
@@ -14,14 +19,29 @@ export function keepWithinMemory(limitBytes: number): void {
   setEnvironmentData(limitKey, limitBytes);
   divideMemory(limitBytes);
   if (limitBytes >= ampleMemoryBytes) return;
-  gauge.watch(limitBytes, { usedBytes, collect: () => Bun.gc(true), monotonicMs: () => performance.now() });
-  checking ??= setInterval(() => gauge.check(), checkIntervalMs).unref();
+  Bun.unsafe.setJITPolicy(shares.compileDelay);
+  gauge.watch(limitBytes, {
+    usedBytes,
+    collect: () => Bun.gc(true),
+    dropCode: () => Bun.shrink(),
+    monotonicMs: () => performance.now(),
+  });
+  checking ??= setInterval(check, checkIntervalMs).unref();
 }
 
 /** Applies the limit of the thread that started this Worker, if that has one. */
 export function inheritMemoryLimit(): void {
   const limitBytes = getEnvironmentData(limitKey);
   if (typeof limitBytes === "number") keepWithinMemory(limitBytes);
+}
+
+/** Near the limit the young generation is kept small: the few survivors of a large one keep most of its blocks in use. */
+function check(): void {
+  if (gauge.hasSpareRoom()) return;
+  const nowMs = threadTime.nowMs();
+  if (nowMs - youngCollectedMs < youngIntervalMs) return;
+  youngCollectedMs = nowMs;
+  edenGC();
 }
 
 /** Leaves out the pages of the executable where the system tells them apart, because it can drop those. */

@@ -6,6 +6,7 @@ import type { CatalogParts } from "../../src/indexes/catalog/catalog-parts.ts";
 import {
   idleMs,
   liveShare,
+  overheadMs,
   pauseMs,
   QuietMarks,
   quietMs,
@@ -118,6 +119,7 @@ test("the job decodes a traced turn, and show then decodes nothing", async () =>
 async function readingsOf(
   costs: ReadonlyMap<string, ReadCost>,
   load = { isBusy: false },
+  { areQuiet = false } = {},
 ): Promise<Map<string, number>> {
   const { catalog, ledger } = catalogWorld();
   await say(ledger, "chat", "hello");
@@ -133,7 +135,8 @@ async function readingsOf(
       manifest: { ...snapshot.manifest, position: `${second}` },
     });
     for (const [id, cost] of costs) {
-      if (!quiet.isDue({ id, first: (readAt.get(id) ?? 0) + 1, last: second + 1 }, load)) continue;
+      if (!quiet.isDue({ id, first: (readAt.get(id) ?? 0) + 1, last: areQuiet ? 0 : second + 1 }, load))
+        continue;
       quiet.wasRead(id, cost);
       readAt.set(id, second);
       counts.set(id, (counts.get(id) ?? 0) + 1);
@@ -146,21 +149,32 @@ test("running chats share one budget, and a costly one is read less often", asyn
   const cpuMsOf = (id: string): number => (id.endsWith("0") ? 100 : 20);
   const ids = Array.from({ length: 200 }, (_, at) => `chat-${at}`);
   const counts = await readingsOf(
-    new Map(ids.map((id) => [id, { cpuMs: cpuMsOf(id), isConversation: true }])),
+    new Map(ids.map((id) => [id, { cpuMs: cpuMsOf(id) - overheadMs, isConversation: true }])),
   );
   const share = ids.reduce((sum, id) => sum + cpuMsOf(id) * (counts.get(id) ?? 0), 0) / 600_000;
   expect(share).toBeWithin(0.8 * liveShare, 1.2 * liveShare);
   expect(counts.get("chat-199")).toBeGreaterThan(3 * (counts.get("chat-190") ?? Infinity));
 });
 
-test("no trace is read early, a part seldom, and nothing beside many appends", async () => {
+test("chats that are quiet between their turns get twice that budget", async () => {
+  const costs = Array.from(
+    { length: 400 },
+    (_, at) => [`chat-${at}`, { cpuMs: 200 - overheadMs, isConversation: true }] as const,
+  );
+  const counts = await readingsOf(new Map(costs), undefined, { areQuiet: true });
+  // The first two readings of each come before all are known to be going on.
+  const share = counts.values().reduce((sum, count) => sum + 200 * (count - 2), 0) / 600_000;
+  expect(share).toBeWithin(1.5 * liveShare, 2.5 * liveShare);
+});
+
+test("no trace is read early, a part seldom, and a chat seldom beside many appends", async () => {
   const costs = new Map([
     ["chat", { cpuMs: 1, isConversation: true }],
     ["part", { cpuMs: 1, isConversation: false }],
     [`otel/traces/${"a".repeat(32)}`, { cpuMs: 1, isConversation: true }],
   ]);
   expect(Object.fromEntries(await readingsOf(costs))).toEqual({ chat: 99, part: 600_000 / quietMs });
-  expect((await readingsOf(costs, { isBusy: true })).size).toBe(0);
+  expect(Object.fromEntries(await readingsOf(costs, { isBusy: true }))).toEqual({ chat: 19, part: 19 });
 });
 
 test("the job measures a burst of appends during a rest, before it works", async () => {

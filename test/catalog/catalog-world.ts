@@ -69,6 +69,7 @@ export function catalogWorld(
   );
   ledger.erasures.addDerived(catalog);
   const pool = new ScanPool(clock);
+  pool.threads = parts.threads;
   const prices = new Prices(ledger, clock);
   const call = (...patterns: string[]): CatalogCall => {
     const caller =
@@ -82,6 +83,7 @@ export function catalogWorld(
       ledger: pass.ledger,
       catalog: catalog.forQuestionsOf(pass),
       readers: catalog.refresher.readers,
+      threads: parts.threads,
       holder: caller,
       signal,
     };

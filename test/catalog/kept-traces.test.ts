@@ -1,11 +1,10 @@
 /** `why`, erasure plans and extracts of a chat whose readers are kept: the same answer as without, from fewer decoded entries. */
 
-import { expect, spyOn, test } from "bun:test";
+import { afterAll, expect, spyOn, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
 import { Walker } from "../../src/answers/causes/walker.ts";
 import { ConversationErasures } from "../../src/answers/erasure/conversation-erasures.ts";
 import { streamExtract } from "../../src/answers/evidence/extract/serve.ts";
-import { ScanPool } from "../../src/answers/scan/scan-pool.ts";
 import { Searcher } from "../../src/answers/search/searcher.ts";
 import { entryEraser } from "../../src/api/rpc/erasure-service.ts";
 import { splitValue } from "../../src/client/split-value.ts";
@@ -19,7 +18,11 @@ import { openPass } from "../support/open-pass.ts";
 import { type CatalogWorld, catalogWorld } from "./catalog-world.ts";
 import { storeEntries } from "./entries-call.ts";
 import { viewOf } from "./fresh-reading.ts";
-import { decodedBy, shown } from "./shown-chats.ts";
+import { decodedBy, transcriptOf } from "./shown-chats.ts";
+import type { ReadingThreads } from "../../src/readers/threads/reading-threads.ts";
+import { createReadingThreads } from "../../src/server/conversation-threads.ts";
+import { decodeEntry } from "../../src/core/entry-wire.ts";
+import type { GetResult } from "../../src/record/ledger/reader.ts";
 
 const chat: LongChat = { name: "long", form: "json", turns: 12, sentences: 30 };
 const id = conversationIdOf(chat);
@@ -30,22 +33,27 @@ const lastTraceId = traces.at(-1)?.[0] ?? "";
 const unused = (): Promise<never> => Promise.reject(new Error("no search is needed"));
 const index = { find: unused, statistics: unused, histogram: unused, locate: async () => undefined };
 
-async function shownWorld(): Promise<CatalogWorld> {
-  const world = catalogWorld();
+async function shownWorld(threads?: ReadingThreads): Promise<CatalogWorld> {
+  const world = catalogWorld(undefined, undefined, { threads });
   await storeEntries(world.ledger, contexts);
   await viewOf(world.call());
-  await shown(world.call(), id);
+  await transcriptOf(world.call(), id);
   return world;
 }
 
 function why({ ledger, clock, catalog }: CatalogWorld): Promise<unknown> {
-  const walker = new Walker({ index, clock, readers: catalog.refresher.readers });
+  const walker = new Walker({
+    index,
+    clock,
+    readers: catalog.refresher.readers,
+    threads: catalog.parts.threads,
+  });
   const request = { effects: false, inferred: true, depth: 0, limit: 0, hold() {} };
   return walker.walk(openPass(ledger), { ...request, contextId: lastTraceId, sequence: 1 }, never);
 }
 
-function plan({ ledger, clock, catalog }: CatalogWorld): Promise<unknown> {
-  const shared = { scans: new ScanPool(clock), catalog };
+function plan({ ledger, clock, catalog, call }: CatalogWorld): Promise<unknown> {
+  const shared = { scans: call().pool, catalog };
   const erasures = new ConversationErasures({
     ...shared,
     searcher: new Searcher({ index, clock }),
@@ -78,12 +86,40 @@ test.each([why, plan, extract].map((ask) => [ask.name, ask] as const))(
   },
 );
 
+const threads = createReadingThreads(3, console);
+afterAll(() => threads?.stop());
+
+test("a thread makes the same extract, and the main thread decodes nothing for it", async () => {
+  const world = await shownWorld(threads);
+  const expected = await extract(catalogWorld(world));
+  expect(await decodedBy(async () => expect(await extract(world)).toBe(expected))).toBe(0);
+});
+
+test.each([why, plan].map((ask) => [ask.name, ask] as const))(
+  "%s uses the readers that a thread has kept",
+  async (_, ask) => {
+    const world = await shownWorld(threads);
+    const expected = await ask(catalogWorld(world));
+    const fetchedSpans = async (): Promise<number> => {
+      using get = spyOn(world.ledger, "get");
+      expect(await ask(world)).toEqual(expected);
+      const pages = await Promise.all(get.mock.results.map(({ value }) => value as Promise<GetResult>));
+      return pages.flatMap(({ entries }) => entries).filter(({ wire }) => decodeEntry(wire).key === "span")
+        .length;
+    };
+    const withKept = await fetchedSpans();
+    world.catalog.refresher.readers.clear();
+    expect((await fetchedSpans()) - withKept).toBeGreaterThanOrEqual(spans / 2);
+  },
+);
+
 test("a kept trace is not given once it has grown, nor to a caller who may not read it", async () => {
   const world = await shownWorld();
   using port = new LedgerPort(world.call());
   using denied = new LedgerPort(world.call(id));
   expect(await port.keptTrace(lastTraceId)).toBeDefined();
-  await expect(denied.keptTrace(lastTraceId)).rejects.toHaveProperty("code", "PERMISSION_DENIED");
+  expect(await denied.keptTrace(lastTraceId)).toBeUndefined();
+  await expect(denied.outlines().trace(lastTraceId)).rejects.toHaveProperty("code", "PERMISSION_DENIED");
   await append(world.ledger, lastTraceId);
   expect(await port.keptTrace(lastTraceId)).toBeUndefined();
 });

@@ -1,20 +1,22 @@
 /** After random turns, late spans, erasures and broken-off calls, each caller gets from kept readers what a fresh reading gives it. */
 
-import { afterEach, expect, test } from "bun:test";
+import { afterAll, afterEach, expect, test } from "bun:test";
 import fc from "fast-check";
 import { erasureKey } from "../../src/core/erasure.ts";
 import { ampleMemoryBytes, divideMemory, shares } from "../../src/core/memory-shares.ts";
 import { refused } from "../../src/core/reasons.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { readWhole } from "../../src/readers/shared-reading.ts";
-import { LedgerPort } from "../../src/readers/ledger-port.ts";
 import { contextsOfChat, conversationIdOf, historyForms } from "../conversations/long-chat.ts";
 import { loadRecording } from "../recordings/recordings.ts";
 import { entriesOf, ledgerWorld } from "../support/ledger-world.ts";
 import { sized, sizedLimitMs } from "../support/sized.ts";
 import { type CatalogCall, catalogWorld } from "./catalog-world.ts";
 import { appendEntries, freshRows, rowsIn, viewOf } from "./fresh-reading.ts";
-import { halvesOf, plain, shown, shownAfresh } from "./shown-chats.ts";
+import { halvesOf, plain, shown, transcriptOf } from "./shown-chats.ts";
+import { linksDerivation } from "../../src/answers/causes/linked-conversation.ts";
+import { runTask } from "../../src/readers/threads/reading-task.ts";
+import type { ReadingThreads } from "../../src/readers/threads/reading-threads.ts";
+import { createReadingThreads } from "../../src/server/conversation-threads.ts";
 
 interface Chat {
   readonly id: string;
@@ -47,10 +49,20 @@ type Action = typeof action extends fc.Arbitrary<infer Value> ? Value : never;
 
 afterEach(() => divideMemory(ampleMemoryBytes));
 
-async function play({ id, contexts }: Chat, hearsErasures: boolean, rounds: Action[][]): Promise<void> {
+const twoThreads = createReadingThreads(2, console);
+afterAll(() => twoThreads?.stop());
+
+async function play(
+  { id, contexts }: Chat,
+  hearsErasures: boolean,
+  rounds: Action[][],
+  threads: ReadingThreads | undefined,
+): Promise<void> {
   const inner = ledgerWorld();
   const { ledger } = inner;
-  const world = catalogWorld(inner);
+  threads?.forget(undefined);
+  const world = catalogWorld(inner, undefined, { threads });
+  const show = threads ? transcriptOf : shown;
   if (!hearsErasures) world.catalog.refresher.readers.forget = () => {};
   const unsent = [...contexts].map(([contextId, entries]) => ({ contextId, entries: [...entries] }));
   const tenantWithout = (context: number): CatalogCall =>
@@ -72,16 +84,15 @@ async function play({ id, contexts }: Chat, hearsErasures: boolean, rounds: Acti
     let left = pauses;
     const pause = (): Promise<void> | undefined =>
       (left -= 1) < 0 ? Promise.reject(refused("OVERLOADED", "not now")) : undefined;
-    using port = new LedgerPort({ ...world.call(), pause });
-    await readWhole(port, [id]).catch((error: unknown) =>
+    await runTask(linksDerivation, { ...world.call(), pause }, id, id).catch((error: unknown) =>
       expect(error).toHaveProperty("code", "UNAVAILABLE"),
     );
   };
   const run = async ({ kind, context, count }: Action): Promise<unknown> => {
     const { contextId, entries } = unsent[context % unsent.length] ?? expect.unreachable();
     if (kind === "append") return await appendEntries(ledger, contextId, entries.splice(0, count + 1));
-    if (kind === "show") return await shown(world.call(), id);
-    if (kind === "show-as-tenant") return await shown(tenantWithout(context), id);
+    if (kind === "show") return await show(world.call(), id);
+    if (kind === "show-as-tenant") return await show(tenantWithout(context), id);
     if (kind === "list") return await viewOf(world.call());
     if (kind === "break-off") return await breakOff(context * count);
     return await erase(contextId, kind === "erase" ? undefined : count);
@@ -93,20 +104,25 @@ async function play({ id, contexts }: Chat, hearsErasures: boolean, rounds: Acti
     const earlierCopy = plain(earlier);
     await Promise.all(actions.map(run));
     for (const call of [tenantWithout(at), world.call()])
-      expect(await shown(call, id)).toEqual(await shownAfresh(call, id));
+      expect(await show(call, id)).toEqual(await show({ ...call, readers: undefined }, id));
     expect(await rowsIn(await viewOf(world.call()))).toEqual(await freshRows(world.call()));
     // A slow client still has the result when the next borrower goes on.
     expect(plain(earlier)).toEqual(earlierCopy);
   }
 }
 
-test.each(chats)(
+const cases = chats.flatMap(([name, chat]) => [
+  [name, chat, undefined] as const,
+  [`${name} on threads`, chat, twoThreads] as const,
+]);
+
+test.each(cases)(
   "a kept reading of %s equals a fresh one",
-  async (_, chat) => {
+  async (_, chat, threads) => {
     const rounds = fc.array(fc.array(action, { minLength: 1, maxLength: 5 }), { minLength: 3, maxLength: 8 });
     const property = fc.asyncProperty(fc.boolean(), fc.boolean(), rounds, async (hears, isScarce, all) => {
       Object.assign(shares, { smallReadBytes: isScarce ? 20_000 : 2 ** 23 });
-      await play(chat, hears, all);
+      await play(chat, hears, all, threads);
     });
     await fc.assert(property, { numRuns: sized(3, 30) });
   },

@@ -1,6 +1,6 @@
 /** Who shares the readers of a conversation, and which readers are kept. */
 
-import { afterEach, expect, test } from "bun:test";
+import { afterEach, expect, spyOn, test } from "bun:test";
 import { ampleMemoryBytes, divideMemory, shares } from "../../src/core/memory-shares.ts";
 import { sampleEntries } from "../../src/readers/conversation.ts";
 import { largeReads } from "../../src/readers/large-reads.ts";
@@ -16,6 +16,11 @@ import { eraseAll, say } from "./chats.ts";
 import { storeEntries } from "./entries-call.ts";
 import { viewOf } from "./fresh-reading.ts";
 import { decodedBy, halvesOf, shown, shownAfresh } from "./shown-chats.ts";
+import { refused } from "../../src/core/reasons.ts";
+import { ConversationReader } from "../../src/readers/formats/conversation-reader.ts";
+import { ReadCache } from "../../src/record/ledger/read-cache.ts";
+import { loadRecording } from "../recordings/recordings.ts";
+import { gauge } from "../../src/core/memory-gauge.ts";
 
 afterEach(() => divideMemory(ampleMemoryBytes));
 
@@ -231,4 +236,77 @@ test("the chat that was used longest ago makes room", async () => {
   for (const id of ["a", "b", "a", "c"]) await shown(world.call(), id);
   await world.clock.advance(3_600_000);
   expect(await Promise.all(["a", "b", "c"].map((id) => isKept(world, id)))).toEqual([true, false, true]);
+});
+
+test("an unchanged trace is confirmed without a read of the store", async () => {
+  const world = await shownWorld();
+  await whole(world.call(), longId);
+  using read = spyOn(ReadCache.prototype, "read");
+  await whole(world.call(), longId);
+  expect(new Set(read.mock.calls.map(([{ id }]) => id))).toEqual(new Set([longId]));
+});
+
+test("a trace with another last entry is not confirmed, also after the true one was", async () => {
+  const world = await shownWorld();
+  const [traceId = ""] = traceIds;
+  const { last } = world.catalog.refresher.readers.traceOf(traceId) ?? expect.unreachable();
+  using port = new LedgerPort(world.call());
+  const other = { ...last, contentHash: new Uint8Array(32) };
+  for (const [entry, size] of [
+    [last, 1],
+    [other, 0],
+    [last, 1],
+  ] as const)
+    expect((await port.unchangedAmong(new Map([[traceId, entry]]))).size).toBe(size);
+});
+
+test("an erasure takes effect although the call that met its record broke off", async () => {
+  const world = await shownWorld();
+  world.catalog.refresher.readers.forget = () => {};
+  await eraseAll(world.ledger, traceIds.at(-1) ?? "");
+  {
+    using add = spyOn(ConversationReader.prototype, "add");
+    const pause = (): Promise<void> | undefined =>
+      add.mock.calls.length > 0 ? Promise.reject(refused("OVERLOADED", "not now")) : undefined;
+    await expect(whole({ ...world.call(), pause }, longId)).rejects.toThrow("not now");
+  }
+  expect(await shown(world.call(), longId)).toEqual(await shownAfresh(world.call(), longId));
+});
+
+test.each([
+  [60_000, true],
+  [3_600_000, false],
+])("a chat whose last message is %d ms old is kept after its first reading: %p", async (ageMs, expected) => {
+  const world = catalogWorld();
+  await say(world.ledger, "chat", text.repeat(4));
+  using _ = spyOn(Date, "now").mockReturnValue(Number(world.clock.nowNs() / 1_000_000n) + ageMs);
+  await viewOf(world.call());
+  expect(await isKept(world, "chat")).toBe(expected);
+});
+
+test("the beginning of a kept thread is not read again, until an erasure", async () => {
+  const { head, contexts } = loadRecording({ scenario: "chat", name: "langgraph" });
+  const world = catalogWorld();
+  world.catalog.refresher.readers.forget = () => {};
+  await storeEntries(world.ledger, contexts);
+  await append(world.ledger, head.context, { payload: text });
+  await whole(world.call(), head.context);
+  using get = spyOn(world.ledger, "get");
+  await whole(world.call(), head.context);
+  expect(get.mock.calls.map(([{ afterSequence }]) => afterSequence > 0n)).toEqual([true]);
+  await expect(whole(world.call("other"), head.context)).rejects.toHaveProperty("code", "PERMISSION_DENIED");
+  await eraseAll(world.ledger, head.context);
+  using port = new LedgerPort(world.call());
+  expect((await readLean(port, head.context)).conversation).toBeUndefined();
+});
+
+test("near the memory limit the readers have an eighth of their room", async () => {
+  const world = catalogWorld();
+  Object.assign(shares, { keptReadersBytes: 12 * text.length });
+  using _ = spyOn(gauge, "hasSpareRoom").mockReturnValue(false);
+  for (const id of ["a", "b"]) {
+    await say(world.ledger, id, text);
+    await shown(world.call(), id);
+  }
+  expect([await isKept(world, "a"), await isKept(world, "b")]).toEqual([false, true]);
 });

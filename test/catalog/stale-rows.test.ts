@@ -76,6 +76,15 @@ test("a poll that has caught up is exact", async () => {
   expect([conversations.map(({ turns }) => turns), behind]).toEqual([[2, 2, 2], undefined]);
 });
 
+test("a poll leaves a crowd to the job, but not a tenant's few chats", async () => {
+  const ids = ["b/1", ...Array.from({ length: 9 }, (_, n) => `a/${n}`)];
+  for (const id of ids) await say(world.ledger, id, "hello");
+  await viewOf(world.call());
+  for (const id of ids) await say(world.ledger, id, "more");
+  expect(await listOf(world.call(), poll)).toMatchObject({ behind: { changed: 10 } });
+  expect((await listOf(world.call("b/*"), poll)).behind).toBeUndefined();
+});
+
 test("a poll has no erased text", async () => {
   await runningChats();
   await eraseAll(world.ledger, "a/2");

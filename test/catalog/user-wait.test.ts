@@ -18,13 +18,13 @@ import { appendEntries, viewOf } from "./fresh-reading.ts";
 import { countOf, listOf, rowsOfUser, usageOf } from "./user-answers.ts";
 
 const { signal } = new AbortController();
-const { staleUsersBytes } = shares;
+const { staleUsersBytes, smallReadBytes } = shares;
 let world: CatalogWorld;
 
 beforeEach(() => {
   world = catalogWorld();
 });
-afterEach(() => Object.assign(shares, { staleUsersBytes }));
+afterEach(() => Object.assign(shares, { staleUsersBytes, smallReadBytes }));
 
 function staleIds(): string[] {
   return [...world.catalogStore.tables.marks.keys()].toSorted();
@@ -246,4 +246,40 @@ test.each([
   expect(stale).not.toEqual([]);
   expect(await idsOf("stranger")).toEqual([]);
   expect(staleIds()).toEqual(stale);
+});
+
+test("a stale chat whose first entry needs the turn of large reads is examined", async () => {
+  await say(world.ledger, "mine", "hello", "me");
+  await viewOf(world.call());
+  Object.assign(shares, { smallReadBytes: 1000 });
+  await say(world.ledger, "large", "fern ".repeat(400), "other");
+  expect([await idsOf("me"), staleIds()]).toEqual([["mine"], ["large"]]);
+});
+
+test("chats that were read make room for new findings, and those of stale chats stay", async () => {
+  await say(world.ledger, "mine", "hello", "me");
+  await viewOf(world.call());
+  Object.assign(shares, { staleUsersBytes: 10_000 });
+  await say(world.ledger, "stale", "hello", "other");
+  await idsOf("me");
+  world.reads.length = 0;
+  for (let n = 0; n < 30; n += 1) {
+    await say(world.ledger, `passing-${n}`, "hello", "other");
+    expect([await idsOf("me"), staleIds()]).toEqual([["mine"], [`passing-${n}`, "stale"]]);
+    await readInBackground(`passing-${n}`);
+  }
+  expect(world.reads).not.toContain("stale");
+  await say(world.ledger, "stale", "me too", "me");
+  expect((await idsOf("me")).toSorted()).toEqual(["mine", "stale"]);
+});
+
+test("a question that is asked again examines nothing that came after its first call", async () => {
+  await say(world.ledger, "talking", "hello", "other");
+  await viewOf(world.call(), { users: ["me"] });
+  const { manifest, version } = (await world.catalog.writer.snapshot()) ?? expect.unreachable();
+  for (const id of ["talking", "new"]) await say(world.ledger, id, "me too", "me");
+  world.reads.length = 0;
+  await viewOf(world.call(), { users: ["me"], waitToken: `${manifest.seed}v${version}` });
+  expect(world.reads).toEqual([]);
+  expect((await idsOf("me")).toSorted()).toEqual(["new", "talking"]);
 });

@@ -6,6 +6,8 @@ import { KeptConversations } from "../../src/readers/kept-conversations.ts";
 import { LedgerPort } from "../../src/readers/ledger-port.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { appendBatch, ledgerWorld } from "../support/ledger-world.ts";
+import { derivation } from "../../src/readers/derivation.ts";
+import { conversationIdOf } from "../../src/readers/members.ts";
 
 /** The sizes around a first page, and entries that fill pages by their bytes. */
 const contexts = [
@@ -45,10 +47,14 @@ test("a conversation stays counted while its derivation asks for an owner", asyn
     pause: () => undefined,
     hold: (bytes) => void (held += bytes),
     onFailure() {},
-    async derive(_, bytes) {
-      await kept.ownerOf("other");
-      return [held >= bytes, 0];
-    },
+    derivation: derivation({
+      name: "held",
+      isLean: false,
+      async derive(_, reading, port) {
+        await conversationIdOf(port.outlines(), "other");
+        return [held >= reading.kept.bytes, 0];
+      },
+    }),
   });
   expect(await Array.fromAsync(kept.in("chat"))).toEqual([true]);
 });

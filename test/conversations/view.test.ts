@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { ScanReader } from "../../src/answers/scan-reader.ts";
 import { digestOf, piecesOf, tokenOf } from "../../src/answers/transcript/list-changes.ts";
 import { readAlone } from "../../src/answers/transcript/read-alone.ts";
-import { rangesOf, readView, type View } from "../../src/answers/transcript/read-view.ts";
+import { latestOf, rangesOf, readView, type View } from "../../src/answers/transcript/read-view.ts";
 import { decodeItem, encodeItem } from "../../src/answers/transcript/view-items.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { ViewRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
@@ -15,6 +15,8 @@ import { type CatalogWorld, catalogWorld } from "../catalog/catalog-world.ts";
 import { appendEntries } from "../catalog/fresh-reading.ts";
 import { loadRecording, recordingFiles } from "../recordings/recordings.ts";
 import { append } from "../support/ledger-world.ts";
+import { ChatReader } from "../../src/answers/chat-reader.ts";
+import type { ConversationCall } from "../../src/answers/conversation-call.ts";
 
 const digestsOf = (items: readonly number[]): Buffer =>
   Buffer.concat(items.map((item) => digestOf(`${item}`)));
@@ -92,8 +94,13 @@ test("a context by itself is read past damage, and from its end if it is too lar
 });
 
 /** Finds damage in entries that the catalog has read well. */
-class DamagedReader extends ScanReader {
+class DamagedReader extends ChatReader {
   isDamaged = (_contextId: string, _sequence: bigint): boolean => false;
+
+  constructor(call: ConversationCall) {
+    const { reading, chatHost } = new ScanReader(call);
+    super(reading, chatHost);
+  }
 
   protected override async page(range: PageRange): Promise<Page> {
     const page = await super.page(range);
@@ -105,8 +112,12 @@ class DamagedReader extends ScanReader {
   }
 }
 
-async function viewOf(world: CatalogWorld, reader: ScanReader, id: string, source: string): Promise<View> {
-  const call = { reader, ledger: world.ledger, pricer: await world.call().prices.load() };
+async function viewOf(world: CatalogWorld, reader: ChatReader, id: string, source: string): Promise<View> {
+  const call = {
+    reader,
+    latestOf: (each: string) => latestOf(world.ledger, each),
+    pricer: await world.call().prices.load(),
+  };
   return await readView(call, id, create(ViewRequestSchema, { source }));
 }
 

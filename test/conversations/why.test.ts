@@ -17,7 +17,10 @@ import { withRepeats } from "../support/release-tier.ts";
 import recalls from "./recorded-recalls.json";
 import { readTraceRecording, recordsOfRecording, traceRecordingNames } from "./trace-recording.ts";
 
-const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
+// The tests lower limits, which only this thread sees.
+const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url), {
+  readingThreads: "0",
+});
 afterAll(() => server[Symbol.asyncDispose]());
 const { url } = server;
 const ledger = createLedgerClient({ url });

@@ -114,6 +114,33 @@ describe("a server with 256 MiB", () => {
     expect(() => requestBudget().open().add(MiB)).toThrow("short of memory");
   });
 
+  test("admits the turns of several chats together while memory is short", () => {
+    const [budget, scans] = [requestBudget(), new ScanPool(createSystemClock())];
+    const scan = (): void => scans.open(undefined, new AbortController().signal).hold("value", MiB / 2);
+    use(180);
+    for (const call of [() => budget.open().add(MiB / 2), scan]) {
+      for (let admitted = 0; admitted < 3; admitted += 1) call();
+      expect(call).toThrow("short of memory");
+    }
+  });
+
+  test("drops compiled code only if a collection leaves little room, and seldom", () => {
+    let [usedMib, nowMs, drops] = [0, 0, 0];
+    const dropCode = (): number => (drops += 1);
+    gauge.watch(256 * MiB, {
+      usedBytes: () => usedMib * MiB,
+      collect() {},
+      dropCode,
+      monotonicMs: () => nowMs,
+    });
+    const counts = [180, 200, 220, 240].map((mib) => {
+      [usedMib, nowMs] = [mib, nowMs + 70_000];
+      gauge.check();
+      return drops;
+    });
+    expect(counts).toEqual([0, 1, 1, 2]);
+  });
+
   test("ends a scan that needs more when memory is full", () => {
     const slot = new ScanPool(createSystemClock()).open(undefined, new AbortController().signal);
     use(230);

@@ -13,10 +13,10 @@ import { scanEntries } from "../../src/answers/scan/scan.ts";
 import type { SearchResult } from "../../src/answers/search/search-port.ts";
 import { type RunParts, SearchRun } from "../../src/answers/search/search-run.ts";
 import { newWordCursor, visitWords, visitWordsUntil } from "../../src/indexes/search/text/words.ts";
-import { threadTime } from "../../src/indexes/search/work-time.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
 import { entryWith, selectionOf } from "./documents/entries.ts";
 import { callOf } from "./scan/scanning.ts";
+import { threadTime } from "../../src/system/thread-time.ts";
 
 const long = `${"filler ".repeat(30_000)}green tea from Uji`;
 const world = ledgerWorld();

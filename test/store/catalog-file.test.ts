@@ -1,10 +1,11 @@
 /** The catalog in the ledger file: its plans, and where it meets wipes, damage, full disks, copies and older programs. */
 
 import { Database } from "bun:sqlite";
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { readFileSync, statfsSync, writeFileSync } from "node:fs";
 import type { CatalogStore } from "../../src/record/store/catalog-store.ts";
 import { openTarget } from "../../src/record/copy/places.ts";
+import { CatalogWriter } from "../../src/record/store/catalog/catalog-writer.ts";
 import { SqliteCatalog } from "../../src/record/store/catalog/sqlite-catalog.ts";
 import { dataPaths } from "../../src/record/store/data-directory.ts";
 import { indexFaults } from "../../src/record/store/indexes/index-damage.ts";
@@ -24,6 +25,8 @@ import {
   writeNext,
 } from "./sample-catalog.ts";
 import { append, sequencesOf, workerUrl } from "./sample-rows.ts";
+import { openWriter } from "./open-writer.ts";
+import { recompiledAmong } from "./recompiled-statements.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 import { canMount, mountTmpfs } from "./tmpfs.ts";
 
@@ -50,7 +53,7 @@ function errorOf(call: Promise<unknown>): Promise<unknown> {
   return call.catch((error: unknown) => error);
 }
 
-test("no statement of a query scans a table", async () => {
+test("no statement of a query scans a table, or is compiled again for each run", async () => {
   using directory = temporaryDirectory();
   await using file = await open(directory.path);
   const statements = new Set<string>();
@@ -73,6 +76,15 @@ test("no statement of a query scans a table", async () => {
   });
   expect(statements.size).toBeGreaterThan(30);
   expect(scanning).toEqual([]);
+  expect(recompiledAmong(statements)).toEqual([]);
+});
+
+test("no statement of the writer is compiled again for each run", () => {
+  using directory = temporaryDirectory();
+  using writer = openWriter(directory.path);
+  using prepared = spyOn(writer.db, "prepare");
+  new CatalogWriter(writer.db, writer.wal).change({ kind: "sweep" });
+  expect(recompiledAmong(prepared.mock.calls.map(([text]) => text))).toEqual([]);
 });
 
 test("a wipe leaves no bytes of replaced and deleted rows, or of their keys", async () => {

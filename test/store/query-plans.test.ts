@@ -15,6 +15,7 @@ import { DiskRoom } from "../../src/record/store/room/disk-room.ts";
 import { SqliteReader } from "../../src/record/store/sqlite-reader.ts";
 import { readSources } from "../support/source-files.ts";
 import { openWriter } from "./open-writer.ts";
+import { recompiledAmong } from "./recompiled-statements.ts";
 import { sampleFork, sampleReplica } from "../cluster/store/sample-replicas.ts";
 import { sampleAppend, sampleTombstone } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
@@ -167,6 +168,19 @@ describe("the statements of the store", () => {
     expect(unexpected.map((sql) => [sql, excessOf(sql)])).toEqual([]);
     const idle = [...mayScan.keys()].filter((begin) => !scanning.some((sql) => sql.startsWith(begin)));
     expect(idle).toEqual([]);
+  });
+
+  test("are not compiled again for each run, except the rare ones of a cluster", () => {
+    const isOfCluster = (sql: string): boolean => /FROM (fork|archive|roster|replica) /.test(sql);
+    expect(recompiledAmong(statements).filter((sql) => !isOfCluster(sql))).toEqual([]);
+  });
+
+  test("would be found if they were compiled again", () => {
+    const recompiled = [
+      "SELECT id FROM context LIMIT ?",
+      "SELECT last FROM block WHERE log = ? ORDER BY last",
+    ];
+    expect(recompiledAmong([...recompiled, "SELECT id FROM context LIMIT +?"])).toEqual(recompiled);
   });
 
   test.each([

@@ -16,9 +16,11 @@ import { refused } from "../../core/reasons.ts";
 import { entryTextOf } from "../../indexes/search/documents/passages.ts";
 import { isPart } from "../../core/split-values.ts";
 import type { WalkGraph } from "./walk-graph.ts";
+import { type LinkedConversation, linksDerivation } from "./linked-conversation.ts";
 
 export class Inference {
-  readonly #conversations: KeptConversations<ConversationLinks>;
+  readonly #conversations: KeptConversations<LinkedConversation>;
+  readonly #links = new Map<LinkedConversation, ConversationLinks>();
   readonly #effects: boolean;
   /** Conversations are read one at a time, which bounds the memory and reads none twice. */
   #reading: Promise<unknown> = Promise.resolve();
@@ -34,7 +36,7 @@ export class Inference {
           throw refused("CONVERSATION_TOO_LARGE", "the walk has read as much as it may");
         graph.countRead(bytes);
       },
-      derive: (conversation, bytes) => [new ConversationLinks(conversation), bytes],
+      derivation: linksDerivation,
       // The walk goes on along named links.
       onFailure(contextId, error) {
         if (call.signal?.aborted === true || error.code === "UNAUTHENTICATED") throw error;
@@ -68,7 +70,9 @@ export class Inference {
   }
 
   #linksIn(contextId: string): Promise<ConversationLinks[]> {
-    const links = this.#reading.then(() => Array.fromAsync(this.#conversations.in(contextId)));
+    const linksOf = (read: LinkedConversation): ConversationLinks =>
+      this.#links.getOrInsertComputed(read, () => new ConversationLinks(read));
+    const links = this.#reading.then(() => Array.fromAsync(this.#conversations.in(contextId), linksOf));
     this.#reading = links;
     return links;
   }

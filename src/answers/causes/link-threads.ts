@@ -5,9 +5,10 @@
  */
 
 import { textOf } from "../../core/json-view.ts";
-import type { Conversation, PlacedMessage } from "../../readers/conversation.ts";
+import type { PlacedMessage } from "../../readers/conversation.ts";
 import type { LinkNode } from "./link-node.ts";
 import { requestRoles, type ToolCall } from "../../readers/message.ts";
+import type { LinkedConversation } from "./linked-conversation.ts";
 
 export interface Thread {
   request: LinkNode | undefined;
@@ -41,7 +42,7 @@ export class Threads {
   /** The threads that a call has started. Those of the application itself are under `undefined`. */
   readonly #started = new Map<ToolCall | undefined, Thread[]>();
 
-  constructor({ members, spans }: Pick<Conversation, "members" | "spans">) {
+  constructor({ members, spans }: LinkedConversation) {
     this.#subagents = new Set(
       members.flatMap(({ contextId, role }) => (role === "subagent" ? contextId : [])),
     );

@@ -5,14 +5,14 @@
  * @module
  */
 
-import type { Conversation, PlacedMessage } from "../../readers/conversation.ts";
-import type { Span } from "../../readers/formats/otel/trace.ts";
+import type { PlacedMessage } from "../../readers/conversation.ts";
 import { withTrueSpeaker } from "../../readers/formats/speakers.ts";
 import { link, type LinkNode, newNode, type Role, roleOf } from "./link-node.ts";
 import { advance, causesIn, type Thread, Threads } from "./link-threads.ts";
 import { recalledIn } from "./links-recall.ts";
 import type { Part, ToolCall, ToolResult } from "../../readers/message.ts";
 import { type Pairs, pairsOf } from "../../readers/pairs.ts";
+import type { LinkedConversation, LinkedSpan } from "./linked-conversation.ts";
 
 /** The results of `recall` in earlier turns that the first answer of a turn links to. */
 const earlierRecallsMax = 3;
@@ -31,12 +31,12 @@ export class ConversationLinks {
   readonly #answered = new Map<string, LinkNode>();
   /** By their question. */
   readonly #interrupts = new Map<string, LinkNode>();
-  readonly #spans: ReadonlyMap<string, Span>;
-  readonly #spanNodes = new Map<Span, LinkNode>();
+  readonly #spans: ReadonlyMap<string, LinkedSpan>;
+  readonly #spanNodes = new Map<LinkedSpan, LinkNode>();
   /** The first request in each context. */
   readonly #requests = new Map<string, LinkNode>();
 
-  constructor(conversation: Pick<Conversation, "members" | "messages" | "spans">) {
+  constructor(conversation: LinkedConversation) {
     const { messages, spans = [] } = conversation;
     this.#threads = new Threads(conversation);
     this.#pairs = pairsOf(messages);
@@ -131,9 +131,9 @@ export class ConversationLinks {
   }
 
   /** Returns the node of a span as the parent of others. It links to its own parent, and to the message that it responds to. */
-  #spanNode(span: Span): LinkNode | undefined {
-    const missing: Span[] = [];
-    for (let each: Span | undefined = span; each && !this.#spanNodes.has(each); each = each.parent)
+  #spanNode(span: LinkedSpan): LinkNode | undefined {
+    const missing: LinkedSpan[] = [];
+    for (let each: LinkedSpan | undefined = span; each && !this.#spanNodes.has(each); each = each.parent)
       missing.push(each);
     for (const each of missing.toReversed()) {
       const { contextId, parent, name, startNs } = each;

@@ -23,11 +23,13 @@ import { Inference } from "./inference.ts";
 import { readEntry } from "../../record/ledger/read-entry.ts";
 import { type Finding, type GraphNode, timeOf, type WalkGraph } from "./walk-graph.ts";
 import type { EntrySummary, WalkRequest } from "./walk-port.ts";
+import type { ReadingThreads } from "../../readers/threads/reading-threads.ts";
 
 export interface WalkReaderParts extends Pick<WalkRequest, "hold" | "effects" | "inferred"> {
   readonly pass: Pick<Pass, "ledger" | "caller" | "may" | "demand">;
   readonly clock: Pick<Clock, "yield" | "monotonicMs">;
   readonly readers?: KeptReaders | undefined;
+  readonly threads?: ReadingThreads | undefined;
   readonly graph: WalkGraph;
   readonly signal: AbortSignal;
 }
@@ -52,11 +54,12 @@ export class WalkReader {
   constructor(parts: WalkReaderParts) {
     this.#parts = parts;
     this.#nextSlice = timeSlices(parts.clock, sliceMs);
-    const { pass, readers, graph, hold, signal, effects, inferred } = parts;
+    const { pass, readers, threads, graph, hold, signal, effects, inferred } = parts;
     const call = {
       ledger: pass.ledger,
       holder: pass.caller,
       readers,
+      threads,
       hold,
       signal,
       pause: () => this.pause(),

@@ -21,10 +21,12 @@ import type { WalkRequest, WalkResult } from "./walk-port.ts";
 import { WalkReader } from "./walk-reader.ts";
 import { walkToCauses } from "./walk-to-causes.ts";
 import { walkToEffects } from "./walk-to-effects.ts";
+import type { ReadingThreads } from "../../readers/threads/reading-threads.ts";
 
 export interface WalkerParts {
   readonly index: EntryIndex;
   readonly readers?: KeptReaders | undefined;
+  readonly threads?: ReadingThreads | undefined;
   readonly clock: Pick<Clock, "yield" | "monotonicMs">;
 }
 
@@ -46,10 +48,10 @@ export class Walker {
     const depth = checkRange("depth", request.depth || limits.walkDepthDefault, limits.walkDepthMax);
     const limit = checkRange("limit", request.limit || limits.walkEntriesDefault, limits.walkEntriesMax);
     return await this.#running.run(pass.caller, signal, async (ended) => {
-      const { index, readers } = this.#parts;
+      const { index, readers, threads } = this.#parts;
       const clock = this.#turns.clockOf(pass.caller);
       const graph = new WalkGraph(depth, limit, request.hold);
-      const reader = new WalkReader({ ...request, pass, readers, clock, graph, signal: ended });
+      const reader = new WalkReader({ ...request, pass, readers, threads, clock, graph, signal: ended });
       const first = await reader.first(request);
       if (request.effects) {
         const scope = { contexts: readableParts(pass, { id: "", isPrefix: true }), holder: pass.caller };

@@ -12,12 +12,23 @@ import { readLean } from "../../readers/shared-reading.ts";
 import type { ConversationCall } from "../conversation-call.ts";
 import { ScanReader } from "../scan-reader.ts";
 import type { Question } from "./port.ts";
+import { LedgerPort } from "../../readers/ledger-port.ts";
+import { type ReadingTask, runTask } from "../../readers/threads/reading-task.ts";
 
 const nearNs = 5n * 60_000_000_000n;
 /** Greetings and words of consent are shorter. */
 const phraseLengthMin = 12;
 const phraseWordsMax = 10;
 const catalogWaitMs = 2000;
+
+export const questionsTask: ReadingTask<string, Promise<Question[]>> = {
+  name: "questions",
+  async run(call, id) {
+    using port = new LedgerPort(call);
+    const { conversation } = await readLean(port, id, { cutsAtLimit: true });
+    return conversation === undefined ? [] : questionsIn(conversation);
+  },
+};
 
 /** Returns none if every trace with the prefix of the traced conversation `id` names a conversation: phrases cost much. */
 export async function questionsOf(call: ConversationCall, id: string): Promise<Question[]> {
@@ -27,8 +38,7 @@ export async function questionsOf(call: ConversationCall, id: string): Promise<Q
   const request = { prefix, by: "main", waitMs: catalogWaitMs, onBacklog: "read-entries" } as const;
   const source = await openRows(reading, call.catalog, request);
   if (source.view !== undefined && !(await hasRows(source.view))) return [];
-  const { conversation } = await readLean(reader, id, { cutsAtLimit: true });
-  return conversation === undefined ? [] : questionsIn(conversation);
+  return await runTask(questionsTask, reader.reading, id, id);
 }
 
 async function hasRows(view: CatalogView): Promise<boolean> {

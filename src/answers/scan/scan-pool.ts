@@ -7,15 +7,15 @@
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
-import { gauge } from "../../core/memory-gauge.ts";
+import { gauge, smallPoolBytesMax } from "../../core/memory-gauge.ts";
 import { shares } from "../../core/memory-shares.ts";
 import type { Clock } from "../../core/ports.ts";
 import { refused } from "../../core/reasons.ts";
 import { type Holder, type Share, SharedPool } from "../../core/shared-pool.ts";
 import { Turns } from "../../system/tasks/turns.ts";
-import { threadTime } from "../../indexes/search/work-time.ts";
 import { PageStates } from "../page-states.ts";
 import { KeptOrigins } from "./counted-origins.ts";
+import { threadTime } from "../../system/thread-time.ts";
 
 type ScanClock = Pick<Clock, "monotonicMs" | "yield">;
 
@@ -24,7 +24,7 @@ export interface ScanSlot extends Disposable {
   readonly holder: Holder | undefined;
   /** Fires when the scan ends. */
   readonly signal: AbortSignal;
-  /** The processor time of the thread during its time slices so far. */
+  /** The processor time of its time slices and of its tasks on reading threads so far. */
   readonly workMs: number;
   /** The time since it was opened. */
   readonly ageMs: number;
@@ -35,7 +35,7 @@ export interface ScanSlot extends Disposable {
   /** The memory that no scan holds. */
   readonly freeBytes: number;
   /** The slot as the readers of conversations and large entries use it. Its `hold` adds to the memory of steps. */
-  readonly reading: Pick<ReadingCall, "holder" | "signal" | "pause" | "hold">;
+  readonly reading: Pick<ReadingCall, "holder" | "signal" | "pause" | "hold" | "threads" | "onThreadTime">;
   /** Resolves with the next time slice. Throws why the scan has been ended. */
   pause(): Promise<void>;
   /** Sets the memory that it holds for one use. Throws UNAVAILABLE if the pool has no room. */
@@ -58,6 +58,8 @@ export class ScanPool {
   readonly origins = new KeptOrigins();
   /** The unfinished counts that the server adds up itself. Their `bytesMax` also bounds each of them. */
   readonly counts: PageStates;
+  /** For the conversations that its scans read. */
+  threads: ReadingCall["threads"];
   readonly #clock: ScanClock;
   readonly #turns: Turns;
   readonly #places: SharedPool;
@@ -102,7 +104,7 @@ export class ScanPool {
       else if (
         pool === bytes &&
         amount > 0 &&
-        !gauge.hasRoom(amount, bytes.held > share.amount ? "shared" : "alone")
+        !gauge.hasRoom(amount, bytes.held > Math.max(share.amount, smallPoolBytesMax) ? "shared" : "alone")
       )
         end(gauge.exceeded());
       ended.signal.throwIfAborted();
@@ -122,6 +124,8 @@ export class ScanPool {
       reading: {
         holder,
         signal: ended.signal,
+        threads: this.threads,
+        onThreadTime: (ms) => (workMs += ms),
         pause: () => (slot.mustPause ? slot.pause() : undefined),
         hold: (change) => {
           held.steps += change;

@@ -39,6 +39,7 @@ import { type ContextPart, type FieldFilter, isInPart } from "../../indexes/sear
 import { failuresIn, withErrorFirst } from "../steps/failures.ts";
 import { StepMatcher } from "../steps/step-matcher.ts";
 import { WorkTime } from "../../indexes/search/work-time.ts";
+import type { ReadingThreads } from "../../readers/threads/reading-threads.ts";
 
 export interface RunParts {
   readonly index: EntryIndex;
@@ -48,6 +49,7 @@ export interface RunParts {
   readonly clock: Pick<Clock, "yield" | "monotonicMs">;
   /** The caller's. */
   readonly ledger: Pick<LedgerApi, "get" | "list">;
+  readonly threads?: ReadingThreads | undefined;
   readonly catalog?: CallerCatalog | undefined;
   readonly pricer?: Pricer | undefined;
   /** The selection's contexts that the caller may read. */
@@ -94,9 +96,16 @@ export class SearchRun {
 
   constructor(parts: RunParts, request: SearchRequest, signal: AbortSignal) {
     this.#parts = parts;
-    const { ledger, holder, catalog, clock, pricer } = parts;
+    const { ledger, holder, threads, catalog, clock, pricer } = parts;
     const onGap = (text: string): unknown => this.#reader.gaps.add(text);
-    const call: ReadingCall = { ledger, holder, signal, pause: () => this.#pause(), hold: request.hold };
+    const call: ReadingCall = {
+      ledger,
+      holder,
+      threads,
+      signal,
+      pause: () => this.#pause(),
+      hold: request.hold,
+    };
     if (isAboutSteps(request.selection)) {
       const onKept = (bytes: number): void => this.#reader.countRead(bytes);
       this.#steps = new StepMatcher({ ...call, catalog, pricer, onGap, onKept }, request.selection);

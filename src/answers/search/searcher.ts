@@ -22,8 +22,10 @@ import { RunningCalls } from "./running-calls.ts";
 import type { SearchRequest, SearchResult } from "./search-port.ts";
 import { type RunParts, SearchRun } from "./search-run.ts";
 import { type ContextPart, isInPart } from "../../indexes/search/selection.ts";
+import type { ReadingThreads } from "../../readers/threads/reading-threads.ts";
 
 export interface SearcherParts extends Pick<RunParts, "index" | "questions" | "reranker" | "clock"> {
+  readonly threads?: ReadingThreads | undefined;
   readonly catalog?: Pick<Catalog, "forQuestionsOf"> | undefined;
   readonly prices?: PriceSource;
 }
@@ -54,6 +56,7 @@ export class Searcher {
     const clock = this.#turns.clockOf(pass.caller);
     const ofCaller = {
       ledger: pass.ledger,
+      threads: this.#parts.threads,
       catalog: this.#parts.catalog?.forQuestionsOf(pass),
       holder: pass.caller,
     };

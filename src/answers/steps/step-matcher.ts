@@ -27,8 +27,9 @@ import { type ChatPairing, halvesOf, pairingOf } from "../../readers/rows/chat-p
 import { PartialRows } from "./partial-rows.ts";
 import type { StepFields } from "../../readers/rows/step-field-names.ts";
 import { StepFilter } from "./step-filter.ts";
-import { conversationSteps, keptText, type StepRow } from "../../readers/rows/step-rows.ts";
+import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { type Chat, chatOf, type Half, stepFieldsOf } from "../../readers/rows/step-values.ts";
+import { rowBytes, stepsDerivation } from "./steps-derivation.ts";
 
 export interface StepCall extends ReadingCall {
   readonly catalog?: CallerCatalog | undefined;
@@ -62,7 +63,6 @@ export interface ReadHalf extends Half {
 
 /** A step is stored after it happened, unless its writer's clock is ahead. */
 const clockLeadNsMax = 3_600_000_000_000n;
-const rowBytes = 1024;
 const keptBytesMax = 30_000 * rowBytes;
 const unknownUserNotice =
   "steps of the selected users may be lacking, since the user of a conversation that cannot be read is unknown: count without step.user to see which";
@@ -107,20 +107,8 @@ export class StepMatcher {
     this.#related = new RelatedRows(this.#call, call.catalog);
     this.#conversations = new KeptConversations<ReadHalf>({
       ...this.#call,
-      isLean: true,
+      derivation: stepsDerivation,
       bytesMax: Math.min(keptBytesMax, shares.scansBytes / 4),
-      derive: async (conversation) => {
-        const { rows: steps, notices } = await conversationSteps(
-          conversation,
-          this.#conversations,
-          call.pause,
-        );
-        const { id, source, users } = conversation;
-        return [
-          { id, source, users: users.map(keptText), steps, notices, ...noRelatives },
-          steps.length * rowBytes,
-        ];
-      },
       onFailure: (id, error) => {
         if (error.code !== "DATA_LOSS" && error.facts.reason !== "CONVERSATION_TOO_LARGE") throw error;
         this.#partial.noteFailure(id);

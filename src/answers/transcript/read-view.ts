@@ -24,13 +24,14 @@ import type { Pricer } from "../../readers/prices/pricer.ts";
 import { type PricedChat, pricedChatOf } from "../../readers/transcript.ts";
 import { turnsOf } from "../../readers/turns.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
-import type { ScanReader } from "../scan-reader.ts";
+import type { ChatReader } from "../chat-reader.ts";
 import { pastDamage, readAlone } from "./read-alone.ts";
 import type { ViewHead, ViewMember, ViewMessage, ViewRange } from "./view-items.ts";
 
 export interface ViewCall {
-  readonly reader: ScanReader;
-  readonly ledger: Pick<LedgerApi, "describe">;
+  readonly reader: ChatReader;
+  /** As {@link latestOf}. */
+  readonly latestOf: (contextId: string) => Promise<bigint>;
   readonly pricer: Pricer;
 }
 
@@ -68,10 +69,10 @@ const obstacles: Partial<Record<string, string>> = {
 /** Rejects with LedgerError. A conversation that is erased has a view without messages. */
 export async function readView(call: ViewCall, contextId: string, request: ViewRequest): Promise<View> {
   const source = request.source as ConversationSource;
-  const through = await latestOf(call.ledger, contextId);
+  const through = await call.latestOf(contextId);
   const after = request.afterSequence < through ? request.afterSequence : 0n;
   const isTooLarge = source !== "otel" && after > 0n;
-  const reading = isTooLarge ? {} : await readWhole(call, contextId, source);
+  const reading = isTooLarge ? {} : await readPricedChat(call, contextId, source);
   const { whole } = reading;
   if (whole !== undefined && (source === "otel" || whole.halves.some(({ id }) => id === contextId)))
     return viewOfWhole(whole, contextId, through);
@@ -81,7 +82,7 @@ export async function readView(call: ViewCall, contextId: string, request: ViewR
 
 /** Returns the ranges of the page's own context, each kind in order. */
 export async function rangesOf(
-  reader: ScanReader,
+  reader: ChatReader,
   contextId: string,
   { own, head }: View,
   key: string,
@@ -101,7 +102,7 @@ export async function rangesOf(
 }
 
 /** Returns the last sequence of a context, which is 0 if it has no entries. */
-export async function latestOf(ledger: ViewCall["ledger"], contextId: string): Promise<bigint> {
+export async function latestOf(ledger: Pick<LedgerApi, "describe">, contextId: string): Promise<bigint> {
   try {
     return BigInt((await ledger.describe(contextId)).head.latest);
   } catch (error) {
@@ -110,7 +111,7 @@ export async function latestOf(ledger: ViewCall["ledger"], contextId: string): P
   }
 }
 
-async function readWhole(
+async function readPricedChat(
   { reader, pricer }: ViewCall,
   contextId: string,
   source: ConversationSource,
@@ -166,7 +167,7 @@ function viewOfWhole(whole: Whole, contextId: string, latest: bigint): View {
 }
 
 async function viewOfOne(
-  reader: ScanReader,
+  reader: ChatReader,
   contextId: string,
   format: Format,
   range: Pick<ViewHead, "after" | "through">,
@@ -219,7 +220,7 @@ function membersOfWhole({ chat, halves }: Whole): ViewMember[] {
 }
 
 async function unreadMembers(
-  reader: ScanReader,
+  reader: ChatReader,
   contextId: string,
 ): Promise<{ id: string; members: ViewMember[] }> {
   const port = pastDamage(reader);

@@ -6,14 +6,14 @@ import { formatOf } from "../../readers/formats/recognise.ts";
 import { entryMessageOf } from "../../readers/ledger-port.ts";
 import { sampleOf } from "../../readers/members.ts";
 import { getDefaults } from "../../record/ledger/ledger-api.ts";
-import type { ScanReader } from "../scan-reader.ts";
+import type { ChatReader } from "../chat-reader.ts";
 import { pastDamage } from "./read-alone.ts";
 
 const newestBytesMax = 2 ** 20;
 
 /** Tells the format of one context by its first entries or else by its newest; with a key, only by the newest that have it. */
 export async function sourceOf(
-  reader: ScanReader,
+  reader: ChatReader,
   contextId: string,
   key: string,
 ): Promise<ConversationSource | undefined> {

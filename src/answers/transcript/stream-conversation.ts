@@ -1,48 +1,49 @@
 import { checkContextId } from "../../core/validate.ts";
 import type { ReadConversationResponse, ViewRequest } from "../../gen/converge/ledger/v1/conversations_pb.ts";
-import { noConversation } from "../../readers/members.ts";
-import type { Pricer } from "../../readers/prices/pricer.ts";
-import { responsesOf } from "../../readers/transcript.ts";
+import { streamTask } from "../../readers/threads/reading-task.ts";
 import type { ConversationCall } from "../conversation-call.ts";
 import { ScanReader, unansweredGaps } from "../scan-reader.ts";
-import { checkViewRequest, isUnchanged, unchangedResponse, viewResponses } from "./view-responses.ts";
+import { latestOf } from "./read-view.ts";
+import { type Formed, type ResponseForm, responseForms, undecodedResponse } from "./response-forms.ts";
+import { transcriptTask } from "./transcript-task.ts";
+import { checkViewRequest, isUnchanged, unchangedResponse } from "./view-responses.ts";
 
-/** Yields the responses of ReadConversation at the pace of the client. Throws LedgerError. */
+/** Yields the responses of ReadConversation. With `isBinary`, they are only fit for the binary encoding. */
 export async function* streamConversation(
   call: ConversationCall,
   contextId: string,
   view?: ViewRequest,
+  { isBinary = false } = {},
 ): AsyncGenerator<ReadConversationResponse, void> {
-  checkContextId(contextId);
-  if (view !== undefined) checkViewRequest(view);
-  if (view !== undefined && (await isUnchanged(call.ledger, view))) return yield unchangedResponse();
-  using reader = new ScanReader(call);
-  const pricer = await call.prices.load();
-  const { responses, keptBytes } = await (view === undefined
-    ? transcriptResponses(reader, contextId, pricer)
-    : viewResponses({ reader, ledger: call.ledger, pricer }, contextId, view));
-  // A slow client must not keep the turn from other large reads.
-  reader.release();
-  reader.slot.hold("value", keptBytes);
-  reader.slot.onEndWhileWaiting(() => {
-    responses.return();
-    reader[Symbol.dispose]();
-  });
-  for (const response of responses) {
-    if (response.summary?.problem === "") response.summary.problem = unansweredGaps(reader).join("; ");
-    reader.slot.waitForClient();
-    yield response;
-    await reader.slot.pause();
-  }
+  if (!isBinary) return yield* streamInForm("message", call, contextId, view);
+  for await (const bytes of streamInForm("protobuf", call, contextId, view)) yield undecodedResponse(bytes);
 }
 
-async function transcriptResponses(
-  reader: ScanReader,
+/** Yields at the pace of the client. Throws LedgerError. */
+export async function* streamInForm<Form extends ResponseForm>(
+  form: Form,
+  call: ConversationCall,
   contextId: string,
-  pricer: Pricer,
-): ReturnType<typeof viewResponses> {
-  const { halves, keptBytes } = await reader.readChat(contextId);
-  const responses = responsesOf(halves, pricer);
-  if (responses === undefined) throw noConversation(contextId);
-  return { responses, keptBytes };
+  view?: ViewRequest,
+): AsyncGenerator<Formed<Form>, void> {
+  checkContextId(contextId);
+  if (view !== undefined) checkViewRequest(view);
+  if (view !== undefined && (await isUnchanged(call.ledger, view)))
+    return yield responseForms[form](unchangedResponse(), true) as Formed<Form>;
+  using reader = new ScanReader(call);
+  const input = { contextId, view, form, prices: (await call.prices.load()).own };
+  const responses = streamTask(transcriptTask, reader.reading, await reader.routeOf(contextId), input, {
+    ...reader.chatHost,
+    latestOf: (id) => latestOf(call.ledger, id),
+    gaps: async () => unansweredGaps(reader),
+  });
+  reader.slot.onEndWhileWaiting(() => {
+    responses.return().catch(reportError);
+    reader[Symbol.dispose]();
+  });
+  for await (const response of responses) {
+    reader.slot.waitForClient();
+    yield response as Formed<Form>;
+    await reader.slot.pause();
+  }
 }

@@ -21,6 +21,7 @@ import { latestOf, rangesOf, readView, type View, type ViewCall } from "./read-v
 import { sourceOf } from "./source-of.ts";
 import { causesIn } from "./view-causes.ts";
 import { encodeItem, lastEntriesMax, type ViewItem, type ViewMessage, viewVersion } from "./view-items.ts";
+import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
 
 type Responses = Generator<ReadConversationResponse, void>;
 
@@ -49,7 +50,7 @@ export function checkViewRequest({
 
 /** Looks only at heads. An erasure moves the head too, because it is recorded as an entry. */
 export async function isUnchanged(
-  ledger: ViewCall["ledger"],
+  ledger: Pick<LedgerApi, "describe">,
   { lastEntries }: ViewRequest,
 ): Promise<boolean> {
   for (const { contextId, sequence } of lastEntries)

@@ -2,7 +2,7 @@ import { refused } from "../../core/reasons.ts";
 import type { ConnectError } from "@connectrpc/connect";
 import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
-import { gauge } from "../../core/memory-gauge.ts";
+import { gauge, smallPoolBytesMax } from "../../core/memory-gauge.ts";
 import { shares } from "../../core/memory-shares.ts";
 import { type Holder, noHolder, type Share, SharedPool } from "../../core/shared-pool.ts";
 import { toConnectError } from "./connect-error.ts";
@@ -84,7 +84,9 @@ export class ByteBudget {
     const fits = outside === undefined ? share.add(change) : outside.bytes <= state.oversizeBytesMax;
     if (!fits) throw this.exceeded();
     if (change <= 0) return;
-    const isAlone = share.amount <= smallBytesMax || (oversize === undefined && pool.held === share.amount);
+    const isAlone =
+      share.amount <= smallBytesMax ||
+      (oversize === undefined && pool.held <= Math.max(share.amount, smallPoolBytesMax));
     const kind = isAlone ? "alone" : "shared";
     if (gauge.hasRoom(Math.min(change, aheadBytesMax), outside === undefined ? kind : "oversize")) return;
     cutStalled(state);

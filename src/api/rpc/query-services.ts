@@ -189,7 +189,8 @@ export function createConversationService(parts: QueryParts): ServiceImpl<typeof
 
     async *readConversation({ contextId, view }, context) {
       const { streamConversation } = await import("../../answers/transcript/stream-conversation.ts");
-      yield* streamConversation(callOf(parts, context), contextId, view);
+      const isBinary = !/json/i.test(context.requestHeader.get("content-type") ?? "json");
+      yield* streamConversation(callOf(parts, context), contextId, view, { isBinary });
     },
 
     async listHalves({ contextId }, context) {

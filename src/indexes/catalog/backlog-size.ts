@@ -18,13 +18,13 @@ const traceWeight = 0.2;
 /** Returns the stale contexts of a scope; of a large backlog only some. Rejects with StoreError or LedgerError. */
 export async function backlogOf(
   { feed }: Pick<CatalogParts, "feed">,
-  { manifest, keys }: Snapshot,
+  { manifest, keys, version }: Snapshot,
   scope: StaleScope | undefined,
 ): Promise<{ readonly stale: readonly string[]; readonly isLarge: boolean }> {
   const stale = new Set<string>();
   let size = 0;
   // The wait is over, so the scope examines no more entries.
-  for await (const marks of scope?.(keys, AbortSignal.abort()) ?? []) {
+  for await (const marks of scope?.(keys, AbortSignal.abort(), version) ?? []) {
     for (const { id } of marks.filter((mark) => !stale.has(mark.id))) {
       stale.add(id);
       size += tracePrefixOf(id) === undefined ? 1 : traceWeight;

@@ -6,44 +6,38 @@
 
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { rethrowForClient } from "../../record/ledger/store-failure.ts";
-import { orAborted } from "../../system/tasks/or-aborted.ts";
-import { backlogOf, isFarBehind } from "./backlog-size.ts";
 import type { Backlog, CallerCatalog, CatalogView, ViewRequest } from "./catalog-port.ts";
-import { type IdRange, rowFlags } from "../../record/store/catalog-store.ts";
+import type { IdRange } from "../../record/store/catalog-store.ts";
 import type { Snapshot } from "./catalog-writer.ts";
 import type { Catalog } from "./catalog.ts";
-import { CatchUp, type StaleScope } from "./catch-up.ts";
 import { rangesOutside } from "./id-ranges.ts";
 import type { Keys } from "./keys.ts";
 import { labelledInCatalog, labelledInFolders } from "./labelled-contexts.ts";
-import type { UpgradeState } from "./manifest.ts";
-import type { RefreshOptions } from "./refresher.ts";
 import type { Rights } from "./rights.ts";
 import { type ListedRow, relativeIdsOf, type Row } from "../../readers/rows/row.ts";
 import { noneBehind } from "./rows-behind.ts";
-import { scopeOfRelatives, scopeOfView } from "./stale-scopes.ts";
+import { scopeOfView } from "./stale-scopes.ts";
 import { findRows, findStored } from "./stored-rows.ts";
-import { finishesSoon, withoutUpgradeMarks } from "./upgrade.ts";
+import { withoutUpgradeMarks } from "./upgrade.ts";
 import { scopeOfUsers } from "./user-scope.ts";
 import { View } from "./view.ts";
 import { countWithoutUser } from "./without-user.ts";
+import { CatalogWaits, type Wait } from "./catalog-waits.ts";
 
-type Wait = Pick<ViewRequest, "waitMs" | "waitToken">;
-
-const relativesWait: Wait = { waitMs: 5000 };
 const erasureWait: Wait = { waitMs: 5000 };
-const pollWait: Wait = { waitMs: 50 };
 const marksWait: Wait = { waitMs: 50 };
 
 export class GuardedCatalog implements CallerCatalog {
   readonly #catalog: Catalog;
   readonly #rights: Rights;
   readonly #isExact: boolean;
+  readonly #waits: CatalogWaits;
 
   constructor(catalog: Catalog, rights: Rights, use: "exact" | "questions") {
     this.#isExact = use === "exact";
     this.#catalog = catalog;
     this.#rights = rights;
+    this.#waits = new CatalogWaits(catalog, rights, this.#isExact);
   }
 
   view(call: ReadingCall, request: ViewRequest): Promise<CatalogView | Backlog | undefined> {
@@ -55,7 +49,7 @@ export class GuardedCatalog implements CallerCatalog {
   }
 
   async labelled(call: ReadingCall, labels: readonly string[]): Promise<AsyncIterable<string[]> | undefined> {
-    const snapshot = await this.#freshSnapshot(call, undefined, erasureWait);
+    const snapshot = await this.#waits.freshSnapshot(call, undefined, erasureWait);
     return snapshot === undefined ? undefined : this.#labelled(call, snapshot, labels);
   }
 
@@ -72,7 +66,11 @@ export class GuardedCatalog implements CallerCatalog {
   async countWithoutUser(call: ReadingCall, prefix: string): Promise<number | undefined> {
     const { parts } = this.#catalog;
     const request = { ...erasureWait, prefix, by: "main" } as const;
-    const snapshot = await this.#freshSnapshot(call, scopeOfView(parts, this.#rights, request), request);
+    const snapshot = await this.#waits.freshSnapshot(
+      call,
+      scopeOfView(parts, this.#rights, request),
+      request,
+    );
     if (snapshot === undefined) return undefined;
     return await this.#countWithoutUser(call, snapshot, prefix).catch(() => undefined);
   }
@@ -108,12 +106,12 @@ export class GuardedCatalog implements CallerCatalog {
       ? scopeOfUsers({ store: parts.store, staleUsers }, whole, request.users)
       : whole;
     const recent =
-      acceptsOutdated && request.allowsStale ? await this.#recentRows(call, scope, request) : undefined;
+      acceptsOutdated && request.allowsStale ? await this.#waits.recentRows(call, scope, request) : undefined;
     const snapshot =
       recent?.snapshot ??
       (await (acceptsOutdated
-        ? this.#catchUp(call, scope, request)
-        : this.#afterUpgrade(call, scope, request, () => true)));
+        ? this.#waits.catchUp(call, scope, request)
+        : this.#waits.afterUpgrade(call, scope, request, () => true)));
     if (snapshot === undefined || "kind" in snapshot) return snapshot;
     const { keys } = snapshot;
     if (await this.#splitsConversations(keys, request.prefix)) return undefined;
@@ -128,35 +126,9 @@ export class GuardedCatalog implements CallerCatalog {
     );
   }
 
-  /** Returns undefined if the stored rows cannot stand for the answer: they are far behind, or there are none. */
-  async #recentRows(
-    call: ReadingCall,
-    scope: StaleScope,
-    { prefix, users, waitMs }: ViewRequest,
-  ): Promise<{ snapshot: Snapshot; changed: number } | undefined> {
-    const first = await this.#catchUp(call, scope, pollWait);
-    if (first === undefined || !("kind" in first)) return first && { snapshot: first, changed: 0 };
-    // In a cluster, the feed empties the rows of other nodes' erasures.
-    const snapshot = await this.#catchUp(call, undefined, { waitMs });
-    if (snapshot === undefined || "kind" in snapshot) return undefined;
-    const { parts } = this.#catalog;
-    const { stale, isLarge } = await backlogOf(parts, snapshot, scope).catch(rethrowForClient);
-    const filter = {
-      keys: users?.map((user) => snapshot.keys.user(user)),
-      ranges: this.#rights.rangesIn(prefix),
-      flags: rowFlags.conversation,
-      withLines: false,
-    };
-    if (isLarge || (await findStored(parts.store, filter, 1).catch(rethrowForClient)).length === 0)
-      return undefined;
-    // An owner that the caller may not read counts, but does not tell how many there are.
-    const readable = stale.filter((id) => this.#rights.mayRead(id)).length;
-    return { snapshot, changed: Math.max(readable, Math.min(1, stale.length)) };
-  }
-
   async #relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined> {
     const { store } = this.#catalog.parts;
-    const snapshot = await this.#withFreshNamesakes(call, ids);
+    const snapshot = await this.#waits.withFreshNamesakes(call, ids);
     if (snapshot === undefined) return undefined;
     const related = (await findRows(store, { ids }).catch(rethrowForClient)).flatMap((row) => {
       const others = relativeIdsOf(this.#rights.withReadableRelatives(row));
@@ -171,7 +143,7 @@ export class GuardedCatalog implements CallerCatalog {
 
   async #namesakes(call: ReadingCall, id: string): Promise<Row[] | undefined> {
     const { store } = this.#catalog.parts;
-    const snapshot = await this.#withFreshNamesakes(call, [id]);
+    const snapshot = await this.#waits.withFreshNamesakes(call, [id]);
     if (snapshot === undefined) return undefined;
     const filter = { keys: snapshot.keys.names(id), ranges: this.#rights.rangesIn(""), withLines: false };
     const found = await findStored(store, filter).catch(rethrowForClient);
@@ -182,7 +154,7 @@ export class GuardedCatalog implements CallerCatalog {
     call: ReadingCall,
     contextIds: readonly string[],
   ): Promise<Map<string, ListedRow[]> | undefined> {
-    const snapshot = await this.#freshSnapshot(call, undefined, marksWait);
+    const snapshot = await this.#waits.freshSnapshot(call, undefined, marksWait);
     if (snapshot === undefined) return undefined;
     return await this.#freshRowsWith(snapshot.keys, [...new Set(contextIds)]).catch(() => undefined);
   }
@@ -206,77 +178,6 @@ export class GuardedCatalog implements CallerCatalog {
       else for (const member of [...row.members, ...row.probed]) answers.delete(member);
     }
     return answers;
-  }
-
-  /** For a look-up that the entries answer if stale rows are left. */
-  async #freshSnapshot(
-    call: ReadingCall,
-    scope: StaleScope | undefined,
-    wait: Wait,
-  ): Promise<Snapshot | undefined> {
-    const snapshot = await this.#afterUpgrade(call, scope, wait, finishesSoon);
-    return snapshot === undefined || "kind" in snapshot ? undefined : snapshot;
-  }
-
-  /** During an upgrade a question has outdated rows read again, but misses a namesake that was no conversation before. */
-  async #withFreshNamesakes(call: ReadingCall, ids: readonly string[]): Promise<Snapshot | undefined> {
-    const { parts, upgrade } = this.#catalog;
-    const scope = scopeOfRelatives(parts.store, this.#rights, ids);
-    if (this.#isExact) return await this.#freshSnapshot(call, scope, relativesWait);
-    let snapshot = await this.#catchUp(call, scope, relativesWait);
-    if (snapshot !== undefined && !("kind" in snapshot) && snapshot.manifest.upgrade !== undefined)
-      snapshot = await this.#catchUp(call, scope, relativesWait, () => upgrade.markNamesakes(ids));
-    return snapshot === undefined || "kind" in snapshot ? undefined : snapshot;
-  }
-
-  /** Like `#catchUp`, but it helps an upgrade to its end, or else leaves the question to the entries. */
-  async #afterUpgrade(
-    call: ReadingCall,
-    scope: StaleScope | undefined,
-    { waitMs, waitToken }: Wait,
-    isWorthWaiting: (upgrade: UpgradeState) => boolean,
-  ): Promise<Snapshot | Backlog | undefined> {
-    const isUpgrading = (found: Snapshot | Backlog | undefined): UpgradeState | undefined =>
-      found === undefined || "kind" in found ? undefined : found.manifest.upgrade;
-    const first = await this.#catchUp(call, scope, { waitMs, waitToken });
-    const upgrade = isUpgrading(first);
-    if (upgrade === undefined) return first;
-    if (!isWorthWaiting(upgrade)) return undefined;
-    const second = await this.#catchUp(call, scope, { waitMs }, (work) => this.#catalog.upgrade.finish(work));
-    // Few of the rows that are left have marks.
-    if (second !== undefined && "kind" in second && !finishesSoon(upgrade))
-      return { ...second, isLarge: true };
-    return isUpgrading(second) === undefined ? second : undefined;
-  }
-
-  /** A failure leaves the question to the entries. The job meets it too, and reports it. */
-  async #catchUp(
-    { signal }: ReadingCall,
-    scope: StaleScope | undefined,
-    { waitMs, waitToken }: Wait,
-    prepare?: (work: RefreshOptions) => Promise<void>,
-  ): Promise<Snapshot | Backlog | undefined> {
-    const { parts, writer, refresher } = this.#catalog;
-    if (parts.store.isDamaged === true) return undefined;
-    const catchUp = new CatchUp(writer, refresher, waitToken);
-    const late = new AbortController();
-    const cancel = parts.clock.after(waitMs, () => late.abort());
-    const ended = signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]);
-    // An upgrade reads the chats of all tenants.
-    const onRead = (id: string): void => {
-      if (this.#rights.mayRead(id)) catchUp.examined += 1;
-    };
-    try {
-      if (prepare) await orAborted(prepare({ signal: ended, onRead }), ended);
-      return await orAborted(catchUp.run(scope, ended), ended);
-    } catch {
-      signal?.throwIfAborted();
-      if (!late.signal.aborted) return undefined;
-      const isLarge = await isFarBehind(this.#catalog, scope);
-      return { kind: "backlog", waitToken: catchUp.waitToken, examined: catchUp.examined, isLarge };
-    } finally {
-      cancel();
-    }
   }
 
   /** For a caller who may not read its main context, a member is a conversation of its own, and no row has that reading. */

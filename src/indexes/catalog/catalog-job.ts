@@ -19,6 +19,7 @@ import { CatalogProgress } from "./progress.ts";
 import { idleMs, QuietMarks } from "./quiet-marks.ts";
 import type { ReadCost } from "./refresher.ts";
 import { findStored, marksIn } from "./stored-rows.ts";
+import { withoutWaitingTraces } from "./waiting-traces.ts";
 
 export interface CatalogJobParts extends Omit<PaceParts, "clock"> {
   /** As `LedgerApi.onChange`. */
@@ -193,7 +194,8 @@ export class CatalogJob {
       for await (const marks of marksIn(parts.store, [allIds])) {
         restMs = Math.min(passRestMs.max, restMs + marks.length * passRestMs.perMark);
         const load = { isBusy: this.#pace.isBusy || !gauge.hasSpareRoom() };
-        const due = marks.filter((mark) => this.#quiet.isDue(mark, load)).map(({ id }) => id);
+        const rested = marks.filter((mark) => this.#quiet.isDue(mark, load)).map(({ id }) => id);
+        const due = await withoutWaitingTraces(parts.store, rested);
         do {
           const ids = due.splice(0, contextsPerStep[this.#pace.isBusy ? "underLoad" : "usual"]);
           await refresher.refresh(ids, { signal, onRead }).catch((error: unknown) => {

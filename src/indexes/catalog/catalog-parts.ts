@@ -2,6 +2,7 @@ import type { Log } from "../../core/log.ts";
 import type { Clock, Random } from "../../core/ports.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
 import type { CatalogStore } from "../../record/store/catalog-store.ts";
+import type { ReadingThreads } from "../../readers/threads/reading-threads.ts";
 
 export interface FeedPage {
   /** A read that begins now sees their changes. */
@@ -34,6 +35,7 @@ export interface CatalogParts {
   readonly feed: CatalogFeed;
   /** With the rights of the server. */
   readonly ledger: Pick<LedgerApi, "get" | "list">;
+  readonly threads?: ReadingThreads | undefined;
   /** True while the catalog must be neither read nor written, although its store is usable. */
   readonly isPaused?: () => boolean;
   /** As `Ledger.onDamage`. */
@@ -42,7 +44,7 @@ export interface CatalogParts {
   readonly wipe?: () => Promise<void>;
   /** The operator changes it to have the catalog built again. */
   readonly generation: number;
-  /** The contexts that are read side by side: more than one if a read waits for a database or another node. */
+  /** The contexts that are read side by side: more than one if a read waits for a thread, a database or another node. */
   readonly lanes: number;
   readonly clock: Clock;
   readonly random: Random;

@@ -9,8 +9,12 @@ import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
 import type { Keys } from "./keys.ts";
 import type { Refresher } from "./refresher.ts";
 
-/** Yields the marks that matter to a question, in pages. */
-export type StaleScope = (keys: Keys, signal: AbortSignal) => AsyncIterable<readonly StaleMark[]>;
+/** Yields the marks that matter to a question, in pages. Changes after the version `target` do not matter. */
+export type StaleScope = (
+  keys: Keys,
+  signal: AbortSignal,
+  target: number,
+) => AsyncIterable<readonly StaleMark[]>;
 
 /** A version of one build of the catalog. */
 interface Target {
@@ -50,7 +54,7 @@ export class CatchUp {
     // A new row may mark its former members.
     for (let isFresh = false; !isFresh;) {
       isFresh = true;
-      for await (const marks of scope(keys, signal)) {
+      for await (const marks of scope(keys, signal, target)) {
         signal.throwIfAborted();
         const ids = marks.filter(({ first }) => first <= target).map(({ id }) => id);
         if (ids.length === 0) continue;

@@ -7,9 +7,11 @@
 
 import type { ConversationSource } from "../../readers/conversation.ts";
 import { copyOfData } from "../../readers/formats/otel/plain-data.ts";
-import { namedAfter } from "../../readers/named-users.ts";
+import { type Named, namedAfter } from "../../readers/named-users.ts";
 import { foldersOf, type Keys } from "./keys.ts";
-import type { RowPort } from "./row-port.ts";
+import { RowPort } from "./row-port.ts";
+import type { ReadingCall } from "../../readers/ledger-port.ts";
+import { type ReadingTask, runTask } from "../../readers/threads/reading-task.ts";
 
 export interface Names {
   readonly through: bigint;
@@ -30,16 +32,32 @@ interface Scan {
 export interface Watch {
   readonly id: string;
   hasChanged: boolean;
+  /** An estimate of its size, with the names of the last scan. */
+  bytes: number;
   scan?: Scan | undefined;
   /** Of the watch before, which a new scan continues. */
   earlier?: Scan | undefined;
 }
 
+interface NamesRange extends Omit<Scan, "names"> {
+  readonly contextId: string;
+}
+
+/** As `namedAfter`. A damaged entry may name anyone. */
+export const namesTask: ReadingTask<NamesRange, Promise<Named | undefined>> = {
+  name: "names",
+  async run(call, { contextId, source, after }) {
+    using port = new RowPort(call);
+    const named = await namedAfter(port, contextId, source, after);
+    return port.damage.size > 0 ? undefined : named;
+  },
+};
+
 const watchBytes = 400;
 const itemBytes = 48;
 
 export class ContextNames {
-  /** An estimate of all that was ever kept. */
+  /** An estimate of its size. */
   bytes = 0;
   readonly #keys: Keys;
   readonly #watches = new Map<string, Watch>();
@@ -56,19 +74,31 @@ export class ContextNames {
     }
   }
 
+  /** Forgets all other contexts. Their watches count as changed, because nothing would tell them of a change. */
+  keepOnly(ids: ReadonlySet<string>): void {
+    this.bytes = 0;
+    for (const [id, watch] of this.#watches)
+      if (ids.has(id)) this.bytes += watch.bytes;
+      else {
+        watch.hasChanged = true;
+        this.#watches.delete(id);
+      }
+  }
+
   /** Call it before the context is read, or the folder listed. */
   watch(id: string): Watch {
     const known = this.#watches.get(id);
     if (known?.hasChanged === false) return known;
-    if (known === undefined) this.bytes += watchBytes + 2 * id.length;
-    const watch = { id, hasChanged: false, earlier: known?.scan ?? known?.earlier };
+    const bytes = known?.bytes ?? watchBytes + 2 * id.length;
+    if (known === undefined) this.bytes += bytes;
+    const watch = { id, hasChanged: false, bytes, earlier: known?.scan ?? known?.earlier };
     this.#watches.set(id, watch);
     return watch;
   }
 
   /** Returns at least the names after a sequence; undefined if the entries may name anyone. */
   namesOf(
-    port: RowPort,
+    call: ReadingCall,
     watch: Watch,
     source: ConversationSource,
     after: bigint,
@@ -77,35 +107,52 @@ export class ContextNames {
     if (fits(watch.scan)) return watch.scan.names;
     const { id, earlier } = watch;
     const scan = async (): Promise<Names | undefined> =>
-      await this.#scan(port, id, { source, after }, fits(earlier) ? await earlier.names : undefined);
+      await this.#scan(call, id, { source, after }, fits(earlier) ? await earlier.names : undefined);
     // The reading of the row meets the failure too, and reports it.
-    watch.scan = { source, after, names: scan().catch(() => undefined) };
+    watch.scan = {
+      source,
+      after,
+      names: scan().then(
+        (names) => this.#counted(watch, names),
+        () => undefined,
+      ),
+    };
     watch.earlier = undefined;
     return watch.scan.names;
   }
 
   async #scan(
-    port: RowPort,
+    call: ReadingCall,
     contextId: string,
     start: Omit<Scan, "names">,
     earlier: Names | undefined,
   ): Promise<Names | undefined> {
-    const named = await namedAfter(port, contextId, start.source, earlier?.through ?? start.after);
-    if (named === undefined || port.damage.size > 0) return undefined;
-    if (named.hasErasure && earlier !== undefined) return await this.#scan(port, contextId, start, undefined);
+    const range = { contextId, source: start.source, after: earlier?.through ?? start.after };
+    const named = await runTask(namesTask, call, contextId, range);
+    if (named === undefined) return undefined;
+    if (named.hasErasure && earlier !== undefined) return await this.#scan(call, contextId, start, undefined);
     const users = Array.from(named.users, (user) => this.#keys.user(user));
     return {
       through: named.through,
-      users: this.#joined(earlier?.users, users),
+      users: joined(earlier?.users, users),
       // A text may be a slice that keeps its whole payload in memory.
-      pointers: this.#joined(earlier?.pointers, copyOfData([...named.pointers])),
-      services: this.#joined(earlier?.services, copyOfData([...named.services])),
+      pointers: joined(earlier?.pointers, copyOfData([...named.pointers])),
+      services: joined(earlier?.services, copyOfData([...named.services])),
     };
   }
 
-  #joined<Item extends string | number>(earlier: readonly Item[] = [], later: readonly Item[]): Item[] {
-    const all = [...new Set([...earlier, ...later])];
-    for (const item of all.slice(earlier.length)) this.bytes += itemBytes + 2 * String(item).length;
-    return all;
+  #counted(watch: Watch, names: Names | undefined): Names | undefined {
+    const items = names === undefined ? [] : [...names.users, ...names.pointers, ...names.services];
+    const bytes = items.reduce(
+      (sum: number, item) => sum + itemBytes + 2 * String(item).length,
+      watchBytes + 2 * watch.id.length,
+    );
+    this.bytes += bytes - watch.bytes;
+    watch.bytes = bytes;
+    return names;
   }
+}
+
+function joined<Item>(earlier: readonly Item[] = [], later: readonly Item[]): Item[] {
+  return [...new Set([...earlier, ...later])];
 }

@@ -15,14 +15,18 @@ import type { ReadCost } from "./refresher.ts";
 export const pauseMs = 1000;
 /** A conversation that never pauses is read when its oldest change has this age. */
 export const unreadMsMax = 5000;
-/** After so long without a change, a context is read outside the budget. */
+/** After so long without a change, a chat may be over, and rests only `quietRestPart` of its time. */
 export const quietMs = 30_000;
+/** Without any rest, chats with slow users would take all time of a server that has no room for their readers. */
+const quietRestPart = 0.5;
 /** After so long without any change in the ledger, all contexts count as quiet. */
 export const idleMs = 1000;
 /** The part of a core for the conversations that are going on. */
 export const liveShare = 0.2;
-/** A reading is not repeated before this multiple of its time has passed, unless it was quick and the context is quiet. */
+/** A reading is not repeated before this multiple of its time has passed, unless it was quick and the ledger is idle. */
 const restFactor = 50;
+/** Fetching the entries and storing the row, on other threads than the reading. */
+export const overheadMs = 8;
 const restMsMax = 600_000;
 const slowMsMin = 50;
 /** A conversation is going on if it is read again within this time after its rest. */
@@ -33,6 +37,8 @@ interface Rest {
   readonly untilMs: number;
   /** The end of the rest if the context is quiet. */
   readonly quietUntilMs: number;
+  /** Likewise if the whole ledger is idle. */
+  readonly idleUntilMs: number;
   readonly isLive: boolean;
 }
 
@@ -64,13 +70,15 @@ export class QuietMarks {
     for (const [id, { untilMs }] of this.#rests) if (untilMs + liveMs <= nowMs) this.#dropRest(id);
   }
 
-  /** While a reading would delay many appends or take their memory, only quiet contexts are due. */
+  /** While a reading would delay many appends or take their memory, a chat that keeps talking is read only every `quietMs`. */
   isDue({ id, first, last }: StaleMark, { isBusy = false } = {}): boolean {
     const nowMs = this.#clock.monotonicMs();
-    const { untilMs = nowMs, quietUntilMs = nowMs } = this.#rests.get(id) ?? {};
-    if (this.isLedgerIdle || last <= this.#versionAt(nowMs - quietMs)) return quietUntilMs <= nowMs;
+    const { untilMs = nowMs, quietUntilMs = nowMs, idleUntilMs = nowMs } = this.#rests.get(id) ?? {};
+    if (this.isLedgerIdle) return idleUntilMs <= nowMs;
+    if (last <= this.#versionAt(nowMs - quietMs)) return quietUntilMs <= nowMs;
     // A trace is read with its conversation, and would be decoded twice if it came first.
-    if (isBusy || untilMs > nowMs || tracePrefixOf(id) !== undefined) return false;
+    if (untilMs > nowMs || tracePrefixOf(id) !== undefined) return false;
+    if (isBusy) return first <= this.#versionAt(nowMs - quietMs);
     return last <= this.#versionAt(nowMs - pauseMs) || first <= this.#versionAt(nowMs - unreadMsMax);
   }
 
@@ -79,11 +87,13 @@ export class QuietMarks {
     const isLive = this.#dropRest(id) && isConversation;
     if (isLive) this.#liveCount += 1;
     const factor = Math.max(restFactor, this.#liveCount / liveShare);
-    const restMs = Math.max(factor * cpuMs, isConversation ? 0 : quietMs);
-    const quietRestMs = cpuMs >= slowMsMin ? restFactor * cpuMs : 0;
+    const restMs = Math.max(factor * (cpuMs + overheadMs), isConversation ? 0 : quietMs);
+    const idleRestMs = cpuMs >= slowMsMin ? restFactor * cpuMs : 0;
+    const quietRestMs = Math.max(idleRestMs, quietRestPart * restMs);
     this.#rests.set(id, {
       untilMs: nowMs + Math.min(restMsMax, restMs),
       quietUntilMs: nowMs + Math.min(restMsMax, quietRestMs),
+      idleUntilMs: nowMs + Math.min(restMsMax, idleRestMs),
       isLive,
     });
     for (const oldest of this.#rests.keys()) {

@@ -11,9 +11,9 @@ import { copyOfData } from "../../readers/formats/otel/plain-data.ts";
 import { type Reading, readLean } from "../../readers/shared-reading.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import {
-  conversationIdOf,
   identify,
   membersOfKnown,
+  ownerFinder,
   ownsMembers,
   sampleOf,
   unlessDenied,
@@ -29,6 +29,7 @@ import { isStoreContext } from "./labels.ts";
 import { emptyLine, lineOf } from "./line.ts";
 import { RowPort } from "./row-port.ts";
 import { type ListedRow, noRelatives, type Row, type RowGap } from "../../readers/rows/row.ts";
+import { type ReadingTask, runTask } from "../../readers/threads/reading-task.ts";
 
 export interface RowReading {
   /** Of the kind `part` unless the context is the main one of a conversation. It has no relatives yet. */
@@ -44,11 +45,17 @@ const convincingEntries = 8;
 
 const undecodable: RowGap = { cause: "undecodable", text: "its entries cannot be decoded" };
 
+export const rowTask: ReadingTask<string, Promise<RowReading>> = { name: "row", run: readRowHere };
+
 /**
  * A fault of the conversation becomes the row's gap, and the row has all that can still be read. Rejects with any other failure,
  * such as that of the store.
  */
-export async function readRow(call: ReadingCall, id: string): Promise<RowReading> {
+export function readRow(call: ReadingCall, id: string): Promise<RowReading> {
+  return runTask(rowTask, call, id, id);
+}
+
+async function readRowHere(call: ReadingCall, id: string): Promise<RowReading> {
   using port = new RowPort(call);
   try {
     const read = await unlessUndecodable(readEntries(port, id));
@@ -88,9 +95,7 @@ async function readEntries(port: RowPort, id: string): Promise<RowReading> {
 
 async function rowOf(port: RowPort, conversation: Conversation, reads?: ContextReads): Promise<ListedRow> {
   const { id, source, users, members } = conversation;
-  const owners = new Map<string, Promise<string | undefined>>();
-  const ownerOf = (contextId: string): Promise<string | undefined> =>
-    owners.getOrInsertComputed(contextId, () => conversationIdOf(port.outlines(reads), contextId));
+  const ownerOf = ownerFinder(() => port.outlines(reads));
   const steps = stepsOf(conversation);
   const { rows, notices } = await conversationSteps(conversation, { ownerOf }, port.options.pause, steps);
   return {

@@ -8,7 +8,6 @@
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { gauge } from "../../core/memory-gauge.ts";
 import type { Row } from "../../readers/rows/row.ts";
-import { threadTime } from "../search/work-time.ts";
 import { timeSlices } from "../derived/time-slices.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { singleFlight } from "../../system/tasks/serial.ts";
@@ -17,9 +16,10 @@ import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
 import { KeptReaders } from "../../readers/kept-readers.ts";
 import { readRow } from "./read-row.ts";
 import { planReadings, type Reading } from "./store-readings.ts";
+import { threadTime } from "../../system/thread-time.ts";
 
 export interface ReadCost {
-  /** Includes what the thread did for others meanwhile, but no waiting. */
+  /** May include what the thread did for others meanwhile, but no waiting. */
   readonly cpuMs: number;
   readonly isConversation: boolean;
 }
@@ -48,7 +48,7 @@ export class Refresher {
   constructor(parts: CatalogParts, writer: CatalogWriter, stopped: AbortSignal) {
     this.#parts = parts;
     this.#writer = writer;
-    const readers = new KeptReaders();
+    const readers = new KeptReaders(parts.threads);
     this.readers = readers;
     stopped.addEventListener("abort", () => readers.clear());
     gauge.whenShort(() => readers.clear());
@@ -56,10 +56,11 @@ export class Refresher {
     this.#call = {
       ledger: parts.ledger,
       readers,
+      threads: parts.threads,
       signal: stopped,
       pause: timeSlices(parts.clock),
       // The lanes bound the small reads, and large ones take turns.
-      hold: () => stopped.throwIfAborted(),
+      hold: (bytes) => bytes > 0 && stopped.throwIfAborted(),
     };
   }
 
@@ -73,13 +74,17 @@ export class Refresher {
     const begun = await this.#writer.snapshot();
     if (begun === undefined) return false;
     const failures: unknown[] = [];
-    await inLanes(await store.marksOf(ids), lanes, async ({ id }) => {
+    const marks = await store.marksOf(ids);
+    await inLanes(marks, lanes, async ({ id }) => {
       if (signal.aborted || this.#isOwned(id)) return;
       const [beganMs, beganCpuMs] = [clock.monotonicMs(), threadTime.nowMs()];
-      const kind = await this.#readOnce(id, begun).catch((error: unknown) => {
+      let threadMs: number | undefined;
+      const call = { ...this.#call, onThreadTime: (ms: number) => (threadMs = (threadMs ?? 0) + ms) };
+      const kind = await this.#readOnce(call, id, begun).catch((error: unknown) => {
         failures.push(error);
       });
-      const cpuMs = Math.min(clock.monotonicMs() - beganMs, threadTime.nowMs() - beganCpuMs);
+      const allLanesMs = Math.min(clock.monotonicMs() - beganMs, threadTime.nowMs() - beganCpuMs);
+      const cpuMs = threadMs ?? allLanesMs / Math.min(lanes, marks.length);
       onRead?.(id, { cpuMs, isConversation: kind !== "part" });
       if (this.#isBatchFull) await this.#store();
     });
@@ -97,10 +102,10 @@ export class Refresher {
     return this.#unstored.some(({ row, ownsMembers }) => ownsMembers && row.members.includes(id));
   }
 
-  #readOnce(id: string, begun: Snapshot): Promise<Row["kind"]> {
+  #readOnce(call: ReadingCall, id: string, begun: Snapshot): Promise<Row["kind"]> {
     return this.#begun.getOrInsertComputed(id, async () => {
       try {
-        const reading = await readRow(this.#call, id);
+        const reading = await readRow(call, id);
         this.#unstored.push({ ...reading, begun });
         return reading.row.kind;
       } catch (error) {

@@ -40,6 +40,10 @@ export class RowPort extends LedgerPort {
     return this.damage.size > 0;
   }
 
+  override noteProbe(contextId: string): void {
+    this.probed.add(contextId);
+  }
+
   override async *contexts(prefix: string): AsyncGenerator<string, void> {
     this.listed.add(prefix);
     try {

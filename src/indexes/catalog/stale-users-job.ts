@@ -25,7 +25,8 @@ export function startStaleUsersJob({ parts, writer, staleUsers }: Catalog): Back
     const version = (await writer.snapshot())?.version;
     if (version === examinedVersion || (await store.countMarks()) > marksMax) return;
     await staleUsers.follow();
-    for await (const marks of markPages(store, [allIds])) await staleUsers.mayBeOf([], marks, signal);
+    for await (const marks of markPages(store, [allIds]))
+      await staleUsers.mayBeOf([], marks, signal, version ?? 0);
     examinedVersion = version;
   };
   const run = async (signal: AbortSignal): Promise<number> => {

@@ -5,7 +5,6 @@
  * @module
  */
 
-import { gauge } from "../../core/memory-gauge.ts";
 import { shares } from "../../core/memory-shares.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import type { StaleMark } from "../../record/store/catalog-store.ts";
@@ -21,8 +20,12 @@ import { RowPort } from "./row-port.ts";
 
 interface Finding {
   readonly mark: StaleMark;
+  /** It has all changes that were marked up to this version of the catalog. */
+  version: number;
   readonly covered: Promise<Covered | undefined>;
   readonly watches: ReadonlyMap<string, Watch>;
+  /** An estimate of its size. */
+  bytes: number;
   /** As `UserSearch.run`. It never rejects. */
   readonly users: Promise<readonly number[] | undefined>;
 }
@@ -35,13 +38,16 @@ interface Memory {
   readonly findings: Map<string, Finding>;
   /** `names` knows of the changes up to this position of the feed. */
   position: string;
-  /** The findings that were ever made, and an estimate of their size. */
-  made: number;
+  /** The findings that were needed since the last pruning. */
+  needed: number;
+  /** An estimate of the size of the findings. */
   bytes: number;
 }
 
 const findingBytes = 600;
-const contextBytes = 200;
+const contextBytes = 100;
+/** The part of the memory from which on findings are looked through. The rest is for the next question. */
+const prunedFrom = 0.75;
 /** After more changes than these, any context counts as changed. */
 const feedPagesMax = 8;
 
@@ -59,11 +65,9 @@ export class StaleUsers {
   constructor(parts: CatalogParts, writer: CatalogWriter, stopped: AbortSignal) {
     this.#parts = parts;
     this.#writer = writer;
-    const hold = (): void => stopped.throwIfAborted();
-    this.#call = { ledger: parts.ledger, signal: stopped, pause: timeSlices(parts.clock), hold };
-    gauge.whenShort(() => {
-      this.#memory = undefined;
-    });
+    const { ledger, threads, clock } = parts;
+    const hold = (bytes: number): unknown => bytes > 0 && stopped.throwIfAborted();
+    this.#call = { ledger, threads, signal: stopped, pause: timeSlices(clock), hold };
   }
 
   noteQuestion(): void {
@@ -79,56 +83,68 @@ export class StaleUsers {
 
   /**
    * Tells for each mark if its row can name one of the users once it is read again. Call `follow` first. Without room for a further
-   * finding, or after `signal`, the answer is true.
+   * finding, or after `signal`, the answer is true. Changes after the version `target` may be ignored, so that a question which is
+   * asked again gets further, however much the chats go on.
    */
   async mayBeOf(
     users: readonly string[],
     marks: readonly StaleMark[],
     signal: AbortSignal,
+    target: number,
   ): Promise<boolean[]> {
     const memory = this.#memory;
     if (memory === undefined) return marks.map(() => true);
     const wanted = new Set(users.map((user) => memory.keys.user(user)));
     return await inLanes(marks, this.#parts.lanes, async (mark) => {
-      const found = signal.aborted ? undefined : await this.#findingOf(memory, mark)?.users;
+      const found =
+        signal.aborted || mark.first > target
+          ? undefined
+          : await this.#findingOf(memory, mark, target)?.users;
       return found?.some((user) => wanted.has(user)) ?? true;
     });
   }
 
-  #findingOf(memory: Memory, mark: StaleMark): Finding | undefined {
+  #findingOf(memory: Memory, mark: StaleMark, target: number): Finding | undefined {
     const { store } = this.#parts;
     const { keys, names, findings } = memory;
     const known = findings.get(mark.id);
     const hasSameRow = known?.mark.first === mark.first;
-    if (
-      hasSameRow &&
-      known.mark.last === mark.last &&
-      !known.watches.values().some((each) => each.hasChanged)
-    )
+    if (hasSameRow && (known.version >= target || isUnchanged(known, mark))) {
+      known.version = Math.max(known.version, target);
       return known;
-    if (isFull(memory)) return undefined;
+    }
+    memory.needed += 1;
+    if (isFilled(memory, 1)) return undefined;
     const covered = hasSameRow ? known.covered : coveredBy(store, keys, mark.id);
     const port = new RowPort(this.#call);
-    const search = new UserSearch({ store, keys, names, port }, mark.id);
+    const search = new UserSearch({ store, keys, names, call: this.#call, port }, mark.id);
     const run = async (): Promise<number[] | undefined> => {
       using _ = port;
       const row = await covered;
       const users = await search.run(row);
       const contexts = search.watches.size + (row?.members.length ?? 0) + (row?.probed.length ?? 0);
-      if (!hasSameRow) memory.bytes += findingBytes + contextBytes * contexts;
+      const bytes = findingBytes + contextBytes * contexts;
+      memory.bytes += bytes - finding.bytes;
+      finding.bytes = bytes;
       return users;
     };
     // The reading of the row meets the failure too, and reports it.
-    const finding = { mark, covered, watches: search.watches, users: run().catch(() => undefined) };
+    const finding: Finding = {
+      mark,
+      version: target,
+      covered,
+      bytes: known?.bytes ?? 0,
+      watches: search.watches,
+      users: run().catch(() => undefined),
+    };
     findings.set(mark.id, finding);
-    memory.made += 1;
     return finding;
   }
 
   async #follow(): Promise<void> {
     const now = await this.#writer.snapshot();
     const memory = this.#memory;
-    if (now === undefined || memory?.seed !== now.manifest.seed || (await this.#isSpent(memory))) {
+    if (now === undefined || memory?.seed !== now.manifest.seed) {
       this.#memory = now && emptyMemory(now);
       return;
     }
@@ -139,18 +155,30 @@ export class StaleUsers {
       after = page === undefined || page.behind === 0 ? position : page.position;
     }
     memory.position = position;
+    // A backlog that fills the memory must not be looked through for each question.
+    if (isFilled(memory, prunedFrom) && memory.needed >= memory.findings.size / 8) await this.#prune(memory);
   }
 
-  /** A backlog that is larger than the memory must not be examined again for each question. */
-  async #isSpent(memory: Memory): Promise<boolean> {
-    return isFull(memory) && memory.made > 2 * (await this.#parts.store.countMarks());
+  /** Forgets the contexts that were read since their findings. */
+  async #prune(memory: Memory): Promise<void> {
+    const { findings, names } = memory;
+    memory.needed = 0;
+    const marks = await this.#parts.store.marksOf([...findings.keys()]);
+    const firsts = new Map(marks.map(({ id, first }) => [id, first]));
+    for (const [id, { mark }] of findings) if (firsts.get(id) !== mark.first) findings.delete(id);
+    memory.bytes = findings.values().reduce((sum, { bytes }) => sum + bytes, 0);
+    names.keepOnly(new Set(findings.values().flatMap(({ watches }) => watches.keys())));
   }
+}
+
+function isUnchanged({ mark, watches }: Finding, now: StaleMark): boolean {
+  return mark.last === now.last && !watches.values().some((each) => each.hasChanged);
 }
 
 function emptyMemory({ keys, manifest: { seed, position } }: Snapshot): Memory {
-  return { seed, keys, position, names: new ContextNames(keys), findings: new Map(), made: 0, bytes: 0 };
+  return { seed, keys, position, names: new ContextNames(keys), findings: new Map(), needed: 0, bytes: 0 };
 }
 
-function isFull({ bytes, names }: Memory): boolean {
-  return bytes + names.bytes >= shares.staleUsersBytes;
+function isFilled({ bytes, names }: Memory, part: number): boolean {
+  return bytes + names.bytes >= part * shares.staleUsersBytes;
 }

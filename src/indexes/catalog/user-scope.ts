@@ -24,14 +24,14 @@ export function scopeOfUsers(
   scope: StaleScope,
   users: readonly string[],
 ): StaleScope {
-  return async function* (keys, signal) {
+  return async function* (keys, signal, target) {
     staleUsers.noteQuestion();
     const others: StaleMark[] = [];
     let followed: Promise<void> | undefined;
-    for await (const marks of scope(keys, signal)) {
+    for await (const marks of scope(keys, signal, target)) {
       if (marks.length === 0) continue;
       await (followed ??= staleUsers.follow());
-      const verdicts = await staleUsers.mayBeOf(users, marks, signal);
+      const verdicts = await staleUsers.mayBeOf(users, marks, signal, target);
       others.push(...marks.filter((_, at) => verdicts[at] === false));
       yield marks.filter((_, at) => verdicts[at] !== false);
     }

@@ -1,13 +1,5 @@
 import { limits } from "../../core/limits.ts";
-
-/** The processor time of this thread, which does not grow while the machine is busy with others. Outside Linux, elapsed time. */
-export const threadTime = {
-  nowMs(): number {
-    if (process.platform !== "linux") return performance.now();
-    const { user, system } = process.threadCpuUsage();
-    return (user + system) / 1000;
-  },
-};
+import { threadTime } from "../../system/thread-time.ts";
 
 /** The time that one search has spent on the text and fields of entries. Some text takes a hundred times as long as other. */
 export class WorkTime {

@@ -130,11 +130,11 @@ export function placedFeedback(chat: Conversation): { feedback: Feedback; messag
     });
 }
 
-export function wireFeedback(item: StoredFeedback, target: Target | undefined): Feedback {
+export function wireFeedback(item: StoredFeedback, target: Pick<Target, "anchor"> | undefined): Feedback {
   const { contextId, sequence, timeNs, author, source, thumb, name, score, label, note } = item;
   const message = target && {
-    contextId: target.message.contextId,
-    sequence: target.message.sequence,
+    contextId: target.anchor.context,
+    sequence: BigInt(target.anchor.sequence),
     index: target.anchor.index,
   };
   const contents = defined({ message, thumb, name, score, label, note });

@@ -24,6 +24,12 @@ export type UncheckedPrice = Readonly<Partial<Record<keyof OwnPrice, unknown>>>;
 /** By model. The latest `from` comes first. */
 export type OwnPrices = ReadonlyMap<string, readonly OwnPrice[]>;
 
+export interface RecordedPrices {
+  /** The sequence of the last change. */
+  readonly version: number;
+  readonly byModel: OwnPrices;
+}
+
 const rateMax = 1_000_000;
 const snapshotDate = /[-@]20\d\d-?\d\d-?\d\d$/;
 const providerPrefix = /^[\w.-]+[:/]/;

@@ -16,13 +16,7 @@ import type { GetResult } from "../../record/ledger/reader.ts";
 import { appendOwnRecord, OwnContextReader, type PagesSince } from "../../record/own-contexts/own-context.ts";
 import { singleFlight } from "../../system/tasks/serial.ts";
 import { within } from "../../system/tasks/within.ts";
-import { checkedDay, checkedModel, checkedPrice, type OwnPrice, type OwnPrices } from "./own-price.ts";
-
-export interface RecordedPrices {
-  /** The sequence of the last change. */
-  readonly version: number;
-  readonly byModel: OwnPrices;
-}
+import { checkedDay, checkedModel, checkedPrice, type OwnPrice, type RecordedPrices } from "./own-price.ts";
 
 /** An empty `from` means all prices of the model. */
 export type Removal = Pick<OwnPrice, "model" | "from">;

@@ -7,6 +7,7 @@
 import { limits } from "../../core/limits.ts";
 import type { StepRow } from "../rows/step-rows.ts";
 import { appliesAt, costAt, type Tariff } from "./tariff.ts";
+import type { RecordedPrices } from "./own-price.ts";
 
 /** The day on which the pinned version of `@pydantic/genai-prices` was published. */
 export const listDate = "2026-10-15";
@@ -26,12 +27,15 @@ const keptModelsMax = 4096;
 export class Pricer {
   /** Changes with each change of an own price, and is equal on all servers of a ledger. */
   readonly version: number;
+  /** The prices from which another thread makes an equal pricer; undefined if this one estimates nothing. */
+  readonly own: RecordedPrices | undefined;
   readonly #find: TariffFinder;
   /** By provider, then by model. */
   readonly #kept = new Map<string | undefined, Map<string, readonly Tariff[]>>();
   #keptCount = 0;
 
-  constructor(find: TariffFinder, version = 0) {
+  constructor(find: TariffFinder, version = 0, own?: RecordedPrices) {
+    this.own = own;
     this.version = version;
     this.#find = find;
   }

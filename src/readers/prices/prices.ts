@@ -18,12 +18,13 @@ import {
   checkedPrice,
   type OwnPrice,
   ownPricesOf,
-  ownTariffOf,
+  type RecordedPrices,
   type UncheckedPrice,
 } from "./own-price.ts";
-import { isRemovedBy, PriceRecords, type RecordedPrices, type Removal } from "./price-records.ts";
-import { listDate, Pricer, type PriceSource, type TariffFinder, unreadPrices } from "./pricer.ts";
+import { isRemovedBy, PriceRecords, type Removal } from "./price-records.ts";
+import { listDate, type Pricer, type PriceSource, unreadPrices } from "./pricer.ts";
 import { appliesAt } from "./tariff.ts";
+import { pricerOf } from "./pricer-of.ts";
 
 /** As the message `ListPricesResponse`. */
 export interface PriceListing {
@@ -36,7 +37,7 @@ export interface PriceListing {
 export class Prices implements PriceSource {
   readonly #records: PriceRecords;
   readonly #clock: Clock;
-  readonly #pricers = new WeakMap<RecordedPrices, Pricer>();
+  readonly #pricers = new WeakMap<RecordedPrices, Promise<Pricer>>();
 
   constructor(ledger: Pick<LedgerApi, "append" | "get">, clock: Clock) {
     this.#records = new PriceRecords(ledger, clock);
@@ -46,7 +47,7 @@ export class Prices implements PriceSource {
   /** While the operator's prices cannot be read, nothing is estimated: the list's price may be the wrong one. */
   async load(): Promise<Pricer> {
     try {
-      return await this.#pricerOf(await this.#records.read());
+      return await this.#pricers.getOrInsertComputed(await this.#records.read(), pricerOf);
     } catch (error) {
       if (error instanceof LedgerError) return unreadPrices;
       throw error;
@@ -94,15 +95,6 @@ export class Prices implements PriceSource {
   async #all(): Promise<OwnPrice[]> {
     const { byModel } = await this.#records.read();
     return [...byModel.values()].flat();
-  }
-
-  async #pricerOf(own: RecordedPrices): Promise<Pricer> {
-    const { listedTariffs, makerOf } = await import("./price-list.ts");
-    const find: TariffFinder = (model, provider) => [
-      ...ownPricesOf(own.byModel, model, provider ?? makerOf(model)).map(ownTariffOf),
-      ...listedTariffs(model, provider),
-    ];
-    return this.#pricers.getOrInsertComputed(own, () => new Pricer(find, own.version));
   }
 
   async #listed(model: string): Promise<OwnPrice | undefined> {

@@ -18,7 +18,14 @@ import { entryDamaged, entryMissing } from "./data-loss.ts";
 import type { LedgerInside } from "./ledger.ts";
 import type { ReadCache } from "./read-cache.ts";
 import { fromStoreError, historyReplaced } from "./store-failure.ts";
-import { isLastOfKey, oneEntry, type ReadRange, type Store, type StoredEntry } from "./store-port.ts";
+import {
+  type Head,
+  isLastOfKey,
+  oneEntry,
+  type ReadRange,
+  type Store,
+  type StoredEntry,
+} from "./store-port.ts";
 
 type KnownDamage = Pick<DamageList, "isLoaded" | "load" | "first" | "last">;
 
@@ -68,6 +75,8 @@ export class Reader {
   readonly #contexts: ContextTable;
   readonly #damage: KnownDamage;
   readonly #cache: ReadCache;
+  /** The start of the last entry's hash, once a cursor at the end was confirmed. Such cursors come again and again. */
+  readonly #confirmedEnds = new WeakMap<Head, string>();
 
   constructor(parts: Pick<LedgerInside, "store" | "contexts" | "clock" | "cache"> & { damage: KnownDamage }) {
     this.#cache = parts.cache;
@@ -199,8 +208,12 @@ export class Reader {
 
   /** Throws DATA_LOSS if the entry is damaged and what is left of it does not tell. */
   async #holds(state: ContextState, sequence: number, hashPrefix: Uint8Array): Promise<boolean> {
+    const end = state.head?.latest === sequence ? state.head : undefined;
+    if (end !== undefined && this.#confirmedEnds.get(end) === hashPrefix.toBase64()) return true;
     const contentHash = await this.#hashAt(state, sequence);
     const isHeld = beginsWith(contentHash, hashPrefix);
+    if (isHeld && end !== undefined && end === state.head)
+      this.#confirmedEnds.set(end, hashPrefix.toBase64());
     if (!isHeld && this.#isDamaged(state, sequence)) throw entryDamaged(sequence);
     return isHeld;
   }

@@ -34,6 +34,7 @@ import { StagedRows, type StagingPlan } from "./staged-rows.ts";
 import { prepareAll, type Statements } from "./statements.ts";
 import { TotalsWriter } from "./totals.ts";
 import { preciseCode } from "./write-hindrance.ts";
+import { shares } from "../../core/memory-shares.ts";
 
 /**
  * Log numbers that a store reserves ahead of use. A number given out before a crash is
@@ -75,7 +76,11 @@ export class CommitWriter {
   #reserved: number;
 
   /** Takes over the connection of `openLedger`; `createTables` writes what others keep there. Throws what SQLite throws. */
-  constructor(db: Database, createTables?: (db: Database) => TablesWriter, tailEntries = tailEntriesDefault) {
+  constructor(
+    db: Database,
+    createTables?: (db: Database) => TablesWriter,
+    tailEntries = (tailEntriesDefault * shares.unmergedPercent) / 100,
+  ) {
     this.#db = db;
     this.nextLog = Number(queryOnce(db, "SELECT next_log FROM totals")[0]?.[0]);
     this.#reserved = this.#reserve(this.nextLog + logsReserved) ? this.nextLog + logsReserved : this.nextLog;

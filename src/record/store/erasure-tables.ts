@@ -108,9 +108,9 @@ const texts = {
   pendRows: `INSERT OR IGNORE INTO pending_erasure (log, sequence)
        SELECT log, sequence FROM entry INDEXED BY entry_by_key WHERE log = ? AND key = ? AND sequence >= ?`,
   recordBlocks: `SELECT last - count, last FROM block_key CROSS JOIN block
-       WHERE block_key.log = ?1 AND block_key.key = ?2 AND stretch >= ?3 AND block.log = ?1
+       WHERE block_key.log = +?1 AND block_key.key = +?2 AND stretch >= ?3 AND block.log = +?1
          AND last >= stretch * ${stretchEntries} AND last < (stretch + 1) * ${stretchEntries}
-         AND (block.key IS NULL OR block.key = ?2)`,
+         AND (block.key IS NULL OR block.key = +?2)`,
   erased: "SELECT bytes, hidden_at FROM erased WHERE log = ?",
   add: `INSERT INTO erased (log, bytes, hidden_at) VALUES (?, ?, ?) ON CONFLICT (log)
        DO UPDATE SET bytes = bytes + excluded.bytes, hidden_at = max(hidden_at, excluded.hidden_at)`,

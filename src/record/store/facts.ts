@@ -81,13 +81,13 @@ function packedUntilGap(rows: unknown[][], first: number): Uint8Array {
   return hashes.slice(0, count * hashBytes);
 }
 
-const someSubtrees = "FROM subtree WHERE log = ? AND level = ? AND position >= ? AND position < ?";
+const someSubtrees = "FROM subtree WHERE log = +? AND level = +? AND position >= ? AND position < ?";
 
 const readTexts = {
   joinedRoots: `SELECT count(*), max(position), ${joined("root")} ${someSubtrees}`,
   roots: `SELECT position, root ${someSubtrees} ORDER BY position`,
   signed: "SELECT generation, size, root FROM signed WHERE context = ?",
-  damaged: "SELECT log, sequence FROM damaged ORDER BY log, sequence LIMIT ?",
+  damaged: "SELECT log, sequence FROM damaged ORDER BY log, sequence LIMIT +?",
   nodeId: "SELECT id FROM node",
 };
 

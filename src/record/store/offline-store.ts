@@ -136,8 +136,8 @@ function pageFaults(db: Database, schema: number): string[] {
 function integrityReads(db: Database) {
   const reader = new FactsReader(db);
   const columns = "SELECT context, generation, size, root FROM signed";
-  const first = db.prepare(`${columns} ORDER BY context LIMIT ?`);
-  const next = db.prepare(`${columns} WHERE context > ? ORDER BY context LIMIT ?`);
+  const first = db.prepare(`${columns} ORDER BY context LIMIT +?`);
+  const next = db.prepare(`${columns} WHERE context > ? ORDER BY context LIMIT +?`);
   const signedHeads = (startAfter: string | undefined, limit: number): SignedHead[] => {
     const rows = startAfter === undefined ? first.values(limit) : next.values(encodeUtf8(startAfter), limit);
     return rows.map(([context, ...row]) => toSigned(decodeUtf8(context as Uint8Array), row));

@@ -215,6 +215,10 @@ const server = {
     wholeNumber("MiB", 64, 16_777_216),
     "memory that the server may use; without it, the limit of its cgroup, or else the machine's memory",
   ),
+  readingThreads: optional(
+    wholeNumber("threads", 0, 64),
+    "threads that read conversations, as far as the memory allows; without it, one fewer than the cores, from 1 to 4",
+  ),
   logName: setting(
     nameOfLog("slashes"),
     "converge.local",

@@ -234,6 +234,7 @@ const units = {
   MiB: { placeholder: "MIB", what: "MiB" },
   nodes: { placeholder: "N", what: "nodes" },
   dimensions: { placeholder: "N", what: "dimensions" },
+  threads: { placeholder: "N", what: "threads" },
   generations: { placeholder: "N", what: "generations" },
 } as const;
 

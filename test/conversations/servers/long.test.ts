@@ -13,7 +13,10 @@ import { startInProcessServer } from "../../support/in-process-server.ts";
 import { withValues } from "../../support/with-values.ts";
 import { conversationIdOf, type LongChat, tokensPerTurn, turnsOfChat } from "../long-chat.ts";
 
-const server = await startInProcessServer(new URL("../../../src/server/store-writer.ts", import.meta.url));
+// The tests lower limits, which only this thread sees.
+const server = await startInProcessServer(new URL("../../../src/server/store-writer.ts", import.meta.url), {
+  readingThreads: "0",
+});
 afterAll(() => server[Symbol.asyncDispose]());
 const client = createLedgerClient({ url: server.url });
 const hasher = await loadHasher();

@@ -12,7 +12,8 @@ import { sendSpan } from "../expiring-traces.ts";
 
 setDefaultTimeout(patienceMs);
 const worker = new URL("../../../src/server/store-writer.ts", import.meta.url);
-const server = await startInProcessServer(worker, {});
+// The tests lower limits, which only this thread sees.
+const server = await startInProcessServer(worker, { readingThreads: "0" });
 afterAll(() => server[Symbol.asyncDispose]());
 const client = createLedgerClient({ url: server.url });
 

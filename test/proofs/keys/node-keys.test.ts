@@ -337,7 +337,8 @@ describe("a change that was cut off", () => {
       return after.call(clock, ms, callback);
     };
     writeFileSync(`${path}.lock`, "holder");
-    await expect(keys.rotate()).rejects.toEqual(failure("NODE_KEY_BUSY"));
+    // `rejects` waits in an event loop of its own, where the time limit of the test does not end a hang.
+    expect(await keys.rotate().catch((error: unknown) => error)).toEqual(failure("NODE_KEY_BUSY"));
     expect(keys.current().active).toHaveLength(1);
     expect(readFileSync(`${path}.lock`, "latin1")).toBe(`holder ${holder}`);
   });

@@ -2,10 +2,10 @@ import { expect, spyOn, test } from "bun:test";
 import { limits } from "../../../src/core/limits.ts";
 import { searchIndexName } from "../../../src/indexes/search/index/word-index.ts";
 import { Pace } from "../../../src/indexes/search/segments/pace.ts";
-import { threadTime } from "../../../src/indexes/search/work-time.ts";
 import { holdCall, IndexWorld } from "../../derived/index-world.ts";
 import { erase } from "../../erasure/erasing.ts";
 import { append, appendMany, factsOf } from "../../support/ledger-world.ts";
+import { threadTime } from "../../../src/system/thread-time.ts";
 
 const context = (id: string): { id: string; isPrefix: boolean }[] => [{ id, isPrefix: false }];
 const below = (id: string): { id: string; isPrefix: boolean }[] => [{ id, isPrefix: true }];

@@ -27,9 +27,23 @@ import { sealedTreeOf } from "./check-seal.ts";
 import { firstRecordsLimit, newestFirst } from "./newest-first.ts";
 import { selectExtract } from "./select.ts";
 import { SignedEntries } from "./signed-entries.ts";
+import { LedgerPort } from "../../../readers/ledger-port.ts";
+import { type ReadingTask, runTask } from "../../../readers/threads/reading-task.ts";
 
 /** Characters of the reading in one response. */
 const responseLength = 128 * 1024;
+
+interface ExtractHost {
+  rootOf(contextId: string, size: number): Promise<Uint8Array>;
+}
+
+export const extractTask: ReadingTask<SealExtractRequest, Promise<string>, ExtractHost> = {
+  name: "extract",
+  async run(call, request, host) {
+    using reader = new LedgerPort(call);
+    return await readingOf(host, reader, request);
+  },
+};
 
 /** Yields the responses at the pace of the client. Throws LedgerError. */
 export async function* streamExtract(
@@ -37,8 +51,16 @@ export async function* streamExtract(
   request: SealExtractRequest,
 ): AsyncGenerator<SealExtractResponse, void> {
   using reader = new ScanReader(call);
-  let reading = await readingOf(call, reader, request);
-  reader.release();
+  let reading = await runTask(extractTask, reader.reading, request.contextId, request, {
+    async rootOf(contextId, size) {
+      const head = await call.ledger.integrity.treeHead(
+        { kind: "context", contextId },
+        BigInt(size),
+        "rfc6962",
+      );
+      return new Uint8Array(head.root);
+    },
+  });
   reader.slot.hold("value", reading.length);
   const { note: seal, keys } = await call.ledger.integrity.sealExtract(reading);
   reader.slot.onEndWhileWaiting(() => (reading = ""));
@@ -51,8 +73,8 @@ export async function* streamExtract(
 }
 
 async function readingOf(
-  { ledger }: ConversationCall,
-  reader: ScanReader,
+  host: ExtractHost,
+  reader: LedgerPort,
   { contextId: id, lastEntries, withhold, withEarlierWordings }: SealExtractRequest,
 ): Promise<string> {
   checkContextId(id);
@@ -87,7 +109,7 @@ async function readingOf(
   const trees: SealedTree[] = [];
   for (const [contextId, entries] of selection.disclosed) {
     const size = sizes.get(contextId) ?? 0;
-    const { root } = await ledger.integrity.treeHead({ kind: "context", contextId }, BigInt(size), "rfc6962");
+    const root = await host.rootOf(contextId, size);
     const sequences = new Set(Array.from({ length: size }, (_, at) => at + 1));
     trees.push(
       sealedTreeOf(

@@ -80,7 +80,7 @@ export class BodyReader {
   }
 
   #mayReadAtOnce(length: number): boolean {
-    return this.#announcedBytes + length <= shares.announcedBytes && gauge.hasRoom(length, "shared");
+    return this.#announcedBytes + length <= shares.announcedBytes && gauge.hasSpareRoom(length, "shared");
   }
 
   /** A small body counts in the budget only while it is unfinished and memory is short. */

@@ -7,6 +7,7 @@
 import { StoreError } from "../../../record/ledger/store-port.ts";
 import type { IndexEngine, ReadRows } from "./engine-port.ts";
 import { Channel, type ChannelMessage } from "./engine-worker-channel.ts";
+import { onWorkerEnd } from "../../../system/worker-end.ts";
 
 /** Set only by the bundler, which puts this module into the root folder and leaves entry files where they are. */
 declare const BUILD_COMMIT: string | undefined;
@@ -72,18 +73,12 @@ class EngineThread {
       serve: async (_, args) => await readRows?.(...(args as Parameters<ReadRows>)),
       copiesResults: false,
     });
-    this.#gone = new Promise((resolve) => worker.addEventListener("close", () => resolve()));
-    const crashed = (reason: string): void => {
+    this.#gone = onWorkerEnd(worker, (reason) => {
       this.end(new EngineCrashError(`the thread of ${owner} has ended: ${reason}`)).catch(reportError);
-    };
+    });
     worker.addEventListener("message", ({ data }: MessageEvent<ChannelMessage>) =>
       this.#channel.receive(data),
     );
-    // Bun puts the program's text before the error.
-    worker.addEventListener("error", ({ message }) =>
-      crashed(/^\w*error: (.*)/im.exec(message)?.[1] ?? message),
-    );
-    worker.addEventListener("close", () => crashed("it exited"));
   }
 
   async call(method: string, args: readonly unknown[]): Promise<unknown> {

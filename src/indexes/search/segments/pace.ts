@@ -1,5 +1,4 @@
-import { threadTime } from "../work-time.ts";
-
+import { threadTime } from "../../../system/thread-time.ts";
 /** The longest time that one task computes before others get a turn. */
 const turnMs = 2;
 

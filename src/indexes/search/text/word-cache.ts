@@ -5,6 +5,7 @@
  */
 
 import { type Word, wordOf } from "./word-forms.ts";
+import { fullBytes, shares, sharesOf } from "../../../core/memory-shares.ts";
 
 interface Slot {
   readonly spelling: string;
@@ -12,16 +13,15 @@ interface Slot {
 }
 
 const cachedLengthMax = 24;
-const slotBits = 15;
 /** A hash chooses a pair of slots. A new word takes the first, and moves its holder to the second. */
-const slots = Array.from<Slot | undefined>({ length: 2 ** slotBits });
+const slots = Array.from<Slot | undefined>({ length: 2 ** sharesOf(fullBytes).wordCacheBits });
 
 /** Returns `wordOf` the text from `start` to `end`. */
 export function cachedWord(text: string, start: number, end: number): Word {
   if (end - start > cachedLengthMax) return wordOf(text.slice(start, end));
   let hash = 0;
   for (let at = start; at < end; at += 1) hash = Math.imul(hash ^ text.charCodeAt(at), 0x9e3779b1);
-  const index = (hash >>> (32 - slotBits)) & ~1;
+  const index = (hash >>> (32 - shares.wordCacheBits)) & ~1;
   const first = slots[index];
   if (first !== undefined && isAt(first.spelling, text, start, end)) return first.word;
   const second = slots[index + 1];

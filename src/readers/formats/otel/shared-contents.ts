@@ -85,9 +85,16 @@ export class SharedContents {
 
 /** A function of its own, so that the closure has nothing of the parsed record. */
 function unpacking(rest: SpanContents, lists: Record<"input" | "output" | "history", Chunks>): ReadContents {
+  // Most uses need no history, and joining a long one for each would take a tenth of a reading.
+  const input = {
+    ...rest.input,
+    get messages() {
+      return messagesIn(lists.input);
+    },
+  };
   return () => ({
     ...rest,
-    input: { ...rest.input, messages: messagesIn(lists.input) },
+    input,
     output: { ...rest.output, messages: messagesIn(lists.output) },
     history: messagesIn(lists.history),
   });

@@ -72,11 +72,15 @@ function eventContents(event: JsonObject, messageId: string): Content[] {
 function attributeContents(attributes: JsonObject, messageId: string): Content[] {
   const contents: Content[] = [];
   const lists = new Map<string, Map<string, Map<string, unknown>>>();
-  for (const [name, value] of Object.entries(attributes)) {
+  for (const name in attributes) {
     if (settings.test(name)) continue;
+    const value = attributes[name];
     const [, list, position = "", member = ""] = messageMember.exec(name) ?? [];
     if (list !== undefined)
-      lists.getOrInsert(list, new Map()).getOrInsert(position, new Map()).set(member, value);
+      lists
+        .getOrInsertComputed(list, () => new Map())
+        .getOrInsertComputed(position, () => new Map())
+        .set(member, value);
     else if (name === "gen_ai.system_instructions") contents.push({ value, messageId: "" });
     else if (ofModels.test(name))
       contents.push({
@@ -101,8 +105,7 @@ function withPlainReprs(value: unknown): unknown {
 }
 
 function joinedMessage(members: ReadonlyMap<string, unknown>): JsonObject {
-  const content = [...members].flatMap(([name, value]) =>
-    /(?:^|[._])(?:role|type|id)$/.test(name) ? [] : [value],
-  );
+  const content: unknown[] = [];
+  for (const [name, value] of members) if (!/(?:^|[._])(?:role|type|id)$/.test(name)) content.push(value);
   return { role: members.get("role") ?? "", content };
 }

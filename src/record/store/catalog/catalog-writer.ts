@@ -177,7 +177,7 @@ const texts = {
   deleteKey: "DELETE FROM catalog_key WHERE key = ? AND number = ?",
   mark: `INSERT INTO catalog_mark (id, first, last, key) VALUES (CAST(? AS TEXT), ?, ?, ?) ${widenMark}`,
   markByKey: `INSERT INTO catalog_mark (id, first, last)
-      SELECT id, ?1, ?1 FROM catalog_key CROSS JOIN catalog_row USING (number) WHERE key = ?2 ${widenMark}`,
+      SELECT id, ?1, ?1 FROM catalog_key CROSS JOIN catalog_row USING (number) WHERE key = +?2 ${widenMark}`,
   unmark: "DELETE FROM catalog_mark WHERE id = CAST(? AS TEXT)",
   zeroRow: `UPDATE catalog_row SET keys = zeroblob(length(keys)), line = zeroblob(length(line)),
       large_body = zeroblob(length(large_body)) WHERE number = ?`,

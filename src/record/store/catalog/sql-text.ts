@@ -19,14 +19,14 @@ export class Sql {
 /** Returns the rows of a statement. */
 export type RunSql = (statement: Sql) => Promise<unknown[][]>;
 
-/** A template tag. Parts are inserted, and values become parameters. */
+/** A template tag. Parts are inserted, and values become parameters. Without the plus, SQLite compiles many statements again for each run. */
 export function sql(texts: TemplateStringsArray, ...parts: readonly (Sql | Value)[]): Sql {
   let text = texts[0] ?? "";
   const values: Value[] = [];
   for (const [at, part] of parts.entries()) {
     if (part instanceof Sql) values.push(...part.values);
     else values.push(part);
-    text += (part instanceof Sql ? part.text : "?") + texts[at + 1];
+    text += (part instanceof Sql ? part.text : "+?") + texts[at + 1];
   }
   return new Sql(text, values);
 }

@@ -103,7 +103,7 @@ export function hasOwnId(cursor: FrameCursor, wires: Uint8Array): boolean {
 const texts = {
   sequences: "SELECT sequence FROM block_id WHERE log = +? AND hash = +? AND sequence <= ? ORDER BY sequence",
   isListed: "SELECT 1 FROM block_id WHERE log = ? AND hash = ? AND sequence = ?",
-  from: "SELECT hash, sequence FROM block_id WHERE log = ? AND hash >= ? ORDER BY hash LIMIT ?",
+  from: "SELECT hash, sequence FROM block_id WHERE log = +? AND hash >= ? ORDER BY hash LIMIT +?",
   blocks: `SELECT ${blockColumns} FROM block WHERE log = +? AND last >= ? ORDER BY last`,
   anyTombstone: "SELECT 1 FROM block_key WHERE log = ? AND key = x'' LIMIT 1",
 };

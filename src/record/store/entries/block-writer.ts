@@ -307,7 +307,7 @@ const texts = {
   tombstones: `SELECT rowid AS rowId, ${blockColumns} FROM block
        WHERE log = +? AND last >= ? AND last < ? AND key = x'' AND length(wires) < ${joinedBytesMax} ORDER BY last`,
   sizes:
-    "SELECT last - count + 1, last, length(wires) FROM block WHERE log = ? AND last > ? ORDER BY last DESC LIMIT ?",
+    "SELECT last - count + 1, last, length(wires) FROM block WHERE log = +? AND last > ? ORDER BY last DESC LIMIT +?",
   deleteBlock: "DELETE FROM block WHERE rowid = ?",
   deleteKey: "DELETE FROM block_key WHERE log = ? AND key = ? AND stretch = ?",
   deleteId: "DELETE FROM block_id WHERE log = ? AND hash = ? AND sequence = ?",

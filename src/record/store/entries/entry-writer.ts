@@ -178,7 +178,7 @@ function isSame(stored: unknown, wanted: Uint8Array): boolean {
 
 const texts = {
   sizes:
-    "SELECT sequence, sequence, length(wire) FROM entry WHERE log = ? AND sequence > ? ORDER BY sequence DESC LIMIT ?",
+    "SELECT sequence, sequence, length(wire) FROM entry WHERE log = +? AND sequence > ? ORDER BY sequence DESC LIMIT +?",
   deleteRows: "DELETE FROM entry WHERE log = ? AND sequence > ? AND sequence <= ?",
   moveRows: "UPDATE entry SET log = ? WHERE log = ? AND sequence > ?",
   deleteLive:

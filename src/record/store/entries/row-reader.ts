@@ -92,7 +92,7 @@ function pageTexts(columns: string) {
 }
 
 const entryColumns = "sequence, content_hash, wire";
-const some = "FROM entry INDEXED BY entry_by_sequence WHERE log = ? AND sequence >= ? AND sequence < ?";
+const some = "FROM entry INDEXED BY entry_by_sequence WHERE log = +? AND sequence >= ? AND sequence < ?";
 
 const texts = {
   joinedHashes: `SELECT count(*), max(sequence), ${joined("content_hash")} ${some}`,
@@ -104,5 +104,5 @@ const texts = {
        WHERE log = +? AND id = +? AND sequence <= ? ORDER BY sequence LIMIT 1`,
   // An encoded entry begins with its id: a tag, the length as one byte or two, the text.
   misplaced: `SELECT sequence FROM entry WHERE log = ? AND id IS NOT NULL AND key <> x''
-       AND substr(wire, iif(length(id) < 128, 3, 4), length(id)) <> id LIMIT ?`,
+       AND substr(wire, iif(length(id) < 128, 3, 4), length(id)) <> id LIMIT +?`,
 };

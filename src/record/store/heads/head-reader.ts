@@ -72,7 +72,7 @@ function textsFor(hasHeap: boolean) {
   const named = hasHeap ? "context CROSS JOIN head USING (log)" : "context";
   const list = `SELECT context.id, ${columns} FROM ${named}`;
   return {
-    byId: `SELECT ${columns} FROM ${named} WHERE context.id = ?`,
+    byId: `SELECT ${columns} FROM ${named} WHERE context.id = +?`,
     byLog: `SELECT id, ${columns} FROM ${hasHeap ? "head" : "context"} WHERE log = ?`,
     listFrom: `${list} WHERE context.id >= ? AND context.id < ? ORDER BY context.id LIMIT CAST(? AS INTEGER)`,
     listAfter: `${list} WHERE context.id > ? AND context.id < ? ORDER BY context.id LIMIT CAST(? AS INTEGER)`,

@@ -1,20 +1,20 @@
 import type { Head } from "../../ledger/store-port.ts";
 import { idHash } from "../entries/frame.ts";
-
-/** Log numbers are consecutive, so the newest this many logs have a slot: 3.5 MiB when all are in use. */
-const slots = 2 ** 17;
+import { shares } from "../../../core/memory-shares.ts";
 
 /** The heads that the writer's last plain appends have left, so that the next one needs no read to check its base. */
 export class KnownHeads {
+  /** Log numbers are consecutive, so the newest this many logs have a slot. */
+  readonly #slots = shares.logSlots;
   /** The log of each slot, plus 1. */
-  readonly #owners = new Float64Array(slots);
-  readonly #latest = new Float64Array(slots);
-  readonly #createdAtNs = new BigInt64Array(slots);
-  readonly #idHashes = new Int32Array(slots);
+  readonly #owners = new Float64Array(this.#slots);
+  readonly #latest = new Float64Array(this.#slots);
+  readonly #createdAtNs = new BigInt64Array(this.#slots);
+  readonly #idHashes = new Int32Array(this.#slots);
 
   /** False also if the head is not known. */
   has(id: Uint8Array, { log, latest }: Pick<Head, "log" | "latest">, createdAtNs: bigint): boolean {
-    const slot = log % slots;
+    const slot = log % this.#slots;
     return (
       this.#owners[slot] === log + 1 &&
       this.#latest[slot] === latest &&
@@ -24,7 +24,7 @@ export class KnownHeads {
   }
 
   set(id: Uint8Array, { log, latest, createdAtNs }: Head): void {
-    const slot = log % slots;
+    const slot = log % this.#slots;
     this.#owners[slot] = log + 1;
     this.#latest[slot] = latest;
     this.#createdAtNs[slot] = createdAtNs;
@@ -32,7 +32,7 @@ export class KnownHeads {
   }
 
   forget(log: number): void {
-    this.#owners[log % slots] = 0;
+    this.#owners[log % this.#slots] = 0;
   }
 
   clear(): void {

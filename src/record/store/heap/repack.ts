@@ -62,5 +62,5 @@ const texts = {
   tombstoneStretches: `SELECT log, stretch FROM block_key
     WHERE (log, key, stretch) > (?, x'', ?) AND +key = x'' ORDER BY log, key, stretch LIMIT ${rowsPerStep}`,
   logOfLogs: "SELECT log FROM context WHERE id = x''",
-  stretchesOfLog: `SELECT log, number FROM stretch WHERE log = ? AND number > ? ORDER BY number LIMIT ${rowsPerStep}`,
+  stretchesOfLog: `SELECT log, number FROM stretch WHERE log = +? AND number > ? ORDER BY number LIMIT ${rowsPerStep}`,
 };

@@ -140,6 +140,6 @@ const texts = {
   listMany: list(rowsPerInsert),
   unlist: "DELETE FROM finder WHERE log = ? AND level IN (0, 1) AND hash = ? AND stretch = ?",
   nthHash:
-    "SELECT hash FROM finder WHERE log = ? AND level = 0 AND hash >= ? ORDER BY hash LIMIT 1 OFFSET CAST(? AS INTEGER)",
+    "SELECT hash FROM finder WHERE log = +? AND level = 0 AND hash >= ? ORDER BY hash LIMIT 1 OFFSET CAST(? AS INTEGER)",
   promote: "UPDATE OR REPLACE finder SET level = 1 WHERE log = ? AND level = 0 AND hash >= ? AND hash <= ?",
 };

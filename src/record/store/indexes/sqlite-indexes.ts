@@ -20,7 +20,7 @@ const turnBytes = 256 * 1024;
 const stateSql = "SELECT version, manifest FROM index_state WHERE name = ?";
 const rowSql = "SELECT bytes FROM index_row WHERE name = ? AND segment = ? AND number = ?";
 const nextSegmentSql =
-  "SELECT segment FROM index_row WHERE name = ? AND segment > ? ORDER BY segment LIMIT 1";
+  "SELECT segment FROM index_row WHERE name = +? AND segment > ? ORDER BY segment LIMIT 1";
 
 export class SqliteIndexes implements IndexStore {
   readonly #file: IndexFile;

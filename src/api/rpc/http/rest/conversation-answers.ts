@@ -1,24 +1,21 @@
-import { readable, readableTranscript } from "../../../../client/conversations.ts";
+import { readable } from "../../../../client/conversations.ts";
 import { countConversations } from "../../../../answers/count/count-conversations.ts";
 import { listConversations } from "../../../../answers/list.ts";
 import { parseListToken } from "../../../../answers/list/page-token.ts";
 import type { ListRequest } from "../../../../answers/list/question.ts";
-import { streamConversation } from "../../../../answers/transcript/stream-conversation.ts";
+import { streamInForm } from "../../../../answers/transcript/stream-conversation.ts";
 import { listSenders } from "../../../../answers/senders/list-senders.ts";
 import { listFilters } from "../../../../core/filters/tables.ts";
 import { limits } from "../../../../core/limits.ts";
-import { encodeUtf8, safeJson } from "../../../../core/utf8.ts";
-import type {
-  ConversationSummary,
-  ReadConversationResponse,
-  RowsBehind,
-} from "../../../../gen/converge/ledger/v1/conversations_pb.ts";
+import { encodeUtf8 } from "../../../../core/utf8.ts";
+import type { ConversationSummary, RowsBehind } from "../../../../gen/converge/ledger/v1/conversations_pb.ts";
 import { streamOf } from "../../large/in-pieces.ts";
 import { listedPrefix } from "../context-pattern.ts";
 import { jsonAnswer, jsonHeaders } from "./answers.ts";
 import { queriedFilters } from "./filter-parameters.ts";
 import type { Asked } from "./routes.ts";
 import { timeOf } from "./selection-parameters.ts";
+import { transcriptEnd } from "../../../../answers/transcript/response-forms.ts";
 
 /** After this time, a list answers with the conversations that it has. */
 const fillMs = 4000;
@@ -71,7 +68,7 @@ export async function answerSenders({ query, ledger, scanCall }: Asked): Promise
 
 /** The conversation is read before the answer begins, so a failure has its status. */
 export async function answerTranscript({ request, scanCall, contextId }: Asked): Promise<Response> {
-  const responses = streamConversation(scanCall(), contextId);
+  const responses = streamInForm("json", scanCall(), contextId);
   const { value: first } = await responses.next();
   const headers = jsonHeaders();
   if (request.method !== "HEAD" && first !== undefined)
@@ -81,14 +78,13 @@ export async function answerTranscript({ request, scanCall, contextId }: Asked):
 }
 
 async function* pieces(
-  first: ReadConversationResponse,
-  rest: AsyncGenerator<ReadConversationResponse, void>,
+  first: Uint8Array,
+  rest: AsyncGenerator<Uint8Array, void>,
 ): AsyncGenerator<Uint8Array, void> {
   try {
-    // The messages are the last field.
-    yield encodeUtf8(safeJson(readableTranscript([first])).slice(0, -"]}".length));
-    for await (const { messages } of rest) yield encodeUtf8(`,${safeJson(readable(messages)).slice(1, -1)}`);
-    yield encodeUtf8("]}\n");
+    yield first;
+    yield* rest;
+    yield encodeUtf8(transcriptEnd);
   } finally {
     await rest.return();
   }

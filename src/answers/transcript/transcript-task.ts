@@ -1,0 +1,65 @@
+/**
+ * Reads a conversation, and makes the responses of ReadConversation.
+ *
+ * @module
+ */
+
+import type { ViewRequest } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import { noConversation } from "../../readers/members.ts";
+import type { RecordedPrices } from "../../readers/prices/own-price.ts";
+import { type Pricer, withoutEstimates } from "../../readers/prices/pricer.ts";
+import { pricerOf } from "../../readers/prices/pricer-of.ts";
+import type { ReadingTask } from "../../readers/threads/reading-task.ts";
+import { responsesOf } from "../../readers/transcript.ts";
+import { type ChatHost, ChatReader } from "../chat-reader.ts";
+import type { ViewCall } from "./read-view.ts";
+import { type Formed, type ResponseForm, responseForms } from "./response-forms.ts";
+import { viewResponses } from "./view-responses.ts";
+
+interface TranscriptInput {
+  readonly contextId: string;
+  readonly view: ViewRequest | undefined;
+  readonly form: ResponseForm;
+  /** As `Pricer.own`. */
+  readonly prices: RecordedPrices | undefined;
+}
+
+interface TranscriptHost extends ChatHost, Pick<ViewCall, "latestOf"> {
+  /** Names the nodes that have not answered so far. */
+  gaps(): Promise<string[]>;
+}
+
+export const transcriptTask: ReadingTask<
+  TranscriptInput,
+  AsyncGenerator<Formed<ResponseForm>, void>,
+  TranscriptHost
+> = {
+  name: "transcript",
+  async *run(call, { contextId, view, form, prices }, host) {
+    using reader = new ChatReader(call, host);
+    const pricer = prices === undefined ? withoutEstimates : await pricerOf(prices);
+    const { responses, keptBytes } = await (view === undefined
+      ? transcriptResponses(reader, contextId, pricer)
+      : viewResponses({ reader, latestOf: host.latestOf, pricer }, contextId, view));
+    // A slow client must not keep the turn from other large reads.
+    reader.release();
+    call.hold(keptBytes);
+    let isFirst = true;
+    for (const response of responses) {
+      if (response.summary?.problem === "") response.summary.problem = (await host.gaps()).join("; ");
+      yield responseForms[form](response, isFirst);
+      isFirst = false;
+    }
+  },
+};
+
+async function transcriptResponses(
+  reader: ChatReader,
+  contextId: string,
+  pricer: Pricer,
+): ReturnType<typeof viewResponses> {
+  const { halves, keptBytes } = await reader.readChat(contextId);
+  const responses = responsesOf(halves, pricer);
+  if (responses === undefined) throw noConversation(contextId);
+  return { responses, keptBytes };
+}
