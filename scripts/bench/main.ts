@@ -49,6 +49,8 @@ import { indexCosts } from "./rows/index-costs.ts";
 import { importAgainstOlder } from "./rows/import-against-older.ts";
 import { langgraphRows } from "./rows/langgraph.ts";
 import { langgraphChat } from "./rows/langgraph-chat.ts";
+import { liveRows } from "./rows/live.ts";
+import { liveFlags, liveOptionsOf } from "./rows/live/options.ts";
 import { memory } from "./rows/memory.ts";
 import { phoenix } from "./rows/phoenix.ts";
 import { phoenixSpans } from "./rows/phoenix-spans.ts";
@@ -63,6 +65,7 @@ import { why } from "./rows/why.ts";
 import { sequential } from "./rows/sequential.ts";
 import { snapshot, snapshotLarge } from "./rows/snapshot.ts";
 import { spanCosts } from "./rows/span-costs.ts";
+import { spanRate } from "./rows/span-costs/rate.ts";
 import { upkeep } from "./rows/upkeep.ts";
 import { watch } from "./rows/watch.ts";
 import type { Bench, Row } from "./run/bench.ts";
@@ -72,6 +75,7 @@ import { machineFacts } from "./run/machine.ts";
 import { table } from "./table.ts";
 
 const rows: readonly Row[] = [
+  ...liveRows,
   ...agentRows,
   ...everydayRows,
   search,
@@ -86,6 +90,7 @@ const rows: readonly Row[] = [
   appendAgainstOlder,
   importAgainstOlder,
   spanCosts,
+  spanRate,
   hook,
   dayOne,
   appendConnect,
@@ -120,9 +125,11 @@ const rows: readonly Row[] = [
   ...postgresRows,
 ];
 
+const rowNames: ReadonlySet<string> = new Set(rows.flatMap(({ name, group = name }) => [group, name]));
+
 const help = `bun scripts/bench/main.ts [options] [row...]
 
-rows: ${rows.map(({ name }) => name).join(" ")}
+rows: ${[...rowNames].join(" ")}
 
   --report           in place of rows: makes one run, and writes benchmarks.json, benchmarks.md and images/benchmarks.svg
   --part NAME        --report: measures only this part, and keeps the other figures; may be repeated
@@ -130,7 +137,7 @@ rows: ${rows.map(({ name }) => name).join(" ")}
   --out FOLDER       --report and --render: the folder of these files; default docs
   --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/internals/benchmarking.md
   --server COMMAND   starts the server; default dist/converge-ledger, from source: "bun src/main.ts"
-  --older-server FILE  rows append-against-older, import-against-older, span-costs, conversations-cpu, catalog and everyday: the executable of an earlier release
+  --older-server FILE  rows live, append-against-older, import-against-older, span-costs, span-rate, conversations-cpu, catalog and everyday: the executable of an earlier release
   --dir PATH         where data is written; default the system's directory for temporary files
   --rounds N         repetitions of each pair of measurements; default 3
   --seconds N        length of one measurement; default 2
@@ -138,13 +145,18 @@ rows: ${rows.map(({ name }) => name).join(" ")}
   --cluster-entries N  rows cluster-join and -mend: entries of the context, row cluster-idle: contexts; default 100000
   --postgres-contexts N  row postgres-growth: contexts of the large ledger, 100 entries each; default 100000
   --agent-contexts N  rows of agents' load: contexts; agents-stored has 100 N entries, agents-idle 10 N contexts, search, why and console 10 N entries, conversations-list N conversations, import-against-older N records; default 100000
-  --agent-seconds N  rows of agents' load: length of one turn; row phoenix-spans: long chats of a round; default 10
+  --agent-seconds N  rows of agents' load: length of one turn; rows phoenix-spans and span-rate: long chats of a round; default 10
   --turns N          rows conversations-read and conversations-cpu: turns of the thread; default 1000
   --messages FILE    row agents-disk: recorded messages, one a line, in place of generated ones
-  --conversations N  rows catalog and phoenix: conversations of the month; default 10000, with --report 100000
+  --conversations N  rows live, catalog and phoenix: conversations of the month; default 10000, with --report 100000
   --catalog-parts A,B  row catalog: some of ${catalogParts.join(",")}; default all that can run
-  --catalog-data FOLDER  --report, rows catalog and phoenix: keeps the filled ledgers there, and uses those that it has
+  --catalog-data FOLDER  --report, rows live, catalog and phoenix: keeps the filled ledgers there, and uses those that it has
   --catalog-without-index  row catalog: fills and serves the month with --index none, which is quicker
+  --live-chats N     rows live: running chats; default 100, in live-endurance 300
+  --live-seconds N   rows live: how long they talk in a round; default 20, in live-endurance 600
+  --live-turns N     rows live: turns of the longest chat; default 200
+  --live-tenant      row live-endurance: all calls have the token of one tenant
+  --live-postgres    row live-endurance: the ledger is stored in PostgreSQL
   --markdown         prints the table as Markdown
   --json FILE        also writes the lines as JSON`;
 
@@ -177,12 +189,13 @@ export async function main(): Promise<number> {
       "catalog-parts": { type: "string" },
       "catalog-data": { type: "string" },
       "catalog-without-index": { type: "boolean", default: false },
+      ...liveFlags,
       markdown: { type: "boolean", default: false },
       json: { type: "string" },
       help: { type: "boolean", default: false },
     },
   });
-  const unknown = positionals.filter((name) => !rows.some((row) => row.name === name));
+  const unknown = positionals.filter((name) => !rowNames.has(name));
   const server = values.server.split(" ").filter((word) => word !== "");
   if (values.help || unknown.length > 0) {
     console.log(unknown.length > 0 ? `unknown row: ${unknown.join(" ")}\n\n${help}` : help);
@@ -215,10 +228,15 @@ export async function main(): Promise<number> {
     console.error(catalogOptions);
     return 2;
   }
+  const live = liveOptionsOf(values);
+  if (typeof live === "string") {
+    console.error(live);
+    return 2;
+  }
   const chosen =
     positionals.length === 0
       ? rows.filter(({ onRequest }) => onRequest !== true)
-      : rows.filter(({ name }) => positionals.includes(name));
+      : rows.filter(({ name, group }) => positionals.some((word) => word === name || word === group));
   const needsLoad = values.report || chosen.some(({ needs }) => needs.includes("gcc"));
   await using scratch = await openScratch(values.dir);
   const bench = {
@@ -236,6 +254,7 @@ export async function main(): Promise<number> {
     turns: Number(values.turns),
     messagesFile: values.messages,
     catalog: catalogOptions,
+    live,
     log: (text: string) => console.error(text),
   };
   const facts = await machineFacts(scratch.path);

@@ -105,6 +105,19 @@ test("a question's headline has the size of each side", () => {
   ]);
 });
 
+test("running chats lead the page of a report that has them", () => {
+  const live = Object.fromEntries(
+    partMetrics.live.map((metric) => [metric, { ledger: [10], phoenix: [40] }]),
+  );
+  const report = reportOf({ ...committed.figures, ...live });
+  const page = renderPage(report);
+  expect(/^## .*/m.exec(page)?.[0]).toBe("## Running chats");
+  expect(page).toContain("less CPU than Phoenix in a turn of a running chat (4.0×)");
+  expect(page).not.toContain("undefined");
+  expect(headlines(report)[0]).toContain("running traced chats");
+  expect(renderPage(reportOf({}))).not.toContain("## Running chats");
+});
+
 test("the summary ranks a graph with its background work", () => {
   const page = renderPage(
     reportOf({

@@ -6,10 +6,12 @@ const pollMs = 200;
 /** The catalog's job leaves a context for minutes after a slow reading. */
 const restingContextsMax = 20;
 
+export async function catalogLag(ledger: Ledger): Promise<number> {
+  return Number(/^converge_ledger_catalog_lag (\S+)$/m.exec(await ledger.metrics())?.[1] ?? 0);
+}
+
 /** Waits until the catalog has no backlog. A version without a catalog has none. */
 export async function waitForCatalog(ledger: Ledger): Promise<void> {
-  const hasCaughtUp = async (): Promise<boolean> =>
-    Number(/^converge_ledger_catalog_lag (\S+)$/m.exec(await ledger.metrics())?.[1] ?? 0) <=
-    restingContextsMax;
+  const hasCaughtUp = async (): Promise<boolean> => (await catalogLag(ledger)) <= restingContextsMax;
   await until("the catalog has caught up", hasCaughtUp, catchUpMsMax, pollMs);
 }

@@ -54,10 +54,15 @@ export async function tableBytes({ server, url }: Database): Promise<number> {
 }
 
 /** Starts one more of our servers on a database. */
-export async function startLedgerOn(bench: Bench, { url }: Database): Promise<Ledger> {
+export async function startLedgerOn(bench: Bench, database: Database): Promise<Ledger> {
+  return await startLedger(bench, undefined, await storeFlags(bench, database));
+}
+
+/** Returns the flags of `serve` for a database. */
+export async function storeFlags(bench: Bench, { url }: Database): Promise<string[]> {
   const keyFile = join(bench.scratch, "postgres.key");
   if (!(await Bun.file(keyFile).exists())) await runChild([...bench.server, "keygen", "--key-file", keyFile]);
-  return await startLedger(bench, undefined, ["--store", url, "--key-file", keyFile]);
+  return ["--store", url, "--key-file", keyFile];
 }
 
 /** Transactions a second of pgbench, each a prepared insert of one payload into a table with a primary key. */

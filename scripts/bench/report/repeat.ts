@@ -2,6 +2,29 @@ import type { Metric, Report } from "./data.ts";
 
 /** The parts of a run that `--part` can repeat, in their order, with the metrics that each one records. */
 export const partMetrics = {
+  live: [
+    "liveChats",
+    "liveMonth",
+    "liveTurn",
+    "liveTurnMain",
+    "quietList",
+    "liveList",
+    "liveListMain",
+    "livePoll",
+    "livePollMain",
+    "sidebarWait",
+    "shownTurns",
+    "liveShow",
+    "liveShowMain",
+    "consoleDownload",
+    "idleAppendP99",
+    "showAppendP99",
+    "tracedChats",
+    "tracedMonth",
+    "tracedTurn",
+    "tracedList",
+    "tracedPoll",
+  ],
   langgraph: [
     "agentTurn50",
     "agentTurn500",

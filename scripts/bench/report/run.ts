@@ -1,5 +1,5 @@
 /**
- * The one run behind docs/benchmarks.md. At the default sizes, with kept months, it takes about 35 minutes on two cores.
+ * The one run behind docs/benchmarks.md. At the default sizes, with kept months, it takes about 50 minutes on two cores.
  *
  * @module
  */
@@ -7,6 +7,7 @@
 import { canSyncEveryMessage } from "../peers/nats.ts";
 import { phoenixPrograms } from "../peers/phoenix.ts";
 import { postgresProgram } from "../peers/postgres.ts";
+import { liveMeasurements } from "../rows/live.ts";
 import { type Bench, scratchDirectory } from "../run/bench.ts";
 import { systemNames } from "./data.ts";
 import { dataFile, readReport, renderReport } from "./files.ts";
@@ -16,6 +17,7 @@ import { measureMonth, measureMonthSum, measureQuestions, measureSpans } from ".
 import { measureFanOut } from "./parts/delivery.ts";
 import { measureIdle } from "./parts/idle.ts";
 import { measureLangGraph } from "./parts/langgraph.ts";
+import { recording } from "./parts/live.ts";
 import { measureMisses } from "./parts/misses.ts";
 import { measureProofs } from "./parts/proofs.ts";
 import { measurePythonAppends } from "./parts/python.ts";
@@ -78,6 +80,7 @@ export async function runReport(
 function stepsOfParts(directory: string, locomoFolder: string | undefined): Record<Part, readonly Step[]> {
   const postgres = postgresProgram("initdb");
   return {
+    live: liveMeasurements.map(({ title, needs, measure }) => [title, needs, recording(measure)]),
     agents: [
       [
         "The load of agents",

@@ -20,7 +20,7 @@ import { tokensByDay } from "./phoenix/questions.ts";
 import { SpanMix } from "./phoenix/span-mix.ts";
 import { tracedLastDayMs } from "./phoenix/traced-month.ts";
 
-interface SpanRates {
+export interface SpanRates {
   readonly roundSpans: number;
   /** By the clock. */
   readonly spanRate: number;
@@ -76,7 +76,7 @@ export async function spanRounds(bench: Bench): Promise<readonly Round[]> {
 }
 
 /** The questions are within the time, so that work which is left to them counts. */
-async function ledgerRates(ledger: Ledger, mix: SpanMix, longChats: number): Promise<SpanRates> {
+export async function ledgerRates(ledger: Ledger, mix: SpanMix, longChats: number): Promise<SpanRates> {
   const { requests, spans, lastTraceId } = mix.next(longChats);
   const client = createLedgerClient({ url: ledger.url });
   const indexedBefore = (await indexProgress(ledger)).entries;

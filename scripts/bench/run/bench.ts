@@ -2,6 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Line } from "../line.ts";
 import type { CatalogOptions } from "../rows/catalog/options.ts";
+import type { LiveOptions } from "../rows/live/options.ts";
 
 /** What every row of the benchmark is given. */
 export interface Bench {
@@ -31,12 +32,15 @@ export interface Bench {
   /** A file of recorded messages, one a line, to store in place of generated ones. */
   readonly messagesFile: string | undefined;
   readonly catalog: CatalogOptions;
+  readonly live: LiveOptions;
   log(text: string): void;
 }
 
 /** One or more lines of the table, measured together. */
 export interface Row {
   readonly name: string;
+  /** A name that selects this row together with others. */
+  readonly group?: string;
   /** Programs that must be installed. */
   readonly needs: readonly string[];
   /** True if it takes so long that it runs only when it is named. */

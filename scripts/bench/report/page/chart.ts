@@ -50,6 +50,8 @@ export function renderChart(report: Report): string {
 function panelsOf(report: Report): readonly Column[] {
   const among = `among ${figure(report, "tracedConversations")}`;
   return [
+    ["A turn of a running traced chat, ms of CPU", "tracedTurn"],
+    ["One user's list beside running chats, ms of CPU", "tracedList"],
     // The two sizes of a graph stand side by side.
     ...graphTotals
       .toSorted(([a], [b]) => a.localeCompare(b, "en"))

@@ -6,6 +6,7 @@ export function headlines(report: Report): readonly string[] {
   const { contexts, searchEntries } = report.sizes;
   const of = (metric: Metric, system?: System): string | undefined => medianFigure(report, metric, system);
   return [
+    phrase`${of("tracedTurn")} ms of CPU for a turn among ${of("tracedChats")} running traced chats, with a sidebar and a console asking (Phoenix: ${of("tracedTurn", "phoenix")} ms)`,
     phrase`${of("supervisorTotal500")} ms of CPU for a LangGraph supervisor's turn at 500 messages (PostgresSaver: ${of("supervisorTotal500", "postgresSaver")} ms)`,
     phrase`${of("spanRate")} spans a second, ready for search and questions (Phoenix: ${of("spanRate", "phoenix")})`,
     phrase`${of("userInMonth")} ms of CPU to list one user's conversations among ${of("monthConversations")} (Phoenix: ${of("userQuestion", "phoenix")} ms among ${of("tracedConversations")})`,

@@ -9,7 +9,7 @@ import { type Blocks, count, figureTable, rounded, samplesOf, sentence } from ".
 import { headlines } from "./headlines.ts";
 import { ranking } from "./ranking.ts";
 import { standing } from "./standing.ts";
-import { graphs, questions, spans } from "./workloads.ts";
+import { graphs, questions, runningChats, spans } from "./workloads.ts";
 
 /** A machine with more other work than this share of its processor time is called busy. */
 const busyShareMax = 0.15;
@@ -17,6 +17,7 @@ const busyShareMax = 0.15;
 export function renderPage(report: Report): string {
   const sections = [
     summary,
+    runningChats,
     graphs,
     spans,
     questions,

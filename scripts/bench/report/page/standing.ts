@@ -1,11 +1,12 @@
 import { type Metric, type Report, type System, systemNames } from "../data.ts";
 import { list, standingAgainst } from "./ranking.ts";
-import { graphTotals, questionsBesidePhoenix } from "./workloads.ts";
+import { graphTotals, liveBesidePhoenix, questionsBesidePhoenix } from "./workloads.ts";
 
 /** A call's name in a sentence, and its figure. */
 type Call = readonly [string, Metric];
 
 const callsByCpu: readonly Call[] = [
+  ...liveBesidePhoenix,
   ...graphTotals,
   ...questionsBesidePhoenix,
   ["a sum over a month", "monthSum"],

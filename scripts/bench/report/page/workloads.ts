@@ -1,5 +1,5 @@
 /**
- * The first sections of the page: graphs, spans and questions.
+ * The first sections of the page: running chats, graphs, spans and questions.
  *
  * @module
  */
@@ -30,6 +30,39 @@ export const questionsBesidePhoenix: readonly Column[] = [
   ["tokens by day", "tokensQuestion"],
   ["the ranking by cost", "costQuestion"],
 ];
+
+export const liveBesidePhoenix: readonly Column[] = [
+  ["a turn of a running chat", "tracedTurn"],
+  ["a sidebar's list", "tracedList"],
+  ["a console's poll", "tracedPoll"],
+];
+
+/** A report without any of these figures has no such section. */
+export function runningChats(report: Report): Blocks {
+  const corner = `CPU, ${figure(report, "tracedChats")} traced chats on ${figure(report, "tracedMonth")} conversations`;
+  const blocks = [
+    sentence(
+      report,
+      ["liveChats", "liveMonth", "liveTurn", "liveTurnMain", "liveList", "quietList", "livePoll"],
+      ([chats, month, turn, mainThread, list, quietList, poll]) =>
+        `With ${chats} chats on top of ${month} conversations, a turn takes ${turn} of CPU, of which ${mainThread} are on the main thread. One user's list takes ${list}, against ${quietList} in a quiet ledger. The console's poll takes ${poll}.`,
+    ),
+    peerTable(report, "phoenix", corner, liveBesidePhoenix),
+    sentence(
+      report,
+      ["shownTurns", "liveShow", "showAppendP99", "idleAppendP99"],
+      ([turns, show, besideShow, idle]) =>
+        `\`show\` of a running chat with ${turns} traced turns takes ${show} of CPU. While it is repeated, an append's p99 is ${besideShow}, against ${idle} on an idle server.`,
+    ),
+    sentence(report, ["consoleDownload"], ([size]) => `The console downloads ${size} for the long chat.`),
+  ];
+  if (blocks.every((block) => block === undefined)) return [];
+  return [
+    "## Running chats",
+    "This is [the main load](internals/benchmarking-live.md). Stored and traced chats send each step as it ends, while a sidebar and a console ask. A turn's CPU includes these questions and all background work.",
+    ...blocks,
+  ];
+}
 
 export function graphs(report: Report): Blocks {
   const turns = graphCases.map((each): Column => [caseName(each), `${each.graph}Turn${each.messages}`]);

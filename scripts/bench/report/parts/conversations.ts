@@ -15,11 +15,9 @@ import { tokensOf } from "../../rows/catalog/questions.ts";
 import { spanRounds } from "../../rows/phoenix-spans.ts";
 import { comparedQuestions } from "../../rows/phoenix.ts";
 import { type Question, questions } from "../../rows/phoenix/questions.ts";
+import { phoenixConversationsMax } from "../../rows/phoenix/traced-month.ts";
 import type { Bench } from "../../run/bench.ts";
 import type { Recorder } from "../recorder.ts";
-
-/** Phoenix needs minutes to store so many, and hours for the whole month. */
-const phoenixConversationsMax = 2000;
 
 export async function measureSpans(bench: Bench, recorder: Recorder): Promise<void> {
   for (const [ours, theirs] of await spanRounds(bench)) {

@@ -12,7 +12,7 @@ import { until } from "../../../../test/support/until.ts";
 import { cpuSeconds } from "../../measure/cpu-seconds.ts";
 import { type Ledger, startDefaultLedger } from "../../peers/ledger.ts";
 import type { Bench } from "../../run/bench.ts";
-import { type Chat, chatsOf, dayMs, type Month } from "./month.ts";
+import { type Chat, chatsOf, type Month, monthUntilToday } from "./month.ts";
 import { storedChat } from "./stored-chats.ts";
 import { spansOf } from "./traced-chats.ts";
 
@@ -41,10 +41,10 @@ export async function filledMonth(
   const note = Bun.file(`${data}.json`);
   if (await note.exists()) return { ...((await note.json()) as Month), bench, data };
   if (existsSync(data)) throw new Error(`${data} was not filled to its end: remove it`);
-  const month: Month = { conversations, todayMs: Math.floor(Date.now() / dayMs) * dayMs };
+  const month = monthUntilToday(conversations);
   const filled = { ...month, bench, data };
   await using ledger = await startOn(filled);
-  await fill(ledger, filled);
+  await storeMonth(bench, ledger, month);
   await note.write(JSON.stringify(month));
   await untilIdle(ledger);
   bench.log(`${data}: ${(await cpuSeconds(ledger.pid)).toFixed(0)} s of CPU to store and derive`);
@@ -83,7 +83,7 @@ export async function catchUp(ledger: Ledger): Promise<void> {
   await untilIdle(ledger);
 }
 
-async function fill({ url }: Ledger, month: FilledMonth): Promise<void> {
+export async function storeMonth(bench: Bench, { url }: Ledger, month: Month): Promise<void> {
   const client = createLedgerClient({ url });
   const batch: Chat[] = [];
   let count = 0;
@@ -95,6 +95,6 @@ async function fill({ url }: Ledger, month: FilledMonth): Promise<void> {
       .flatMap((each) => storedChat(each) ?? [])
       .map(({ contextId, entries }) => client.appendBatch(contextId, entries));
     await Promise.all([...appends, send(url, chats.flatMap(spansOf))]);
-    if (count % loggedChats === 0) month.bench.log(`${month.data}: ${count} conversations`);
+    if (count % loggedChats === 0) bench.log(`stored ${count} of ${month.conversations} conversations`);
   }
 }

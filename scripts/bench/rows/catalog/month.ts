@@ -50,6 +50,10 @@ export interface Chat {
   readonly newId: () => string;
 }
 
+export interface EndlessChat extends Omit<Chat, "turns"> {
+  readonly nextTurn: () => Step[];
+}
+
 export interface Month {
   readonly conversations: number;
   /** The beginning of its last day, in UTC. */
@@ -76,6 +80,10 @@ const conversationsOfUser = 5;
 const toolFailureRate = 0.03;
 const proseMessages = 20_000;
 let prose: string | undefined;
+
+export function monthUntilToday(conversations: number): Month {
+  return { conversations, todayMs: Math.floor(Date.now() / dayMs) * dayMs };
+}
 
 /** Yields the oldest first. */
 export function* chatsOf({ conversations, todayMs }: Month): Generator<Chat, void> {
@@ -113,11 +121,29 @@ export function tracedChat(number: number, startMs: number, turns?: number): Cha
   };
 }
 
+/** Returns a chat that belongs to no month, and is the only one of its user. */
+export function endlessChat(number: number, source: Source, startMs: number): EndlessChat {
+  const random = new SeededRandom(4, number);
+  const newId = (): string => uuidOf(random);
+  return {
+    name: newId(),
+    source,
+    user: `visitor-${newId().slice(0, 8)}`,
+    nextTurn: turnMaker(random, source, startMs),
+    newId,
+  };
+}
+
 export function isoTime(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }
 
 function turnsOf(random: SeededRandom, source: Source, startMs: number, count?: number): Step[][] {
+  const nextTurn = turnMaker(random, source, startMs);
+  return Array.from({ length: count ?? Math.min(12, 1 + Math.floor(random.exponential(1.8))) }, nextTurn);
+}
+
+function turnMaker(random: SeededRandom, source: Source, startMs: number): () => Step[] {
   const model = random.pick(models);
   let timeMs = startMs;
   let historyLength = 800;
@@ -142,7 +168,7 @@ function turnsOf(random: SeededRandom, source: Source, startMs: number, count?: 
       : textOf(random, source === "coding" ? 1100 : 280);
     return [answer("", call), { kind: "tool", call, hasFailed, ...said(result) }];
   };
-  const turn = (): Step[] => {
+  return (): Step[] => {
     const calls = source === "coding" ? 2 + random.below(7) : random.pick([0, 0, 1, 1, 2]);
     return [
       { kind: "user", ...said(textOf(random, 80)) },
@@ -150,7 +176,6 @@ function turnsOf(random: SeededRandom, source: Source, startMs: number, count?: 
       answer(textOf(random, 250)),
     ];
   };
-  return Array.from({ length: count ?? Math.min(12, 1 + Math.floor(random.exponential(1.8))) }, turn);
 }
 
 /** Cutting words out of one long text is many times quicker than drawing each. */

@@ -7,7 +7,7 @@
 
 import { type Chat, isoTime, type Step } from "./month.ts";
 
-interface ChatEntry {
+export interface ChatEntry {
   readonly key: string;
   readonly payload: string;
   readonly metadata: Record<string, string>;
@@ -19,7 +19,11 @@ export function storedChat(chat: Chat): { contextId: string; entries: ChatEntry[
   if (source === "traced") return undefined;
   if (source === "coding") return { contextId: `claude/-desk/${name}`, entries: sessionEntries(chat) };
   if (source === "imported") return { contextId: `chats/${name}`, entries: importedEntries(chat) };
-  return { contextId: `langgraph/${name}`, entries: new Thread(chat).entries };
+  const thread = new Thread(chat);
+  return {
+    contextId: `langgraph/${name}`,
+    entries: chat.turns.flat().flatMap((step) => thread.add(step).flat()),
+  };
 }
 
 function entryOf(key: string, value: unknown, metadata: Record<string, string> = {}): ChatEntry {
@@ -30,45 +34,46 @@ const graphNodes = { user: "__start__", model: "model", tool: "tools" } as const
 const channels = ["__start__", "messages", "branch:to:model", "branch:to:tools"];
 
 /** Each step is a task with its writes, a piece of the list of messages, and a checkpoint. */
-class Thread {
-  readonly entries: ChatEntry[] = [];
-  readonly #chat: Chat;
+export class Thread {
+  readonly #chat: Omit<Chat, "turns">;
   readonly #pieces: { readonly key: string; readonly messages: readonly object[] }[] = [];
   readonly #checkpointIds: string[] = [];
 
-  constructor(chat: Chat) {
+  constructor(chat: Omit<Chat, "turns">) {
     this.#chat = chat;
-    for (const step of chat.turns.flat()) {
-      const messages = [langChainMessage(step)];
-      const nextNode = step.kind === "model" ? step.call && "tools" : "model";
-      const branch = nextNode === undefined ? {} : { [`branch:to:${nextNode}`]: null };
-      if (step.kind === "user") this.#addCheckpoint(step, "input", { __start__: { messages } });
-      this.#addWrites(graphNodes[step.kind], Object.entries({ messages, ...branch }));
-      this.#addPiece(messages);
-      this.#addCheckpoint(step, "loop", branch);
-    }
   }
 
-  #addWrites(node: string, writes: readonly [channel: string, value: unknown][]): void {
+  /** Returns the entries of each call that the saver makes for the next step. */
+  add(step: Step): ChatEntry[][] {
+    const messages = [langChainMessage(step)];
+    const nextNode = step.kind === "model" ? step.call && "tools" : "model";
+    const branch = nextNode === undefined ? {} : { [`branch:to:${nextNode}`]: null };
+    return [
+      ...(step.kind === "user" ? [this.#addCheckpoint(step, "input", { __start__: { messages } })] : []),
+      this.#writesOf(graphNodes[step.kind], Object.entries({ messages, ...branch })),
+      [this.#addPiece(messages), ...this.#addCheckpoint(step, "loop", branch)],
+    ];
+  }
+
+  #writesOf(node: string, writes: readonly [channel: string, value: unknown][]): ChatEntry[] {
     const task = this.#chat.newId();
     const ofTask = { task, call: `${task.slice(-12)}/${writes.length}`, path: `~__pregel_pull, ${node}` };
-    for (const [at, [channel, value]] of writes.entries())
-      this.entries.push(
-        entryOf(`write::${this.#checkpointIds.at(-1)}`, value, { ...ofTask, channel, idx: `${at}` }),
-      );
+    return writes.map(([channel, value], at) =>
+      entryOf(`write::${this.#checkpointIds.at(-1)}`, value, { ...ofTask, channel, idx: `${at}` }),
+    );
   }
 
   /** A piece takes in the earlier ones that are no longer than itself. */
-  #addPiece(added: readonly object[]): void {
+  #addPiece(added: readonly object[]): ChatEntry {
     const messages = [...added];
     while ((this.#pieces.at(-1)?.messages.length ?? Infinity) <= messages.length)
       messages.unshift(...(this.#pieces.pop()?.messages ?? []));
     const key = `value::messages:${this.#chat.newId().slice(-12)}`;
     this.#pieces.push({ key, messages });
-    this.entries.push(entryOf(key, messages));
+    return entryOf(key, messages);
   }
 
-  #addCheckpoint({ timeMs }: Step, source: string, values: object): void {
+  #addCheckpoint({ timeMs }: Step, source: string, values: object): ChatEntry[] {
     const { name, user, newId } = this.#chat;
     const number = this.#checkpointIds.length;
     const parent = this.#checkpointIds.at(-1);
@@ -90,11 +95,11 @@ class Thread {
       values: parent === undefined ? {} : { messages: this.#pieces.map(({ key }) => key) },
       text_versions: true,
     };
-    this.entries.push(
+    this.#checkpointIds.push(id);
+    return [
       entryOf(`id::${id}`, {}),
       entryOf("checkpoint:", record, parent === undefined ? { id } : { id, parent }),
-    );
-    this.#checkpointIds.push(id);
+    ];
   }
 }
 

@@ -13,24 +13,35 @@ const instructions = "Answer questions about plans and invoices, and use a tool 
 const spanMs = 500;
 
 /** Returns them as they are stored; none for a chat that is not traced. */
-export function spansOf({ source, name, user, turns }: Chat): JsonObject[] {
-  if (source !== "traced" && source !== "both") return [];
-  const history: object[] = [{ role: "system", parts: [{ type: "text", content: instructions }] }];
-  const spans: JsonObject[] = [];
-  for (const [question, ...steps] of turns) {
-    if (question === undefined) continue;
-    const traceId = question.id.replaceAll("-", "");
-    const root = { traceId, ...spanOver(question, steps.at(-1)) };
-    history.push(messageOf(question));
-    for (const step of steps) {
-      const child = { traceId, parentSpanId: root.spanId, ...spanOver(step) };
-      if (step.kind === "model") spans.push({ ...child, ...modelCall(step, history) });
-      if (step.kind === "tool") spans.push({ ...child, ...toolCall(step) });
-      history.push(messageOf(step));
-    }
-    spans.push({ ...root, name: "turn", attributes: { "session.id": name, "user.id": user } });
+export function spansOf(chat: Chat): JsonObject[] {
+  if (chat.source !== "traced" && chat.source !== "both") return [];
+  const tracer = new Tracer(chat);
+  return chat.turns.flatMap((steps) => steps.flatMap((step) => tracer.add(step, step === steps.at(-1))));
+}
+
+export class Tracer {
+  readonly #history: object[] = [{ role: "system", parts: [{ type: "text", content: instructions }] }];
+  readonly #rootAttributes: JsonObject;
+  #question: Step | undefined;
+
+  constructor({ name, user }: Pick<Chat, "name" | "user">) {
+    this.#rootAttributes = { "session.id": name, "user.id": user };
   }
-  return spans;
+
+  /** Returns the spans that end with the next step. */
+  add(step: Step, endsTurn: boolean): JsonObject[] {
+    const question = this.#question ?? step;
+    this.#question = endsTurn ? undefined : question;
+    const traceId = question.id.replaceAll("-", "");
+    const root = { traceId, ...spanOver(question, step) };
+    const child = { traceId, parentSpanId: root.spanId, ...spanOver(step) };
+    const spans: JsonObject[] = [];
+    if (step.kind === "model") spans.push({ ...child, ...modelCall(step, this.#history) });
+    if (step.kind === "tool") spans.push({ ...child, ...toolCall(step) });
+    if (endsTurn) spans.push({ ...root, name: "turn", attributes: { ...this.#rootAttributes } });
+    this.#history.push(messageOf(step));
+    return spans;
+  }
 }
 
 function spanOver(first: Step, last: Step = first): JsonObject & { spanId: string } {

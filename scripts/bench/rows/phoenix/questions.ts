@@ -17,6 +17,11 @@ export interface Question {
   readonly askPhoenix: (phoenix: Phoenix, lastDayMs: number) => Promise<unknown>;
 }
 
+interface Session {
+  readonly sessionId: string;
+  readonly tokenUsage: { readonly total: number };
+}
+
 const sessionColumns = `sessionId userId startTime endTime firstInput { truncatedValue } lastOutput { truncatedValue }
   tokenUsage { total } costSummary { total { cost } }`;
 
@@ -52,14 +57,14 @@ export const questions: readonly Question[] = [
     what: "one user's conversations",
     askLedger: async (client) => (await namesOf(client, { user: askedUser, sort: "time" })).toSorted(),
     askPhoenix: async (phoenix) =>
-      (await sessionsOf(phoenix, `sessionFilterCondition: "user.id == '${askedUser}'"`)).toSorted(),
+      (await sessionIdsOf(phoenix, `sessionFilterCondition: "user.id == '${askedUser}'"`)).toSorted(),
   },
   tokensByDay,
   {
     name: "cost",
     what: "the ranking by cost",
     askLedger: (client) => namesOf(client, { sort: "cost" }),
-    askPhoenix: (phoenix) => sessionsOf(phoenix, "sort: { col: costTotal, dir: desc }"),
+    askPhoenix: (phoenix) => sessionIdsOf(phoenix, "sort: { col: costTotal, dir: desc }"),
   },
 ];
 
@@ -73,9 +78,13 @@ async function namesOf(client: LedgerClient, filters: { user?: string; sort: str
   return conversations.map(({ id }) => id.slice(id.lastIndexOf("/") + 1));
 }
 
-async function sessionsOf(phoenix: Phoenix, selection: string): Promise<string[]> {
-  const { edges } = await phoenix.project<{ edges: { node: { sessionId: string } }[] }>(
+async function sessionIdsOf(phoenix: Phoenix, selection: string): Promise<string[]> {
+  return (await sessionsOf(phoenix, selection)).map(({ sessionId }) => sessionId);
+}
+
+export async function sessionsOf(phoenix: Phoenix, selection: string): Promise<Session[]> {
+  const { edges } = await phoenix.project<{ edges: { node: Session }[] }>(
     `sessions(first: ${listedRows}, ${selection}) { edges { node { ${sessionColumns} } } }`,
   );
-  return edges.map(({ node }) => node.sessionId);
+  return edges.map(({ node }) => node);
 }

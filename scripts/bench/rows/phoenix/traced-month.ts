@@ -20,6 +20,9 @@ const pricedModels: Readonly<Record<string, string>> = {
 const batchSpans = 512;
 const storeMsMax = 4 * 3_600_000;
 
+/** Phoenix needs minutes to store so many, and hours for the whole month. */
+export const phoenixConversationsMax = 2000;
+
 /** Fixed, so that a kept database of Phoenix has the same spans. */
 export const tracedLastDayMs: number = Date.UTC(2026, 5, 30);
 
