@@ -5,6 +5,7 @@
  */
 
 import { LedgerError } from "../core/errors.ts";
+import { gauge } from "../core/memory-gauge.ts";
 import { shares } from "../core/memory-shares.ts";
 import { briefAbridgers, losslessAbridgers } from "./abridgement.ts";
 import type { Caveat } from "./caveat.ts";
@@ -105,7 +106,9 @@ async function readTexts(port: LedgerPort, id: string, loan: Loan, attempt: Atte
 }
 
 function newReaders(detail: Detail, { isKnown }: Loan): Readers {
-  return { detail, progress: new ReadProgress(abridgersOf[detail](), { packsSpans: isKnown }) };
+  // Near the memory limit few readers are kept.
+  const packsSpans = isKnown && gauge.hasSpareRoom();
+  return { detail, progress: new ReadProgress(abridgersOf[detail](), { packsSpans }) };
 }
 
 async function readWith(

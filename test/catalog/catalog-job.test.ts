@@ -10,6 +10,7 @@ import {
   pauseMs,
   QuietMarks,
   quietMs,
+  sharedRestMsMax,
   unreadMsMax,
 } from "../../src/indexes/catalog/quiet-marks.ts";
 import type { ReadCost } from "../../src/indexes/catalog/refresher.ts";
@@ -159,12 +160,23 @@ test("running chats share one budget, and a costly one is read less often", asyn
 test("chats that are quiet between their turns get twice that budget", async () => {
   const costs = Array.from(
     { length: 400 },
-    (_, at) => [`chat-${at}`, { cpuMs: 200 - overheadMs, isConversation: true }] as const,
+    (_, at) => [`chat-${at}`, { cpuMs: 50 - overheadMs, isConversation: true }] as const,
   );
   const counts = await readingsOf(new Map(costs), undefined, { areQuiet: true });
   // The first two readings of each come before all are known to be going on.
-  const share = counts.values().reduce((sum, count) => sum + 200 * (count - 2), 0) / 600_000;
+  const share = counts.values().reduce((sum, count) => sum + 50 * (count - 2), 0) / 600_000;
   expect(share).toBeWithin(1.5 * liveShare, 2.5 * liveShare);
+});
+
+test("a crowd of costly chats exceeds the budget, so that its rows do not get ever older", async () => {
+  const costs = Array.from(
+    { length: 400 },
+    (_, at) => [`chat-${at}`, { cpuMs: at === 399 ? 6000 : 200, isConversation: true }] as const,
+  );
+  const counts = await readingsOf(new Map(costs));
+  // The first reading is due at once, and the second before the chat is known to be going on.
+  expect(counts.get("chat-398")).toBe(1 + 600_000 / sharedRestMsMax);
+  expect(counts.get("chat-399")).toBe(2);
 });
 
 test("no trace is read early, a part seldom, and a chat seldom beside many appends", async () => {

@@ -23,6 +23,8 @@ const quietRestPart = 0.5;
 export const idleMs = 1000;
 /** The part of a core for the conversations that are going on. */
 export const liveShare = 0.2;
+/** That share delays no reading for longer. Otherwise the rows of a crowd would get ever older as its chats grow. */
+export const sharedRestMsMax = 120_000;
 /** A reading is not repeated before this multiple of its time has passed, unless it was quick and the ledger is idle. */
 const restFactor = 50;
 /** Fetching the entries and storing the row, on other threads than the reading. */
@@ -86,8 +88,9 @@ export class QuietMarks {
     const nowMs = this.#clock.monotonicMs();
     const isLive = this.#dropRest(id) && isConversation;
     if (isLive) this.#liveCount += 1;
-    const factor = Math.max(restFactor, this.#liveCount / liveShare);
-    const restMs = Math.max(factor * (cpuMs + overheadMs), isConversation ? 0 : quietMs);
+    const costMs = cpuMs + overheadMs;
+    const sharedRestMs = Math.min(sharedRestMsMax, (costMs * this.#liveCount) / liveShare);
+    const restMs = Math.max(restFactor * costMs, sharedRestMs, isConversation ? 0 : quietMs);
     const idleRestMs = cpuMs >= slowMsMin ? restFactor * cpuMs : 0;
     const quietRestMs = Math.max(idleRestMs, quietRestPart * restMs);
     this.#rests.set(id, {
