@@ -28,8 +28,9 @@ export function runTask<Input, Result, Host extends TaskHost<Host> | void>(
   input: NoInfer<Input>,
   host?: NoInfer<Host>,
 ): Promise<Result> {
-  if (call.threads === undefined) return task.run(call, input, host as Host);
-  return call.threads.of(chatId).run({ name: task.name, call, input, host: host ?? {} }) as Promise<Result>;
+  const thread = call.threads?.of(chatId);
+  if (thread?.takesTasks !== true) return task.run(call, input, host as Host);
+  return thread.run({ name: task.name, call, input, host: host ?? {} }) as Promise<Result>;
 }
 
 /** Like {@link runTask}. The task makes each item only when the caller asks for it. */
@@ -40,6 +41,7 @@ export function streamTask<Input, Item, Host extends TaskHost<Host>>(
   input: NoInfer<Input>,
   host: NoInfer<Host>,
 ): AsyncGenerator<Item, void> {
-  if (call.threads === undefined) return task.run(call, input, host);
-  return call.threads.of(chatId).stream({ name: task.name, call, input, host }) as AsyncGenerator<Item, void>;
+  const thread = call.threads?.of(chatId);
+  if (thread?.takesTasks !== true) return task.run(call, input, host);
+  return thread.stream({ name: task.name, call, input, host }) as AsyncGenerator<Item, void>;
 }

@@ -15,6 +15,9 @@ import { RemoteTask, type TaskOrder } from "./remote-task.ts";
 /** The console's types reach this module, and have the Worker of browsers. */
 type ThreadWorker = Worker & { ref(): void; unref(): void };
 
+/** After a Worker has failed to start, the callers read on their own thread for so long. */
+const failedStartRestMs = 60_000;
+
 export class ReadingThreads {
   readonly all: readonly ReadingThread[];
 
@@ -52,6 +55,7 @@ export class ReadingThread {
   readonly #tasks = new Map<number, RemoteTask>();
   #running: Running | undefined;
   #lastId = 0;
+  #restsUntilMs = -Infinity;
 
   constructor(startWorker: () => ThreadWorker, log: Pick<Log, "warn">) {
     this.#startWorker = startWorker;
@@ -60,6 +64,10 @@ export class ReadingThread {
 
   get isStarted(): boolean {
     return this.#running !== undefined;
+  }
+
+  get takesTasks(): boolean {
+    return performance.now() >= this.#restsUntilMs;
   }
 
   async run(order: TaskOrder): Promise<unknown> {
@@ -98,12 +106,15 @@ export class ReadingThread {
   #start(): Running {
     const worker = this.#startWorker();
     const isCurrent = (): boolean => this.#running?.worker === worker;
+    let hasAnswered = false;
     worker.addEventListener("message", ({ data }: MessageEvent<FromThread[]>) => {
+      hasAnswered = true;
       for (const message of data) this.#tasks.get(message.task)?.receive(message);
     });
     const gone = onWorkerEnd(worker, (reason) => {
       if (!isCurrent()) return;
       this.#log.warn(`a thread that reads conversations has ended: ${reason}`);
+      if (!hasAnswered) this.#restsUntilMs = performance.now() + failedStartRestMs;
       this.#end();
     });
     const outbox = new Outbox<ToThread>(

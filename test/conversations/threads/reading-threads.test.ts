@@ -175,6 +175,19 @@ test("a crash fails the open tasks as unavailable, and the next one starts anoth
   await threads.stop();
 });
 
+test("after a Worker has failed to start, no other is started, and the caller's thread reads", async () => {
+  let starts = 0;
+  const startMissing = (): Worker => {
+    starts += 1;
+    return new Worker(entryUrl("server/missing-entry.ts"));
+  };
+  const world = await storedWorld();
+  const call = { ...world.call(), threads: new ReadingThreads(1, startMissing, { warn() {} }) };
+  expect(await readRow(call, id).catch((error: unknown) => error)).toHaveProperty("code", "UNAVAILABLE");
+  expect((await readRow(call, id)).row.members).toHaveLength(contexts.size);
+  expect(starts).toBe(1);
+});
+
 test("an input that cannot be cloned fails only its own task", async () => {
   const world = await storedWorld();
   const tasks = [Symbol("id") as never, id].map((input) => runTask(rowTask, world.call(), id, input));
