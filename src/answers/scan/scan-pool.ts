@@ -125,7 +125,11 @@ export class ScanPool {
         holder,
         signal: ended.signal,
         threads: this.threads,
-        onThreadTime: (ms) => (workMs += ms),
+        onThreadTime: (ms) => {
+          workMs += ms;
+          // Meanwhile this thread has worked for others.
+          workStartMs = threadTime.nowMs();
+        },
         pause: () => (slot.mustPause ? slot.pause() : undefined),
         hold: (change) => {
           held.steps += change;
@@ -150,7 +154,10 @@ export class ScanPool {
       },
       async pause() {
         if (waiting.delete(end)) sentMs = clock.monotonicMs();
-        workMs += threadTime.nowMs() - workStartMs;
+        const nowMs = threadTime.nowMs();
+        workMs += nowMs - workStartMs;
+        // Several reads of one task may pause at once.
+        workStartMs = nowMs;
         await turns.next(holder);
         ended.signal.throwIfAborted();
         sliceEndMs = clock.monotonicMs() + sliceMs;
