@@ -1,7 +1,7 @@
 /** The rows of an earlier revision answer lists, counts and usage while they are replaced, and nothing that must be exact. */
 
 import { create } from "@bufbuild/protobuf";
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { countConversations } from "../../src/answers/count/count-conversations.ts";
 import { listConversations } from "../../src/answers/list.ts";
 import type { ListRequest } from "../../src/answers/list/question.ts";
@@ -76,9 +76,12 @@ test("a list, a count and usage read no entry, and say how many rows are outdate
 });
 
 test("the progress has the outdated rows before anything has taken the catalog over", async () => {
-  const { catalog } = await upgraded(["a", "b", "c"]);
-  const reading = await new CatalogProgress(catalog).measure();
-  expect(reading).toEqual({ state: "catching-up", lag: 3, percent: 0, outdated: 3 });
+  const { catalog, catalogStore } = await upgraded(["a", "b", "c"]);
+  using tally = spyOn(catalogStore, "tally");
+  const progress = new CatalogProgress(catalog);
+  for (const _ of [1, 2])
+    expect(await progress.measure()).toEqual({ state: "catching-up", lag: 3, percent: 0, outdated: 3 });
+  expect(tally).toHaveBeenCalledTimes(1);
 });
 
 test("rows are replaced newest first and once, also across restarts", async () => {

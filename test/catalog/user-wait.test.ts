@@ -283,3 +283,17 @@ test("a question that is asked again examines nothing that came after its first 
   expect(world.reads).toEqual([]);
   expect((await idsOf("me")).toSorted()).toEqual(["new", "talking"]);
 });
+
+test("a target from before a failover makes no finding outlast its context's next change", async () => {
+  const { writer, staleUsers } = world.catalog;
+  const mayBeOfB = async (targetAhead: number): Promise<boolean[]> => {
+    const { version } = (await writer.follow()) ?? expect.unreachable();
+    await staleUsers.follow();
+    const marks = await world.catalogStore.marksOf(["t/chat"]);
+    return await staleUsers.mayBeOf(["b"], marks, signal, version + targetAhead);
+  };
+  await say(world.ledger, "t/chat", "hi", "a");
+  expect(await mayBeOfB(100)).toEqual([false]);
+  await say(world.ledger, "t/chat", "hello", "b");
+  expect(await mayBeOfB(0)).toEqual([true]);
+});

@@ -56,6 +56,8 @@ export class CatalogWriter {
   #nextPageSize: PageSize = "small";
   /** The seed of the first catalog that this server saw. A later one comes from a server with newer settings. */
   #foundSeed: number | undefined;
+  /** Counted once, because a server of the earlier revision may stay on duty for long. */
+  #awaited: { readonly seed: number; readonly total: number } | undefined;
 
   constructor(parts: CatalogParts) {
     this.#parts = parts;
@@ -84,8 +86,11 @@ export class CatalogWriter {
   /** Returns the number of conversations in a catalog of an earlier revision that this server has yet to take over. */
   async awaitingUpgrade(): Promise<number | undefined> {
     const stored = this.#decodable(await this.state());
-    const isAwaiting = stored !== undefined && stored.revision < catalogRevision && stored.position !== "";
-    return isAwaiting ? await this.#countRows() : undefined;
+    if (stored === undefined || stored.revision >= catalogRevision || stored.position === "")
+      return undefined;
+    if (this.#awaited?.seed !== stored.seed)
+      this.#awaited = { seed: stored.seed, total: await this.#countRows() };
+    return this.#awaited.total;
   }
 
   /** Writes what `plan` returns, if anything. Calls it again after each conflict with another server. */

@@ -38,6 +38,8 @@ interface Memory {
   readonly findings: Map<string, Finding>;
   /** `names` knows of the changes up to this position of the feed. */
   position: string;
+  /** Of the catalog at that position. */
+  version: number;
   /** The findings that were needed since the last pruning. */
   needed: number;
   /** An estimate of the size of the findings. */
@@ -95,11 +97,13 @@ export class StaleUsers {
     const memory = this.#memory;
     if (memory === undefined) return marks.map(() => true);
     const wanted = new Set(users.map((user) => memory.keys.user(user)));
+    // The target may be of an earlier build, whose versions a failover has taken back.
+    const version = Math.min(target, memory.version);
     return await inLanes(marks, this.#parts.lanes, async (mark) => {
       const found =
         signal.aborted || mark.first > target
           ? undefined
-          : await this.#findingOf(memory, mark, target)?.users;
+          : await this.#findingOf(memory, mark, version)?.users;
       return found?.some((user) => wanted.has(user)) ?? true;
     });
   }
@@ -155,6 +159,7 @@ export class StaleUsers {
       after = page === undefined || page.behind === 0 ? position : page.position;
     }
     memory.position = position;
+    memory.version = now.version;
     // A backlog that fills the memory must not be looked through for each question.
     if (isFilled(memory, prunedFrom) && memory.needed >= memory.findings.size / 8) await this.#prune(memory);
   }
@@ -175,8 +180,9 @@ function isUnchanged({ mark, watches }: Finding, now: StaleMark): boolean {
   return mark.last === now.last && !watches.values().some((each) => each.hasChanged);
 }
 
-function emptyMemory({ keys, manifest: { seed, position } }: Snapshot): Memory {
-  return { seed, keys, position, names: new ContextNames(keys), findings: new Map(), needed: 0, bytes: 0 };
+function emptyMemory({ keys, version, manifest: { seed, position } }: Snapshot): Memory {
+  const names = new ContextNames(keys);
+  return { seed, keys, position, version, names, findings: new Map(), needed: 0, bytes: 0 };
 }
 
 function isFilled({ bytes, names }: Memory, part: number): boolean {
