@@ -9,7 +9,7 @@ import { refused } from "../../core/reasons.ts";
 import { changedRanges } from "../derived/change-ranges.ts";
 import type { IndexSource } from "../derived/index-parts.ts";
 import { fitsOrder, followsOrder, markAt, type OrderPlace } from "../derived/position-mark.ts";
-import type { CommitOrder, OrderedChange } from "../../record/ledger/store-port.ts";
+import type { ChangePage, CommitOrder, OrderedChange } from "../../record/ledger/store-port.ts";
 import { delay } from "../../system/tasks/delay.ts";
 import type { CatalogFeed, FeedPage, PageSize } from "./catalog-parts.ts";
 import { inertContexts } from "./inert-changes.ts";
@@ -26,6 +26,8 @@ export interface StoredChanges extends Pick<FeedPage, "position" | "behind"> {
 const pageChanges: Readonly<Record<PageSize, number>> = { small: 32, large: 512 };
 /** A page goes on over changes of the same few contexts. */
 const readsPerPageMax = 16;
+/** The file is read on the thread of appends, and checks each change: about a millisecond. */
+const changesPerFileRead = 64;
 const commitEndMsMax = 1000;
 
 export class StoreFeed implements CatalogFeed {
@@ -77,7 +79,7 @@ export async function changesAfter(
   after: string,
   size: PageSize = "large",
 ): Promise<StoredChanges | undefined> {
-  const { store, clock } = source;
+  const { store } = source;
   const order = await store.order();
   const from = placeOf(after, order);
   if (!(await followsOrder(source, from, order))) return undefined;
@@ -86,7 +88,7 @@ export async function changesAfter(
   const contextIds = new Set<string>();
   let { position } = from;
   for (let reads = 0; position < order.end && reads < readsPerPageMax; reads += 1) {
-    const page = await store.changes({ after: position, prefix: "", limit: pageChanges[size] });
+    const page = await readChanges(source, position, pageChanges[size]);
     if (page.end < order.end) return undefined;
     for (const change of page.changes) {
       changes.push(partAfter(position, change));
@@ -94,10 +96,26 @@ export async function changesAfter(
     }
     position = page.searched;
     if (contextIds.size >= pageChanges[size] / 2) break;
-    await clock.yield();
+    await source.clock.yield();
   }
   const place: OrderPlace = { ...from, position, mark: await markAt(source, position) };
   return { changes, position: JSON.stringify(place), behind: Math.max(0, order.end - position) };
+}
+
+async function readChanges(
+  { store, clock, others }: IndexSource,
+  after: number,
+  limit: number,
+): Promise<ChangePage> {
+  const changesPerRead = others === undefined ? changesPerFileRead : limit;
+  const changes: OrderedChange[] = [];
+  for (let from = after; ; await clock.yield()) {
+    const wanted = Math.min(changesPerRead, limit - changes.length);
+    const page = await store.changes({ after: from, prefix: "", limit: wanted });
+    changes.push(...page.changes);
+    if (page.changes.length < wanted || changes.length >= limit) return { ...page, changes };
+    from = page.searched;
+  }
 }
 
 /** The first change of a page may begin before it. */

@@ -28,8 +28,8 @@ import { tallyRows } from "./row-tally.ts";
 import { idSql, listLengthMax, listSql, type Sql, sql } from "./sql-text.ts";
 import { zeroReachableTexts } from "./zero-texts.ts";
 
-/** Reads let the event loop turn after so much work. */
-const turnMs = 2;
+/** Reads let the event loop turn after so much work. An append needs several turns. */
+const turnMs = 0.5;
 
 export class SqliteCatalog implements CatalogStore {
   /** Called for each damaged page that is met, and with undefined when the tables have been emptied. */

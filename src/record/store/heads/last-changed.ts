@@ -45,7 +45,8 @@ export class LastChanged {
   page(range: LastChangedRange): StoredContext[] {
     const { prefix, limit } = range;
     const low = encodeUtf8(prefix);
-    const count = Number(this.#count?.values(low, endOfPrefix(low), sortedContextsMax)[0]?.[0] ?? Infinity);
+    const counted = prefix === "" ? undefined : this.#count?.values(low, endOfPrefix(low), sortedContextsMax);
+    const count = Number(counted?.[0]?.[0] ?? Infinity);
     if (count < sortedContextsMax)
       return newest(this.#heads.list({ prefix, startAfter: "", limit: count }), range);
     const recent = newest(this.#ofTail(range), range);
