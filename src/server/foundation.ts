@@ -123,6 +123,7 @@ export async function createFoundation(options: FoundationOptions, links: Server
     outsiders: witnessing?.outsiders,
     scrubRate: config.scrubRate,
     scrubDelayMs: options.isLocalMemory ? memoryScrubDelayMs : undefined,
+    scrubPasses: config.scrubRests === true ? postgres?.scrubPasses : undefined,
     screener: readerThread.reads,
   };
   const extension = plugged[0]?.({

@@ -104,11 +104,18 @@ export function resolveConfig<S extends Scope>(scope: S, input: ConfigInput): Re
   if (problems.length > 0) throw new ConfigError(problems);
   const settings = scope === "server" ? withImpliedAuth(withImpliedGossip(given)) : given;
   const config = Object.fromEntries(settings.map(({ field, value }) => [field.name, Object.freeze(value)]));
+  if (hasRestingScrub(settings)) config["scrubRests"] = true;
   const warnings = [...warningsOf(input.env), ...(scope === "server" ? unusedGossipSettings(settings) : [])];
   const [data = ""] = fields
     .filter(({ name }) => name === "data")
     .map((field) => resolveField(field, input, table, []).text);
   return { config: Object.freeze(config) as unknown as Config[S], settings, data, warnings };
+}
+
+function hasRestingScrub(settings: readonly Setting[]): boolean {
+  const isGiven = (name: string): boolean =>
+    settings.some(({ field, from }) => field.name === name && from !== "default");
+  return isGiven("store") && !isGiven("scrubRate");
 }
 
 /** Returns which settings file to read, if any. */

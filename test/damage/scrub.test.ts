@@ -1,8 +1,8 @@
 import { describe, expect, mock, spyOn, test } from "bun:test";
 import { tombstone } from "../../src/core/erasure.ts";
 import type { Clock, Random } from "../../src/core/ports.ts";
-import { Scrubber, type ScrubberParts } from "../../src/record/damage/scrubber.ts";
-import { type Head, nodeLogId, StoreError } from "../../src/record/ledger/store-port.ts";
+import { Scrubber, type ScrubberParts, storedPassMsMin } from "../../src/record/damage/scrubber.ts";
+import { type Head, nodeLogId, type ScrubPasses, StoreError } from "../../src/record/ledger/store-port.ts";
 import { type DamageWorld, damageWorld, fill, flipped, hasher, spoilRow } from "./damage-world.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
 
@@ -402,5 +402,86 @@ describe("Scrubber", () => {
     const { entries } = scrubber.reading;
     await pass(world, 10_000);
     expect(scrubber.reading.entries).toBe(entries);
+  });
+});
+
+describe("Scrubber with stored passes", () => {
+  function storedPasses({ clock }: DamageWorld): ScrubPasses {
+    const stored: { beganMs?: number; endedMs?: number; verifiedThrough: string | undefined } = {
+      verifiedThrough: undefined,
+    };
+    const ago = (ms: number | undefined): number | undefined =>
+      ms === undefined ? undefined : clock.monotonicMs() - ms;
+    return {
+      last: async () => ({ ...stored, beganMsAgo: ago(stored.beganMs), endedMsAgo: ago(stored.endedMs) }),
+      begin: async () => void Object.assign(stored, { beganMs: clock.monotonicMs(), verifiedThrough: "" }),
+      advance: async (contextId) => void (stored.verifiedThrough = contextId),
+      end: async () =>
+        void Object.assign(stored, { endedMs: clock.monotonicMs(), verifiedThrough: undefined }),
+    };
+  }
+
+  /** Returns the reading of a scrubber that has run for a second. */
+  async function runOnce(world: DamageWorld, parts: Partial<ScrubberParts>): Promise<Scrubber["reading"]> {
+    const scrubber = scrubberOf(world, parts);
+    scrubber.start();
+    await pass(world, 1000);
+    await scrubber.stop();
+    return scrubber.reading;
+  }
+
+  test("begins a pass once a week, and knows the age of another server's", async () => {
+    const world = damageWorld();
+    await fill(world, "a", 3);
+    const passes = storedPasses(world);
+    expect((await runOnce(world, { passes, others: { doesUpkeep: false } })).entries).toBe(0);
+    expect((await runOnce(world, { passes })).entries).toBe(3);
+    await world.clock.advance(storedPassMsMin - 10_000);
+    const resting = await runOnce(world, { passes });
+    expect(resting.entries).toBe(0);
+    expect(resting.lastPassAgeSeconds).toBeCloseTo(storedPassMsMin / 1000, -2);
+    await world.clock.advance(10_000);
+    expect((await runOnce(world, { passes })).entries).toBe(3);
+  });
+
+  test("does not rest with damage that a restart would forget", async () => {
+    const world = damageWorld();
+    await fill(world, "a", 3);
+    world.overrides.signedHead = () => Promise.reject(io());
+    const passes = storedPasses(world);
+    expect(await runOnce(world, { passes })).toMatchObject({ passes: 1 });
+    expect([world.damage.hasUnmarked, (await passes.last()).verifiedThrough]).toEqual([true, ""]);
+  });
+
+  test("leaves a pass to the server that takes the upkeep over", async () => {
+    const world = damageWorld();
+    for (const id of ["a", "b"]) await fill(world, id, 300);
+    const others = { doesUpkeep: true };
+    const stored = storedPasses(world);
+    const advance = (contextId: string): Promise<void> => {
+      others.doesUpkeep = false;
+      return stored.advance(contextId);
+    };
+    const scrubber = scrubberOf(world, { passes: { ...stored, advance }, others });
+    scrubber.start();
+    await pass(world, 1000);
+    others.doesUpkeep = true;
+    await pass(world, 2000);
+    await scrubber.stop();
+    expect([scrubber.reading.entries, (await stored.last()).verifiedThrough]).toEqual([300, "a"]);
+  });
+
+  test("goes on after the last context that it has finished before a restart", async () => {
+    const world = damageWorld();
+    await fill(world, "a", 300);
+    await fill(world, "b", 3000);
+    const passes = storedPasses(world);
+    await runOnce(world, { passes });
+    expect((await passes.last()).verifiedThrough).toBe("a");
+    expect(await runOnce(world, { passes, entriesPerSecond: 1_000_000 })).toMatchObject({
+      entries: 3000,
+      passes: 1,
+    });
+    expect((await passes.last()).verifiedThrough).toBeUndefined();
   });
 });

@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
 import { planMerge } from "../../src/indexes/derived/merge-plan.ts";
 import { Pace } from "../../src/indexes/derived/pace.ts";
-import type { SegmentSummary } from "../../src/indexes/derived/segments.ts";
-import { StoreError } from "../../src/record/ledger/store-port.ts";
+import { editionOf, type SegmentSummary } from "../../src/indexes/derived/segments.ts";
+import { DatabaseError, StoreError } from "../../src/record/ledger/store-port.ts";
 import { searchIndexName } from "../../src/indexes/search/index/word-index.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
 import { append, appendBatch, appendMany } from "../support/ledger-world.ts";
 import { until } from "../support/until.ts";
-import { type IndexServer, IndexWorld } from "./index-world.ts";
+import { holdCall, type IndexServer, IndexWorld } from "./index-world.ts";
 
 async function indexedEntries(server: IndexServer): Promise<number> {
   return ((await server.manifest())?.segments ?? []).reduce((sum, { entries }) => sum + entries, 0);
@@ -188,4 +188,47 @@ test("a job on the threads of appends spreads its steps under a steady load", ()
   expect(shareUnder(1000, 0.4, 2, true)).toBeWithin(0.25, 0.26);
   expect(shareUnder(1000, 0.4, 200, true)).toBe(0.5);
   expect(shareUnder(20_000, 1.2, 2, true)).toBeWithin(0.005, 0.03);
+});
+
+test.each(["read", "order"])(
+  "a promotion during the call %s drops the step, and keeps the segments",
+  async (call) => {
+    const world = new IndexWorld();
+    const server = world.start();
+    await append(server.ledger, "c");
+    await server.catchUp();
+    const before = (await server.manifest()) ?? expect.unreachable();
+    await append(server.ledger, "c");
+    const held = holdCall(server, call);
+    const step = server.step();
+    await held.reached;
+    const [order, state] = [await world.store.order(), await world.indexStore.state(searchIndexName)];
+    const inheritance = { formerOrderId: before.orderId, heirOrderId: "07" };
+    world.store.order = async () => ({ ...order, id: Uint8Array.of(7) });
+    const storedState = world.indexStore.state.bind(world.indexStore);
+    world.indexStore.state = async (name) => {
+      const stored = await storedState(name);
+      return stored.version === state.version ? { ...stored, inheritance } : stored;
+    };
+    await held.release();
+    await step;
+    const after = await server.manifest();
+    expect(after).toMatchObject({ ...before, orderId: "07" });
+    // A cache may have a patch that the promotion has lost.
+    expect(after?.segments.map(editionOf)).not.toEqual(before.segments.map(editionOf));
+  },
+);
+
+test("an entry that PostgreSQL cannot decompress is left out", async () => {
+  const world = new IndexWorld();
+  const server = world.start();
+  await appendMany(server.ledger, "c", 3);
+  const read = world.store.read.bind(world.store);
+  const cause = Object.assign(new Error("compressed lz4 data is corrupt"), { errno: "XX001" });
+  world.store.read = (range) =>
+    range.after < 2 && range.through >= 2
+      ? Promise.reject(new DatabaseError("io", "", { cause }))
+      : read(range);
+  await server.catchUp();
+  expect([await indexedEntries(server), (await server.manifest())?.lacksDamaged]).toEqual([2, true]);
 });

@@ -5,7 +5,7 @@
  */
 
 import { SQL } from "bun";
-import { appendFileSync, chownSync, existsSync, readdirSync, realpathSync } from "node:fs";
+import { appendFileSync, chownSync, existsSync, readdirSync, realpathSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { freePort } from "./free-port.ts";
@@ -44,6 +44,8 @@ export interface PostgresServer extends AsyncDisposable {
   stop(mode?: "fast" | "immediate"): Promise<void>;
   start(): Promise<void>;
   promote(): Promise<void>;
+  /** Stops it, runs `pg_upgrade` to the same version, and starts it. */
+  upgrade(): Promise<void>;
 }
 
 export async function startPostgres({
@@ -61,14 +63,14 @@ export async function startPostgres({
       ...(isRoot ? { uid: nobody, gid: nobody } : {}),
     });
   const makeData = async (program: string, ...args: string[]): Promise<void> => {
-    if ((await spawn(program, ...args, "--no-sync").exited) !== 0)
+    if ((await spawn(program, ...args).exited) !== 0)
       throw new Error(`PostgreSQL has no data directory:\n${await log.text()}`);
   };
+  const initialize = (): Promise<void> =>
+    makeData("initdb", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-sync");
   if (standbyOf === undefined)
-    await copyOrInitialize(join(postgresPrograms ?? "", "initdb"), data, () =>
-      makeData("initdb", "-U", "postgres", "-A", "trust", "-E", "UTF8"),
-    );
-  else await makeData("pg_basebackup", "-d", urlOf(standbyOf, "postgres"), "-R", "-c", "fast");
+    await copyOrInitialize(join(postgresPrograms ?? "", "initdb"), data, initialize);
+  else await makeData("pg_basebackup", "-d", urlOf(standbyOf, "postgres"), "-R", "-c", "fast", "--no-sync");
   const port = await freePort();
   const all = {
     port,
@@ -115,6 +117,15 @@ export async function startPostgres({
     },
     async promote() {
       await server.sql("SELECT pg_promote()");
+    },
+    async upgrade() {
+      await server.stop("fast");
+      const [old, programs] = [join(directory.path, "old"), postgresPrograms ?? ""];
+      renameSync(data, old);
+      await initialize();
+      await makeData("pg_upgrade", "-d", old, "-b", programs, "-B", programs, "-U", "postgres", "--link");
+      appendFileSync(join(data, "postgresql.conf"), lines.join(""));
+      await server.start();
     },
     async [Symbol.asyncDispose]() {
       await server.stop();

@@ -19,6 +19,7 @@ import {
   firstOfOutdated,
   oldestDecodableRevision,
 } from "./manifest.ts";
+import { afterPromotion } from "./promotion.ts";
 
 /** One version of a catalog that this server can read and write. */
 export interface Snapshot {
@@ -72,7 +73,7 @@ export class CatalogWriter {
   /** A paused catalog is not usable. */
   async state(): Promise<CatalogState> {
     const { store, isPaused } = this.#parts;
-    const state = await store.state();
+    const state = afterPromotion(await store.state());
     return isPaused?.() === true ? { ...state, isUsable: false } : state;
   }
 
@@ -136,6 +137,8 @@ export class CatalogWriter {
       if (base === undefined) return undefined;
       const page = await feed.page(base.manifest.position, size);
       if (page === undefined) {
+        // A promotion may have come between the two reads.
+        if ((await this.snapshot())?.manifest.seed !== base.manifest.seed) continue;
         log.info("the catalog is built again", {
           reason: "the ledger was restored, or has lost commits or nodes",
         });

@@ -33,9 +33,9 @@ export interface UpgradeState {
 export interface CatalogManifest {
   readonly revision: number;
   readonly generation: number;
-  /** Random for each build and each upgrade. */
+  /** New for each build, each upgrade and each promotion of a database. */
   readonly seed: number;
-  /** The seed of the keys, if it is that of an earlier revision's build. */
+  /** The seed of the keys, if the rows were built under an earlier `seed`. */
   readonly keySeed?: number;
   readonly upgrade?: UpgradeState | undefined;
   /** Each change up to this position of the feed is in a row, or has a mark. */

@@ -7,7 +7,7 @@
 import { isTombstone } from "../../core/erasure.ts";
 import { limits } from "../../core/limits.ts";
 import { judgeRows } from "../../record/damage/verification-rows.ts";
-import { type Head, isBadPage, type StoredEntry } from "../../record/ledger/store-port.ts";
+import { type Head, isBadPage, isBadValue, type StoredEntry } from "../../record/ledger/store-port.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import type { IndexSource } from "./index-parts.ts";
 import type { SequenceRange, SourceEntry } from "./segments.ts";
@@ -130,12 +130,12 @@ export function inContextLanes<Item, Result>(
   return inLanes(items, others === undefined ? 1 : remoteLanes, work);
 }
 
-/** Resolves with `fallback` if a read has met damage in the file. */
+/** Resolves with `fallback` if a read has met damage in the store. */
 export async function orDamaged<Result>(read: Promise<Result>, fallback: Result): Promise<Result> {
   try {
     return await read;
   } catch (error) {
-    if (isBadPage(error)) return fallback;
+    if (isBadPage(error) || isBadValue(error)) return fallback;
     throw error;
   }
 }

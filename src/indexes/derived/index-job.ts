@@ -201,7 +201,7 @@ export class IndexJob<Entry extends LedgerEntry> {
     return batch.position < end ? "more" : "collecting";
   }
 
-  /** Starts from nothing, unless another server has done so since `snapshot`. */
+  /** Starts from nothing, unless another server has done so since `snapshot`, or a promotion has handed the index on. */
   async #restart(
     { exists, stored, order }: IndexSnapshot,
     definition: IndexDefinition,
@@ -209,7 +209,7 @@ export class IndexJob<Entry extends LedgerEntry> {
   ): Promise<void> {
     const { name: index, random, log } = this.#index.parts;
     await this.#index.writer.edit(async (edit) => {
-      if (edit.manifest?.seed === stored?.seed) {
+      if (edit.manifest?.seed === stored?.seed && edit.manifest?.orderId === stored?.orderId) {
         await edit.publish(newManifest(definition, hex(order.id), random));
         if (exists)
           log.info(definition.patterns.length === 0 ? "an index is deleted" : "an index is built again", {

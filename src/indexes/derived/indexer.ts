@@ -70,8 +70,11 @@ export class Indexer<Entry extends LedgerEntry> {
     let built = await this.#build(base, entries);
     let { erasures } = base;
     let isStored = false;
+    // A promotion may have lost entries of the batch.
     const current = ({ manifest }: IndexEdit): Manifest | undefined =>
-      manifest?.seed === base.seed && manifest.position === base.position ? manifest : undefined;
+      manifest?.seed === base.seed && manifest.orderId === base.orderId && manifest.position === base.position
+        ? manifest
+        : undefined;
     const hasRemoved = await writer.edit(async (edit) => {
       signal.throwIfAborted();
       if (current(edit) === undefined) return false;

@@ -6,11 +6,12 @@
  */
 
 import { assert } from "../../core/assert.ts";
-import { NoRoomError } from "../../record/ledger/store-port.ts";
+import { type Inheritance, NoRoomError } from "../../record/ledger/store-port.ts";
 import { SerialQueue } from "../../system/tasks/serial.ts";
 import type { IndexParts } from "./index-parts.ts";
 import type { StagePurpose } from "../../record/store/index-store.ts";
 import { decodeManifest, encodeManifest, type Manifest, randomId, type StoredSegment } from "./manifest.ts";
+import { inherited } from "./position-mark.ts";
 import { type BuiltSegment, editionOf, type SegmentPatch } from "./segments.ts";
 
 /** Another server has published first. */
@@ -38,10 +39,11 @@ export class ManifestWriter {
   /** The manifest is undefined if there is none, or if it is damaged. */
   async read(): Promise<{ readonly version: number; readonly manifest: Manifest | undefined }> {
     const { indexStore, name, hasher } = this.#parts;
-    const { version, manifest: bytes } = await indexStore.state(name);
+    const { version, manifest: bytes, inheritance } = await indexStore.state(name);
     if (this.#decoded === undefined || Buffer.compare(this.#decoded.bytes, bytes) !== 0)
       this.#decoded = { bytes, manifest: decodeManifest(bytes, hasher) };
-    return { version, manifest: this.#decoded.manifest };
+    const { manifest } = this.#decoded;
+    return { version, manifest: manifest && afterPromotion(manifest, inheritance) };
   }
 
   /** Calls `work`, and again after each conflict. With `takesTurn` the first publish already asks other servers to wait. */
@@ -188,6 +190,14 @@ export class IndexEdit {
     const editions = new Map(known.map((segment) => [segment.id, editionOf(segment)]));
     // An engine that has failed has no memory to free.
     engine.release(segments.map((id) => editions.get(id) ?? id)).catch(() => {});
-    for (const segment of segments) await indexStore.drop(name, segment);
+    for (const segment of segments) await indexStore.drop(name, segment, this.#version);
   }
+}
+
+/** Returns the manifest as the next write stores it. */
+function afterPromotion(manifest: Manifest, inheritance: Inheritance | undefined): Manifest {
+  if (inheritance === undefined) return manifest;
+  const salt = Number.parseInt(inheritance.heirOrderId.slice(0, 10), 16);
+  const segments = manifest.segments.map((segment) => ({ ...segment, salt }));
+  return { ...inherited(manifest, inheritance), segments };
 }

@@ -6,7 +6,7 @@
  */
 
 import { hex } from "../../core/hex.ts";
-import type { CommitOrder } from "../../record/ledger/store-port.ts";
+import type { CommitOrder, Inheritance } from "../../record/ledger/store-port.ts";
 import { isRemoval } from "./change-ranges.ts";
 import { orDamaged } from "./entry-reader.ts";
 import type { IndexSource } from "./index-parts.ts";
@@ -28,6 +28,16 @@ export async function markAt({ store }: IndexSource, position: number): Promise<
   const isStored = head !== undefined && head.latest >= sequence;
   const hash = isStored ? await orDamaged(store.contentHashes(head.log, sequence, 1), none) : none;
   return { contextId, sequence, hashPrefix: hex(hash.subarray(0, hashPrefixBytes)) };
+}
+
+/** Returns the same place in the order that a promotion has begun, if it is handed on. */
+export function inherited<Place extends OrderPlace>(
+  place: Place,
+  inheritance: Inheritance | undefined,
+): Place {
+  return place.orderId === inheritance?.formerOrderId
+    ? { ...place, orderId: inheritance.heirOrderId }
+    : place;
 }
 
 /** The part of {@link followsOrder} that needs no read. `order` must have been read after the manifest. */

@@ -31,11 +31,13 @@ export interface SegmentInfo extends SegmentSummary {
   readonly id: number;
   /** The entries that patches have taken out. They still count in `entries`. */
   readonly holes?: number;
+  /** New with each promotion of a database, which may have lost a patch that a cache still has. */
+  readonly salt?: number;
 }
 
 /** Names the contents of a segment in caches, in `SegmentError` and in `release`: a patch changes rows under the same id. */
-export function editionOf({ id, holes = 0 }: SegmentInfo): number {
-  return id + holes;
+export function editionOf({ id, holes = 0, salt = 0 }: SegmentInfo): number {
+  return id + holes + salt;
 }
 
 export interface SegmentPatch {

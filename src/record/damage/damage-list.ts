@@ -65,6 +65,11 @@ export class DamageList {
     return this.#entries + this.#unlisted + this.#troubles.size + Number(this.#isOrderDamaged);
   }
 
+  /** True if damage is known that has no stored mark, so that a restart forgets it. */
+  get hasUnmarked(): boolean {
+    return this.count > this.#entries;
+  }
+
   /** True if the commit order was found not to fit the heads. Either may be what is damaged. */
   get isOrderDamaged(): boolean {
     return this.#isOrderDamaged;

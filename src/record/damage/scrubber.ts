@@ -16,6 +16,7 @@ import type { DamageObserver } from "../ledger/observer.ts";
 import {
   nodeLogId,
   type OtherWriters,
+  type ScrubPasses,
   type Store,
   type StoredContext,
   StoreError,
@@ -45,6 +46,8 @@ export interface ScrubberParts extends Pick<LedgerInside, "clock" | "verificatio
   readonly entriesPerSecond: number;
   /** The wait before the first walk. */
   readonly delayMs?: number | undefined;
+  /** With them, a pass begins at most once in `storedPassMsMin`, and goes on after a restart. */
+  readonly passes?: ScrubPasses | undefined;
 }
 
 /** How far scrubbing has come since it was started. */
@@ -63,6 +66,10 @@ const listedContexts = 256;
 const auditRowsPerEntry = 16;
 /** A walk begins at the earliest so long after the one before: a small ledger is not read without end. */
 const passMsMin = 60_000;
+/** A database elsewhere may charge for all that it sends. */
+export const storedPassMsMin = 7 * 24 * 3_600_000;
+/** The place of a pass is stored at most so often. */
+const advanceMsMin = 10_000;
 /** How long to wait for a storage that does not answer, and after a mistake of this program. */
 const retryMs = 1000;
 
@@ -74,6 +81,7 @@ export class Scrubber {
   #entries = 0;
   #passes = 0;
   #passEndMs: number | undefined;
+  #advancedMs = -Infinity;
 
   constructor(parts: ScrubberParts) {
     this.#parts = parts;
@@ -120,24 +128,62 @@ export class Scrubber {
   };
 
   async #run(): Promise<void> {
-    const { store, random, clock, damage, entriesPerSecond, delayMs } = this.#parts;
+    const { damage, entriesPerSecond, delayMs, passes } = this.#parts;
     // What earlier runs have marked is known and reported even if nothing is scrubbed.
     await this.#untilDone(() => damage.load());
     if (entriesPerSecond === 0) return;
     if (delayMs !== undefined) await this.#pace.wait(delayMs);
+    await (passes === undefined ? this.#repeatPasses() : this.#shareStoredPasses(passes));
+  }
+
+  async #repeatPasses(): Promise<void> {
+    const { store, random, clock } = this.#parts;
     // Processes that live shorter than a walk would otherwise always see the same contexts.
     // The walk reports a list that cannot be read.
     const start = await this.#untilDone(() => randomStart(store, random).catch(unlessDamage));
     if (start !== undefined) await this.#walk(start);
     while (!this.#isStopped) {
       const startMs = clock.monotonicMs();
-      if (await this.#pass()) {
-        this.#passes += 1;
-        this.#passEndMs = clock.monotonicMs();
-      }
+      if (await this.#pass()) this.#countPass();
       await this.#pace.settle();
       await this.#pace.wait(startMs + passMsMin - clock.monotonicMs());
     }
+  }
+
+  /** Every server learns of the last pass. The one with the upkeep finishes it, or begins the next when that is due. */
+  async #shareStoredPasses(passes: ScrubPasses): Promise<void> {
+    const { clock, others } = this.#parts;
+    while (!this.#isStopped) {
+      const last = await this.#untilDone(() => passes.last());
+      if (last?.endedMsAgo !== undefined) this.#passEndMs = clock.monotonicMs() - last.endedMsAgo;
+      const isDue =
+        last && (last.verifiedThrough !== undefined || (last.beganMsAgo ?? Infinity) >= storedPassMsMin);
+      if (isDue && others?.doesUpkeep !== false) await this.#storedPass(passes, last.verifiedThrough);
+      await this.#pace.settle();
+      await this.#pace.wait(passMsMin);
+    }
+  }
+
+  async #storedPass(passes: ScrubPasses, verifiedThrough: string | undefined): Promise<void> {
+    if (verifiedThrough === undefined) await this.#untilDone(() => passes.begin());
+    if (!(await (verifiedThrough ? this.#walk(verifiedThrough) : this.#pass()))) return;
+    this.#countPass();
+    // A restart forgets such damage, so there is no rest while it lasts.
+    await this.#untilDone(() => (this.#parts.damage.hasUnmarked ? passes.begin() : passes.end()));
+  }
+
+  #countPass(): void {
+    this.#passes += 1;
+    this.#passEndMs = this.#parts.clock.monotonicMs();
+  }
+
+  /** Takes the last context of a finished turn. */
+  async #advance(contextId: string): Promise<void> {
+    const { passes, clock, damage } = this.#parts;
+    if (passes === undefined || damage.hasUnmarked || clock.monotonicMs() - this.#advancedMs < advanceMsMin)
+      return;
+    this.#advancedMs = clock.monotonicMs();
+    await this.#untilDone(() => passes.advance(contextId));
   }
 
   /** Walks over everything, and forgets the marks of logs that no context has. Returns whether it came to the end. */
@@ -180,7 +226,11 @@ export class Scrubber {
         return true;
       }
       for (const { head } of page) see(head.log);
-      for (const turn of inTurns(page)) await this.#visit(turn);
+      for (const turn of inTurns(page)) {
+        // Another server goes on from the stored place.
+        if (this.#parts.passes !== undefined && this.#parts.others?.doesUpkeep === false) return false;
+        await this.#visit(turn);
+      }
       startAfter = last.contextId;
     }
     return false;
@@ -201,6 +251,7 @@ export class Scrubber {
     for (const [index, context] of short.entries()) if (costs[index] !== undefined) left.delete(context);
     await this.#screened(...workOf(costs));
     for (const { contextId } of left) await this.#untilDone(() => this.#verify(contextId));
+    await this.#advance(contexts.at(-1)?.contextId ?? "");
   }
 
   async #verify(contextId: string): Promise<void> {

@@ -60,6 +60,7 @@ import {
   type ListRange,
   nodeLogId,
   type OtherWriters,
+  type ScrubPasses,
   type Store,
   type StoredEntry,
   type Totals,
@@ -91,6 +92,8 @@ export interface LedgerParts {
   /** Entries verified in the background each second, once that was started; 0 means none. */
   readonly scrubRate: number;
   readonly scrubDelayMs?: number | undefined;
+  /** Set if the scrub rests between its passes. */
+  readonly scrubPasses?: ScrubPasses | undefined;
   readonly screener?: Screener | undefined;
 }
 
@@ -216,6 +219,7 @@ export class Ledger implements LedgerApi {
       screener: parts.screener,
       entriesPerSecond: parts.scrubRate,
       delayMs: parts.scrubDelayMs,
+      passes: parts.scrubPasses,
     };
     this.#newScrubber = () => new Scrubber(scrubberParts);
     this.#scrubber = this.#newScrubber();

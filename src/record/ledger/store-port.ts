@@ -181,6 +181,12 @@ export function isBadPage(error: unknown): boolean {
   return cause instanceof Error && "code" in cause && String(cause.code).startsWith("SQLITE_CORRUPT");
 }
 
+/** Tells if PostgreSQL has met a damaged value, such as one that it cannot decompress. */
+export function isBadValue(error: unknown): boolean {
+  const cause = error instanceof StoreError ? error.cause : undefined;
+  return cause instanceof Error && "errno" in cause && cause.errno === "XX001";
+}
+
 /** A full disk, with the `shortage` that clients are told: how much is free, and what to do. */
 export class NoRoomError extends StoreError {
   constructor(
@@ -271,6 +277,15 @@ export interface CommitOrder {
   readonly id: Uint8Array;
   /** The newest position; 0 if there is none. */
   readonly end: number;
+}
+
+/**
+ * Says that a manifest of derived data holds for a later order than the one that it names: a promotion has given the order a new id,
+ * and the manifest went through it together with the entries. The ids are hexadecimal. The next manifest must name the heir itself.
+ */
+export interface Inheritance {
+  readonly formerOrderId: string;
+  readonly heirOrderId: string;
 }
 
 /**
@@ -457,6 +472,23 @@ export interface OtherWriters {
   olderServers(): Promise<readonly string[]>;
   /** Called once, before the ledger uses the store. */
   tell(news: StoreNews): void;
+}
+
+export interface LastScrubPass {
+  /** Undefined if no pass has begun. */
+  readonly beganMsAgo: number | undefined;
+  /** Set while the pass is unfinished: the id of the last context that is done, and empty before the first. */
+  readonly verifiedThrough: string | undefined;
+  /** Of the last pass that has come to its end. */
+  readonly endedMsAgo: number | undefined;
+}
+
+/** The progress of the scrub, for all servers of a store and across their restarts. Methods reject with StoreError. */
+export interface ScrubPasses {
+  last(): Promise<LastScrubPass>;
+  begin(): Promise<void>;
+  advance(contextId: string): Promise<void>;
+  end(): Promise<void>;
 }
 
 /** What a ledger learns of {@link OtherWriters}. Promises reject with StoreError. */

@@ -5,6 +5,8 @@
  * @module
  */
 
+import type { Inheritance } from "../ledger/store-port.ts";
+
 export interface CatalogState {
   /** 0 for a catalog that was never written. Each `write` adds 1, and so does emptying the catalog. */
   readonly version: number;
@@ -12,6 +14,8 @@ export interface CatalogState {
   readonly manifest: Uint8Array;
   /** False while the store lacks the tables, or is shared with a server that would erase without telling the catalog. */
   readonly isUsable: boolean;
+  /** The version has then made a leap. */
+  readonly inheritance?: Inheritance;
 }
 
 /** Says that a context must be read again. */

@@ -5,6 +5,8 @@
  * @module
  */
 
+import type { Inheritance } from "../ledger/store-port.ts";
+
 export interface SegmentRow {
   readonly number: number;
   readonly bytes: Uint8Array;
@@ -27,6 +29,8 @@ export interface IndexState {
   /** 0 for an index that was never published. Every `publish` adds 1. */
   readonly version: number;
   readonly manifest: Uint8Array;
+  /** The version has then made a leap. */
+  readonly inheritance?: Inheritance;
 }
 
 /**
@@ -52,8 +56,11 @@ export interface IndexStore {
   publish(index: string, version: number, manifest: Uint8Array): Promise<boolean>;
   /** Returns the segments that have rows, whether a manifest names them or not. */
   segments(index: string): Promise<readonly number[]>;
-  /** Deletes the rows of a segment. A later `Store.wipe` covers their bytes. */
-  drop(index: string, segment: number): Promise<void>;
+  /**
+   * Deletes the rows of a segment. A later `Store.wipe` covers their bytes. `version` is that of the manifest which has left the
+   * segment out: the call rejects if a promotion may have lost that one.
+   */
+  drop(index: string, segment: number, version?: number): Promise<void>;
   /** Returns rows in the order of their addresses; undefined for a missing one. The arrays belong to the caller. */
   read(index: string, rows: readonly RowAddress[]): Promise<(Uint8Array | undefined)[]>;
 }

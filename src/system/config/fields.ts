@@ -261,7 +261,7 @@ const server = {
   scrubRate: setting(
     wholeNumber("entries/s", 0, 10_000_000),
     1000,
-    "how many stored entries are verified each second in the background; 0 turns that off",
+    "how many stored entries are verified each second in the background; 0 turns that off; with --store and without this setting, a pass begins once a week",
   ),
   retain: setting(retentionRules, [], "erase entries of these contexts when they are older than this"),
   retainIdle: setting(
@@ -341,7 +341,10 @@ const client = {
 };
 
 /** Times are in milliseconds where the name says so. */
-export type ServerConfig = ValuesOf<typeof server>;
+export type ServerConfig = ValuesOf<typeof server> & {
+  /** Set on PostgreSQL, unless the scrub was given a rate. */
+  readonly scrubRests?: true;
+};
 export type ClientConfig = ValuesOf<typeof client>;
 
 export interface Config {

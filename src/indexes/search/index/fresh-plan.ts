@@ -22,6 +22,7 @@ export interface StoredView {
   readonly position: number;
   /** Undefined if this server has no index that it can search. */
   readonly erasures: number | undefined;
+  readonly orderId: string | undefined;
   /** The end of the commit order. */
   readonly end: number;
 }

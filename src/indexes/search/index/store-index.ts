@@ -135,7 +135,7 @@ export class StoreIndex implements EntryIndex {
       const { seed } = view.set;
       const countsErasures =
         view.erasures !== undefined && view.patterns.length > 0 && plan.removed.length === 0;
-      const generation = countsErasures ? `${seed} ${view.erasures}` : undefined;
+      const generation = countsErasures ? `${seed} ${view.orderId} ${view.erasures}` : undefined;
       const request = { scope: JSON.stringify(scope.contexts), generation, seed, ranges: plan.added };
       using fresh = await this.#fresh.lease(request, signal);
       const result = await ask({ ...view.set, segments: [...view.set.segments, ...fresh.segments] });
@@ -191,6 +191,7 @@ export class StoreIndex implements EntryIndex {
       patterns: (usable?.definition ?? definition).patterns,
       position: usable?.position ?? 0,
       erasures: usable?.erasures,
+      orderId: usable?.orderId,
       end: order.end,
     };
   }

@@ -18,6 +18,7 @@ import {
 import { tallyRows } from "../catalog/row-tally.ts";
 import type { Sql } from "../catalog/sql-text.ts";
 import { array, type Parameter, type Query, records } from "./connection.ts";
+import { inheritanceColumns, inheritanceOf, type InheritanceRow } from "./inheritance.ts";
 import { theRow } from "./presence.ts";
 
 /** The most rows that one statement sorts, or walks through. Reads of entries share its connection. */
@@ -30,7 +31,7 @@ const usualRows: StatementRows = { sorted: 1024, walked: 16_384 };
 const listLengthMax = 256;
 
 const tallyDialect = { table: "ledger.catalog_row", isConversation: "flags & 1 = 1" };
-const stateSql = "SELECT version, manifest, ledger.catalog_is_usable() FROM ledger.catalog_state";
+const stateSql = `SELECT version, manifest, ledger.catalog_is_usable(), ${inheritanceColumns} FROM ledger.catalog_state`;
 const writeSql = "SELECT ledger.write_catalog($1, $2, $3, $4, $5, $6, $7, $8, $9)";
 const rowsSql = `SELECT * FROM ledger.catalog_rows(
   ROW($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)::ledger.catalog_query, $13, $14, $15, $16)`;
@@ -47,8 +48,15 @@ export function postgresCatalog(query: Query, statementRows: StatementRows = usu
   };
   return {
     async state() {
-      const [version, manifest, isUsable] = theRow(await query<[bigint, Buffer, boolean]>(stateSql));
-      return { version: Number(version), manifest: new Uint8Array(manifest), isUsable };
+      const [version, manifest, isUsable, ...orders] = theRow(
+        await query<[bigint, Buffer, boolean, ...InheritanceRow]>(stateSql),
+      );
+      return {
+        version: Number(version),
+        manifest: new Uint8Array(manifest),
+        isUsable,
+        ...inheritanceOf(orders),
+      };
     },
     write: (write) => ask(writeSql, ...writeArguments(write)),
     clear: (version) => ask("SELECT ledger.clear_catalog($1)", BigInt(version)),

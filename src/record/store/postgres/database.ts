@@ -247,6 +247,7 @@ export class Database {
       await this.#options.arrive(leastBusy(session, "signals"), primary);
       if (isLost || this.#isClosed) throw new Error("the connection was closed");
       this.#session = session;
+      this.#finder.accept(primary);
       return undefined;
     } catch (error) {
       closeAll();

@@ -9,6 +9,7 @@ import { type Compacted, DatabaseError, type ErasureStep, type StoreNews } from 
 import { singleFlight } from "../../../system/tasks/serial.ts";
 import { type Query, records } from "./connection.ts";
 import type { Database } from "./database.ts";
+import { failedOver } from "./inheritance.ts";
 import { theRow } from "./presence.ts";
 import { snapshotHolders } from "./snapshot-holders.ts";
 
@@ -34,11 +35,12 @@ export const remnants: readonly { readonly place: string; readonly remedy: strin
   },
 ];
 
-export async function erase(query: Query, steps: readonly ErasureStep[]): Promise<void> {
+/** Rejects if `generation` has ended. The steps' records may be lost then, and nothing would take their entries out of derived data. */
+export async function erase(query: Query, steps: readonly ErasureStep[], generation?: number): Promise<void> {
   for (const { log, wronglyHiddenAt } of steps)
     if (wronglyHiddenAt !== undefined) await query(unhideSql, log, wronglyHiddenAt);
-  await query(
-    "SELECT ledger.erase_keeping_catalog($1, $2)",
+  const rows = await query(
+    "SELECT ledger.erase_keeping_catalog($1, $2) WHERE (ledger.generation() <> $3) IS NOT TRUE",
     records(steps, ({ log, tombstones, done, hiddenAt = 0 }) => [log, tombstones.length, done, hiddenAt]),
     records(
       steps.flatMap(({ tombstones }) => tombstones),
@@ -50,7 +52,9 @@ export async function erase(query: Query, steps: readonly ErasureStep[]): Promis
         freedBytes,
       ],
     ),
+    generation === undefined ? null : BigInt(generation),
   );
+  if (rows.length === 0) throw failedOver();
 }
 
 /** Returns a function that tells of erasures since its last call. The first call only notes where they stand. */

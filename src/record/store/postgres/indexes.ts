@@ -8,6 +8,7 @@ import { randomUUID } from "node:crypto";
 import type { IndexStore } from "../index-store.ts";
 import { restMs, rowBatches } from "../indexes/row-batches.ts";
 import { array, type Parameter, type Query } from "./connection.ts";
+import { failedOver, inheritanceColumns, inheritanceOf, type InheritanceRow } from "./inheritance.ts";
 import { theRow } from "./presence.ts";
 
 /** Reads of entries share the connections, and the next commit flushes what a statement has written. */
@@ -15,8 +16,11 @@ const perStatement = { stagedBytes: 256 * 1024, droppedRows: 64, readRows: 128 }
 
 const stageSql = "SELECT ledger.stage_index_rows($1, $2, $3, $4, $5, $6)";
 const publishSql = "SELECT ledger.publish_index($1, $2, $3, $4)";
-const dropSql = "SELECT ledger.drop_index_rows($1, $2, $3)";
-const stateSql = "SELECT version, manifest FROM ledger.index_state WHERE name = $1";
+const dropSql = `SELECT ledger.drop_index_rows($1, $2, $3)
+  WHERE NOT EXISTS (SELECT FROM ledger.index_state WHERE name = $1 AND version > $4)`;
+/** Far more than other servers publish during a drop, and far less than a promotion adds. */
+const laterVersionsMax = 1_000_000;
+const stateSql = `SELECT version, manifest, ${inheritanceColumns} FROM ledger.index_state WHERE name = $1`;
 const olderServerSql =
   "SELECT EXISTS (SELECT FROM ledger.server WHERE description::json -> 'readsPatches' IS NULL)";
 const rowsSql = "SELECT * FROM ledger.index_rows($1, $2, $3)";
@@ -27,8 +31,10 @@ export function postgresIndexes(query: Query): IndexStore {
     theRow(await query<[boolean]>(sql, ...values))[0];
   return {
     async state(index) {
-      const [version = 0n, manifest = []] = (await query<[bigint, Buffer]>(stateSql, index))[0] ?? [];
-      return { version: Number(version), manifest: new Uint8Array(manifest) };
+      const [row] = await query<[bigint, Buffer, ...InheritanceRow]>(stateSql, index);
+      if (row === undefined) return { version: 0, manifest: new Uint8Array(0) };
+      const [version, manifest, ...orders] = row;
+      return { version: Number(version), manifest: new Uint8Array(manifest), ...inheritanceOf(orders) };
     },
     async stage(index, version, segment, rows, purpose) {
       const bytesMax = purpose === "patched" ? Infinity : perStatement.stagedBytes;
@@ -42,8 +48,19 @@ export function postgresIndexes(query: Query): IndexStore {
     publish: (index, version, manifest) => ask(publishSql, index, version, manifest, randomUUID()),
     segments: async (index) =>
       (await query<[bigint]>("SELECT ledger.index_segments($1)", index)).map(([segment]) => Number(segment)),
-    async drop(index, segment) {
-      while (await ask(dropSql, index, BigInt(segment), perStatement.droppedRows)) await Bun.sleep(restMs);
+    async drop(index, segment, version) {
+      const versionMax = version === undefined ? null : BigInt(version + laterVersionsMax);
+      for (; ; await Bun.sleep(restMs)) {
+        const [row] = await query<[boolean]>(
+          dropSql,
+          index,
+          BigInt(segment),
+          perStatement.droppedRows,
+          versionMax,
+        );
+        if (row === undefined) throw failedOver();
+        if (!row[0]) return;
+      }
     },
     async read(index, rows) {
       const found = rows.map((): Uint8Array | undefined => undefined);

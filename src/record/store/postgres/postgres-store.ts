@@ -15,6 +15,7 @@ import {
   DatabaseError,
   type OpenStore,
   type OtherWriters,
+  type ScrubPasses,
   StoreError,
   type StoreNews,
   type WholeStore,
@@ -32,12 +33,14 @@ import type { PostgresAddress } from "./endpoints.ts";
 import { compact, erase, erasureNews, olderServers, remnants, wipe } from "./erasure.ts";
 import { Hints } from "./hints.ts";
 import { postgresIndexes } from "./indexes.ts";
+import { failedOver } from "./inheritance.ts";
 import { PostgresJournal } from "./journal.ts";
 import { beginCopy, beginGeneration, keyList, markMoved } from "./offline-changes.ts";
 import { copyingText, Presence, type PresenceParts, theRow } from "./presence.ts";
 import { promisesOf, readDurability } from "./primary.ts";
 import { postgresReads } from "./reads.ts";
 import { migrate } from "./schema.ts";
+import { postgresScrubPasses } from "./scrub-passes.ts";
 import { turnsOf } from "./turns.ts";
 
 const beatMs = 1000;
@@ -88,6 +91,7 @@ export class Postgres implements OtherWriters {
   );
   readonly indexes: IndexStore = postgresIndexes(this.#lane("read"));
   readonly catalog: CatalogStore = postgresCatalog(this.#lane("read"));
+  readonly scrubPasses: ScrubPasses = postgresScrubPasses(this.#lane("read"));
   readonly takeTurn: OtherWriters["takeTurn"];
   readonly passTurn: OtherWriters["passTurn"];
   readonly #options: PostgresOptions & Required<Omit<PostgresOptions, "deadlines">>;
@@ -163,8 +167,8 @@ export class Postgres implements OtherWriters {
     const { primary } = this.#presence;
     return async () => {
       if (this.durability.copies > 1) await this.#confirm(undefined);
-      if (this.#presence.primary?.timeline !== primary?.timeline)
-        throw new DatabaseError("closed", "the database has failed over");
+      const now = this.#presence.primary;
+      if (now?.timeline !== primary?.timeline || now?.system !== primary?.system) throw failedOver();
     };
   }
 
@@ -229,7 +233,7 @@ export class Postgres implements OtherWriters {
       commit: (commit) => this.#commit(database, commit),
       discard: (log, after) => this.#discard(database, log, after),
       erase: async (steps) => {
-        await erase(database.commit, steps);
+        await erase(database.commit, steps, presence.generation);
         this.#hints.erased();
         await this.#lookForErasures();
       },

@@ -52,6 +52,11 @@ export class Presence {
     this.#parts = parts;
   }
 
+  /** The signing generation that it has seen last. */
+  get generation(): number {
+    return this.#generation;
+  }
+
   /** Throws StoreError. */
   newLog(): number {
     if (this.#nextLog >= this.#logsEnd) throw new StoreError("closed", "the database does not answer");
@@ -73,7 +78,9 @@ export class Presence {
       );
     const refusal = await this.whyReplaced(query);
     if (refusal !== undefined) throw new Error(refusal);
-    const doubts = primary.timeline > (this.primary ?? primary).timeline && this.durability.copies === 1;
+    const former = this.primary ?? primary;
+    const isPromoted = primary.system === former.system && primary.timeline > former.timeline;
+    const doubts = isPromoted && this.durability.copies === 1;
     const known = [processId, this.acknowledged, this.#generation, primary.timeline, doubts];
     const [hasLost] = theRow(await query<[boolean]>("SELECT ledger.arrive($1, $2, $3, $4, $5)", ...known));
     if (hasLost) {

@@ -18,7 +18,9 @@ export interface Promises {
 
 export interface Primary extends Promises {
   readonly endpoint: Endpoint;
-  /** Grows with each promotion; 0 if the server does not tell. */
+  /** The system identifier, which standbys share with their primary, and which `pg_upgrade` changes. Empty if the server does not tell. */
+  readonly system: string;
+  /** Grows with each promotion within one system; 0 if the server does not tell. */
   readonly timeline: number;
   /** How many statements of this process it had been busy with for a second or more when it was asked. */
   readonly slowStatements: number;
@@ -90,7 +92,9 @@ export class PrimaryFinder {
   readonly #backends: Backends;
   readonly #asked = new Map<Endpoint, Promise<void>>();
   readonly #answers = new Map<Endpoint, Primary | string>();
-  #timeline = 0;
+  /** The highest that was seen in each system. */
+  readonly #timelines = new Map<string, number>();
+  #system: string | undefined;
 
   constructor(endpoints: readonly Endpoint[], backends: Backends) {
     this.#endpoints = endpoints;
@@ -106,6 +110,11 @@ export class PrimaryFinder {
     return said.length === this.#endpoints.length ? said.join(". ") : undefined;
   }
 
+  /** Takes a primary that has turned out to hold the ledger. Its system goes before others from now on. */
+  accept({ system }: Primary): void {
+    this.#system = system;
+  }
+
   /** Resolves soon, with the primary if there is one. */
   async look(): Promise<Primary | undefined> {
     for (const endpoint of this.#endpoints) {
@@ -117,15 +126,18 @@ export class PrimaryFinder {
       this.#asked.set(endpoint, asking);
     }
     await Promise.race([Promise.all(this.#asked.values()), Bun.sleep(othersMs)]);
-    let newest: Primary | undefined;
+    const found: Primary[] = [];
     for (const endpoint of this.#endpoints) {
       const answer = this.#answers.get(endpoint);
       if (typeof answer !== "object") continue;
       this.#answers.delete(endpoint);
-      if (answer.timeline < this.#timeline) this.#answers.set(endpoint, superseded);
-      else if (answer.timeline > (newest?.timeline ?? -1)) newest = answer;
+      if (answer.timeline < (this.#timelines.get(answer.system) ?? 0))
+        this.#answers.set(endpoint, superseded);
+      else found.push(answer);
     }
-    this.#timeline = newest?.timeline ?? this.#timeline;
+    found.sort((a, b) => b.timeline - a.timeline);
+    const newest = found.find(({ system }) => system === this.#system) ?? found[0];
+    if (newest !== undefined) this.#timelines.set(newest.system, newest.timeline);
     return newest;
   }
 }
@@ -194,22 +206,25 @@ async function askOnce(
     const promises = await promisesOf(connection.query, endpoint);
     const needsSettings = (await connection.query(otherSettingsSql)).length > 0;
     if (typeof promises === "string") return [promises, needsSettings];
-    const timeline = await timelineOf(connection.query);
+    const system = (await textIfKnown(connection.query, systemSql)) ?? "";
+    const timeline = Number.parseInt((await textIfKnown(connection.query, timelineSql)) ?? "0", 16);
     const slowStatements = await backends.countSlow(connection.query);
-    return [{ ...promises, endpoint, timeline, slowStatements }, needsSettings];
+    return [{ ...promises, endpoint, system, timeline, slowStatements }, needsSettings];
   } finally {
     clearTimeout(late);
     connection?.close();
   }
 }
 
-async function timelineOf(query: Query): Promise<number> {
+const systemSql = "SELECT system_identifier::text FROM pg_control_system()";
+const timelineSql = "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)";
+
+async function textIfKnown(query: Query, sql: string): Promise<string | undefined> {
   try {
-    const [row] = await query<[string]>("SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)");
-    return Number.parseInt(row?.[0] ?? "0", 16);
+    return (await query<[string]>(sql))[0]?.[0];
   } catch (error) {
     // Servers with a storage of their own may have no such files: not supported, not defined, not allowed.
-    if (/^(?:0A|42|55)/.test(sqlState(error) ?? "")) return 0;
+    if (/^(?:0A|42|55)/.test(sqlState(error) ?? "")) return undefined;
     throw error;
   }
 }

@@ -17,6 +17,8 @@ import indexes from "./migrations/0009-indexes.sql" with { type: "text" };
 import replicaIdentity from "./migrations/0010-replica-identity.sql" with { type: "text" };
 import catalog from "./migrations/0011-catalog.sql" with { type: "text" };
 import catalogFlags from "./migrations/0012-catalog-flags.sql" with { type: "text" };
+import promotions from "./migrations/0013-promotions.sql" with { type: "text" };
+import scrub from "./migrations/0014-scrub.sql" with { type: "text" };
 
 export const steps: readonly string[] = [
   tables,
@@ -31,6 +33,8 @@ export const steps: readonly string[] = [
   replicaIdentity,
   catalog,
   catalogFlags,
+  promotions,
+  scrub,
 ];
 
 /** "CLgr". */

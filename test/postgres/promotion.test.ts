@@ -1,0 +1,168 @@
+/**
+ * The search index and the catalog after the promotion of an asynchronous standby, and servers after `pg_upgrade`.
+ *
+ * @module
+ */
+
+import { describe, expect, test } from "bun:test";
+import { createLedgerClient, type LedgerClient } from "../../src/client/index.ts";
+import { erase } from "../../src/record/store/postgres/erasure.ts";
+import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { lacksPostgres, type PostgresServer, startPostgres } from "../support/postgres-server.ts";
+import { type ServerProcess, startServerProcess } from "../support/server-process.ts";
+import { until } from "../support/until.ts";
+import { openAt } from "./with-postgres.ts";
+
+interface Pair extends AsyncDisposable {
+  readonly primary: PostgresServer;
+  readonly standby: PostgresServer;
+  /** Names both hosts. */
+  readonly url: string;
+}
+
+const keptRowsSql = `SELECT 'catalog', xmin::text FROM ledger.catalog_row WHERE id = 'chats/quiet'::bytea
+  UNION ALL SELECT 'index', min(xmin::text::bigint)::text FROM ledger.index_row`;
+
+async function startPair(): Promise<Pair> {
+  await using stack = new AsyncDisposableStack();
+  const primary = stack.use(await startPostgres());
+  const database = await primary.newDatabase();
+  const standby = stack.use(await startPostgres({ standbyOf: primary.port }));
+  const held = stack.move();
+  const url = database.replace("@", `@127.0.0.1:${standby.port},`);
+  return { primary, standby, url, [Symbol.asyncDispose]: () => held.disposeAsync() };
+}
+
+async function untilReplicated({ primary, standby }: Pair): Promise<void> {
+  // A commit that waits for the disk takes the earlier ones along.
+  await primary.sql("CREATE TABLE flushed (); DROP TABLE flushed");
+  const [[written] = []] = await primary.sql("SELECT pg_current_wal_flush_lsn()::text");
+  const hasAllSql = `SELECT 1 WHERE pg_last_wal_replay_lsn() >= '${String(written)}'`;
+  await until("the standby has all", async () => (await standby.sql(hasAllSql)).length > 0);
+}
+
+async function say(client: LedgerClient, name: string, content: string): Promise<void> {
+  await client.append(`chats/${name}`, "message", JSON.stringify({ role: "user", content }));
+}
+
+async function untilDerived({ url }: ServerProcess): Promise<void> {
+  await until("nothing lags", async () => {
+    const metrics = await (await fetch(`${url}/metrics`)).text();
+    return /catalog_lag 0$/m.test(metrics) && /search_index_lag_entries 0$/m.test(metrics);
+  });
+}
+
+async function answersOf(client: LedgerClient): Promise<{ listed: string[]; found: string[] }> {
+  const { conversations } = await client.conversations({ byId: true });
+  const { hits } = await client.search("wombat");
+  return {
+    listed: conversations.map(({ id, turns }) => `${id} ${turns}`),
+    found: hits.map(({ context }) => context).toSorted(),
+  };
+}
+
+describe.skipIf(lacksPostgres)("a promotion (needs postgresql)", () => {
+  test.each([
+    { loses: false, options: "" },
+    { loses: true, options: "?prepare=false" },
+  ])("keeps the index and the catalog, which agree with the entries: %j", async ({ loses, options }) => {
+    using folder = temporaryDirectory();
+    await using pair = await startPair();
+    const { primary, standby, url } = pair;
+    await using server = await startServerProcess({
+      flags: ["--store", url + options, "--key-file", `${folder.path}/key`],
+    });
+    const client = createLedgerClient({ url: server.url });
+    for (const name of ["quiet", "running"]) await say(client, name, "a wombat");
+    await untilDerived(server);
+    const rowsBefore = await primary.sql(keptRowsSql, url);
+    await untilReplicated(pair);
+    if (loses) {
+      await standby.stop();
+      for (const name of ["running", "lost"]) await say(client, name, "a lost wombat");
+      await untilDerived(server);
+      expect((await answersOf(client)).found).toHaveLength(4);
+    }
+
+    await primary.stop(loses ? "immediate" : "fast");
+    if (loses) await standby.start();
+    await standby.promote();
+    await until("a generation begins", () => server.stderr().includes("a new signing generation"));
+    expect(await answersOf(client)).toEqual({
+      listed: ["chats/quiet 1", "chats/running 1"],
+      found: ["chats/quiet", "chats/running"],
+    });
+    await say(client, "running", "no such animal");
+    await say(client, "new", "a wombat");
+    await untilDerived(server);
+    expect(await answersOf(client)).toEqual({
+      listed: ["chats/new 1", "chats/quiet 1", "chats/running 2"],
+      found: ["chats/new", "chats/quiet", "chats/running"],
+    });
+    expect(await standby.sql(keptRowsSql, url)).toEqual(rowsBefore);
+    expect(server.stderr()).not.toContain("built again");
+  });
+
+  test("refuses writes that were planned before it, and hands on nothing that was written after it", async () => {
+    await using pair = await startPair();
+    const { primary, standby, url } = pair;
+    const manifest = Uint8Array.of(1);
+    {
+      await using before = await openAt(url);
+      await before.postgres.catalog.write({ version: 0, manifest });
+      for (const index of ["search", "pooled"]) await before.postgres.indexes.publish(index, 0, manifest);
+    }
+    await untilReplicated(pair);
+    await primary.stop("fast");
+    await standby.promote();
+    await standby.sql("SELECT ledger.publish_index('pooled', 1, 'late', 'late')", url);
+
+    await using after = await openAt(url);
+    const { catalog, indexes } = after.postgres;
+    const heirOrderId = (await after.store.order()).id.toHex();
+    const writes = [catalog.write({ version: 1, manifest }), indexes.publish("search", 1, manifest)];
+    expect(await Promise.all(writes)).toEqual([false, false]);
+    const removals = [indexes.drop("search", 1, 2), erase(after.postgres.execute, [], 1)];
+    for (const refusal of await Promise.all(removals.map((removal) => removal.catch(String))))
+      expect(refusal).toContain("the database has failed over");
+    const states = [await catalog.state(), await indexes.state("search"), await indexes.state("pooled")];
+    expect(states.map(({ inheritance }) => inheritance?.heirOrderId)).toEqual([
+      heirOrderId,
+      heirOrderId,
+      undefined,
+    ]);
+    expect(await indexes.publish("search", states[1]?.version ?? 0, manifest)).toBe(true);
+    expect(await indexes.state("search")).not.toHaveProperty("inheritance");
+  });
+
+  test("hands on nothing while a program without its step may be running", async () => {
+    await using pair = await startPair();
+    const { primary, standby, url } = pair;
+    {
+      await using before = await openAt(url);
+      await before.postgres.indexes.publish("search", 0, Uint8Array.of(1));
+      await before.postgres.execute("SELECT ledger.beat('released', '{}', false, 12)");
+    }
+    await untilReplicated(pair);
+    await primary.stop("fast");
+    await standby.promote();
+    await using after = await openAt(url);
+    expect(await after.postgres.indexes.state("search")).not.toHaveProperty("inheritance");
+  });
+
+  test("keeps no server from a database that pg_upgrade has put back on timeline 1", async () => {
+    using folder = temporaryDirectory();
+    await using pair = await startPair();
+    const { primary, standby, url } = pair;
+    await using server = await startServerProcess({
+      flags: ["--store", url, "--key-file", `${folder.path}/key`],
+    });
+    const client = createLedgerClient({ url: server.url });
+    await primary.stop("fast");
+    await standby.promote();
+    await client.append("notes", "note", "before");
+    await standby.upgrade();
+    expect((await client.append("notes", "note", "after")).entry.sequence).toBe(2n);
+    expect(server.stderr()).not.toContain("has lost commits");
+  });
+});
