@@ -65,6 +65,7 @@ import { why } from "./rows/why.ts";
 import { sequential } from "./rows/sequential.ts";
 import { snapshot, snapshotLarge } from "./rows/snapshot.ts";
 import { spanCosts } from "./rows/span-costs.ts";
+import { postgresSpanDisk } from "./rows/span-costs/postgres-disk.ts";
 import { spanRate } from "./rows/span-costs/rate.ts";
 import { upkeep } from "./rows/upkeep.ts";
 import { watch } from "./rows/watch.ts";
@@ -91,6 +92,7 @@ const rows: readonly Row[] = [
   importAgainstOlder,
   spanCosts,
   spanRate,
+  postgresSpanDisk,
   hook,
   dayOne,
   appendConnect,
@@ -137,7 +139,7 @@ rows: ${[...rowNames].join(" ")}
   --out FOLDER       --report and --render: the folder of these files; default docs
   --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/internals/benchmarking.md
   --server COMMAND   starts the server; default dist/converge-ledger, from source: "bun src/main.ts"
-  --older-server FILE  rows live, append-against-older, import-against-older, span-costs, span-rate, conversations-cpu, catalog and everyday: the executable of an earlier release
+  --older-server FILE  rows live, append-against-older, import-against-older, span-costs, span-rate, postgres-span-disk, conversations-cpu, catalog and everyday: the executable of an earlier release
   --dir PATH         where data is written; default the system's directory for temporary files
   --rounds N         repetitions of each pair of measurements; default 3
   --seconds N        length of one measurement; default 2
@@ -145,7 +147,7 @@ rows: ${[...rowNames].join(" ")}
   --cluster-entries N  rows cluster-join and -mend: entries of the context, row cluster-idle: contexts; default 100000
   --postgres-contexts N  row postgres-growth: contexts of the large ledger, 100 entries each; default 100000
   --agent-contexts N  rows of agents' load: contexts; agents-stored has 100 N entries, agents-idle 10 N contexts, search, why and console 10 N entries, conversations-list N conversations, import-against-older N records; default 100000
-  --agent-seconds N  rows of agents' load: length of one turn; rows phoenix-spans and span-rate: long chats of a round; default 10
+  --agent-seconds N  rows of agents' load: length of one turn; rows phoenix-spans, span-rate and postgres-span-disk: long chats of a round; default 10
   --turns N          rows conversations-read and conversations-cpu: turns of the thread; default 1000
   --messages FILE    row agents-disk: recorded messages, one a line, in place of generated ones
   --conversations N  rows live, catalog and phoenix: conversations of the month; default 10000, with --report 100000

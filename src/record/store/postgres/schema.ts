@@ -19,6 +19,7 @@ import catalog from "./migrations/0011-catalog.sql" with { type: "text" };
 import catalogFlags from "./migrations/0012-catalog-flags.sql" with { type: "text" };
 import promotions from "./migrations/0013-promotions.sql" with { type: "text" };
 import scrub from "./migrations/0014-scrub.sql" with { type: "text" };
+import compression from "./migrations/0015-compression.sql" with { type: "text" };
 
 export const steps: readonly string[] = [
   tables,
@@ -35,6 +36,7 @@ export const steps: readonly string[] = [
   catalogFlags,
   promotions,
   scrub,
+  compression,
 ];
 
 /** "CLgr". */
