@@ -49,6 +49,14 @@ test("a trace without a conversation, and a coding agent's chat, are erased with
     expect(await erase(id)).toMatchObject({ code: 0, err });
 });
 
+test("the server's own contexts are no copies of a chat with their name", async () => {
+  await send(url, turnOf({ trace: "marked", conversation: "marked", word: "markedword" }));
+  await erase("otel/shop/marked");
+  expect(await listed("converge-ledger/late")).toHaveLength(1);
+  await client.append("chats/late", "message", JSON.stringify({ role: "user", content: "hello" }));
+  expect(JSON.parse((await erase("chats/late", {}, "--dry-run", "--json")).out)).toMatchObject({ stays: [] });
+});
+
 test("the plan comes first, and nothing is erased without consent", async () => {
   await send(url, turnOf({ trace: "asked 2", conversation: "asked", word: "askedword" }));
   await store(client, "langgraph", "langgraph/asked", "threadword");

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { isOwnContext } from "../../core/own-contexts.ts";
 import { unlessDenied } from "../../readers/members.ts";
 import type { Stay, UsersEntries } from "./parts.ts";
 import type { Erasure } from "./request.ts";
@@ -48,8 +49,9 @@ export class Stays {
     return this.#chosen.has(contextId);
   }
 
+  /** The server's own contexts are never named, although a chat or a user may have one of their names. */
   isSettled(contextId: string): boolean {
-    return this.#settled.has(contextId);
+    return this.#settled.has(contextId) || isOwnContext(contextId);
   }
 
   isCut(kind: StayKind): boolean {
@@ -59,7 +61,7 @@ export class Stays {
   /** A context is named once, and only if it has entries that the caller may read. It may be called during a scan. */
   async add(kind: StayKind, contextId: string, why: string): Promise<void> {
     const { port, notices } = this.#erasure;
-    if (this.#settled.has(contextId) || this.isCut(kind)) return;
+    if (this.isSettled(contextId) || this.isCut(kind)) return;
     if ((await unlessDenied(port.stateOf(contextId)))?.isErased !== false) return;
     const { limit, text } = kinds[kind];
     if (this.#named[kind].length < limit) {
