@@ -31,7 +31,7 @@ describePostgres("compressed entries in PostgreSQL", (database) => {
         readFileSync(join(tables, name)).includes(secret.slice(4, -4)),
       );
     };
-    expect(await isInFiles()).toBe(true);
+    await until("the files have the secret", isInFiles);
     for (const sequence of [1, 2]) await client.erase("c", sequence);
     await using opened = await openAt(url);
     await until("the files are clean", async () => {

@@ -7,9 +7,10 @@
 import { describe, expect, test } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../src/client/index.ts";
 import { erase } from "../../src/record/store/postgres/erasure.ts";
+import { caughtUp } from "../derived/stored-words.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { lacksPostgres, type PostgresServer, startPostgres } from "../support/postgres-server.ts";
-import { type ServerProcess, startServerProcess } from "../support/server-process.ts";
+import { startServerProcess } from "../support/server-process.ts";
 import { until } from "../support/until.ts";
 import { openAt } from "./with-postgres.ts";
 
@@ -45,13 +46,6 @@ async function say(client: LedgerClient, name: string, content: string): Promise
   await client.append(`chats/${name}`, "message", JSON.stringify({ role: "user", content }));
 }
 
-async function untilDerived({ url }: ServerProcess): Promise<void> {
-  await until("nothing lags", async () => {
-    const metrics = await (await fetch(`${url}/metrics`)).text();
-    return /catalog_lag 0$/m.test(metrics) && /search_index_lag_entries 0$/m.test(metrics);
-  });
-}
-
 async function answersOf(client: LedgerClient): Promise<{ listed: string[]; found: string[] }> {
   const { conversations } = await client.conversations({ byId: true });
   const { hits } = await client.search("wombat");
@@ -74,13 +68,14 @@ describe.skipIf(lacksPostgres)("a promotion (needs postgresql)", () => {
     });
     const client = createLedgerClient({ url: server.url });
     for (const name of ["quiet", "running"]) await say(client, name, "a wombat");
-    await untilDerived(server);
+    await caughtUp(server.url, 2);
+    await answersOf(client);
     const rowsBefore = await primary.sql(keptRowsSql, url);
     await untilReplicated(pair);
     if (loses) {
       await standby.stop();
       for (const name of ["running", "lost"]) await say(client, name, "a lost wombat");
-      await untilDerived(server);
+      await caughtUp(server.url, 4);
       expect((await answersOf(client)).found).toHaveLength(4);
     }
 
@@ -94,7 +89,7 @@ describe.skipIf(lacksPostgres)("a promotion (needs postgresql)", () => {
     });
     await say(client, "running", "no such animal");
     await say(client, "new", "a wombat");
-    await untilDerived(server);
+    await caughtUp(server.url, 4);
     expect(await answersOf(client)).toEqual({
       listed: ["chats/new 1", "chats/quiet 1", "chats/running 2"],
       found: ["chats/new", "chats/quiet", "chats/running"],
@@ -158,6 +153,7 @@ describe.skipIf(lacksPostgres)("a promotion (needs postgresql)", () => {
       flags: ["--store", url, "--key-file", `${folder.path}/key`],
     });
     const client = createLedgerClient({ url: server.url });
+    await untilReplicated(pair);
     await primary.stop("fast");
     await standby.promote();
     await client.append("notes", "note", "before");

@@ -167,9 +167,9 @@ export class Scrubber {
   async #storedPass(passes: ScrubPasses, verifiedThrough: string | undefined): Promise<void> {
     if (verifiedThrough === undefined) await this.#untilDone(() => passes.begin());
     if (!(await (verifiedThrough ? this.#walk(verifiedThrough) : this.#pass()))) return;
-    this.#countPass();
     // A restart forgets such damage, so there is no rest while it lasts.
     await this.#untilDone(() => (this.#parts.damage.hasUnmarked ? passes.begin() : passes.end()));
+    this.#countPass();
   }
 
   #countPass(): void {
