@@ -416,8 +416,10 @@ describe("Scrubber with stored passes", () => {
       last: async () => ({ ...stored, beganMsAgo: ago(stored.beganMs), endedMsAgo: ago(stored.endedMs) }),
       begin: async () => void Object.assign(stored, { beganMs: clock.monotonicMs(), verifiedThrough: "" }),
       advance: async (contextId) => void (stored.verifiedThrough = contextId),
-      end: async () =>
-        void Object.assign(stored, { endedMs: clock.monotonicMs(), verifiedThrough: undefined }),
+      async end({ counts }) {
+        Object.assign(stored, { endedMs: clock.monotonicMs(), verifiedThrough: undefined });
+        if (!counts) delete stored.beganMs;
+      },
     };
   }
 
@@ -432,16 +434,29 @@ describe("Scrubber with stored passes", () => {
 
   test("begins a pass once a week, and knows the age of another server's", async () => {
     const world = damageWorld();
-    await fill(world, "a", 3);
+    await fill(world, "a", 30);
     const passes = storedPasses(world);
     expect((await runOnce(world, { passes, others: { doesUpkeep: false } })).entries).toBe(0);
-    expect((await runOnce(world, { passes })).entries).toBe(3);
+    expect((await runOnce(world, { passes })).entries).toBe(30);
     await world.clock.advance(storedPassMsMin - 10_000);
     const resting = await runOnce(world, { passes });
     expect(resting.entries).toBe(0);
     expect(resting.lastPassAgeSeconds).toBeCloseTo(storedPassMsMin / 1000, -2);
     await world.clock.advance(10_000);
-    expect((await runOnce(world, { passes })).entries).toBe(3);
+    expect((await runOnce(world, { passes })).entries).toBe(30);
+  });
+
+  test("after a pass over a new ledger only the same server rests", async () => {
+    const world = damageWorld();
+    await fill(world, "a", 3);
+    const passes = storedPasses(world);
+    const first = scrubberOf(world, { passes });
+    first.start();
+    await pass(world, 1000);
+    await world.clock.advance(3_600_000);
+    await pass(world, 1000);
+    await first.stop();
+    expect([first.reading.passes, (await runOnce(world, { passes })).passes]).toEqual([1, 1]);
   });
 
   test("does not rest with damage that a restart would forget", async () => {

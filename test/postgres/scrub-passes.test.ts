@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { createLedgerClient } from "../../src/client/index.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { scrape } from "../support/scrape.ts";
 import { type ServerProcess, startServerProcess } from "../support/server-process.ts";
@@ -19,7 +20,7 @@ describePostgres("the scrub on PostgreSQL", (database) => {
     expect(await passes.last()).toEqual({ beganMsAgo: someMs, verifiedThrough: "", endedMsAgo: undefined });
     await passes.advance("chats/ü");
     expect((await passes.last()).verifiedThrough).toBe("chats/ü");
-    await passes.end();
+    await passes.end({ counts: true });
     expect(await passes.last()).toEqual({
       beganMsAgo: someMs,
       verifiedThrough: undefined,
@@ -30,6 +31,11 @@ describePostgres("the scrub on PostgreSQL", (database) => {
   test("rests across a restart, unless it is given a rate", async () => {
     using folder = temporaryDirectory();
     const flags = ["--store", await database().newDatabase(), "--key-file", `${folder.path}/key`];
+    {
+      await using filled = await startServerProcess({ flags: [...flags, "--scrub-rate", "0"] });
+      const entries = Array.from({ length: 20 }, () => ({ key: "k", payload: "hello" }));
+      await createLedgerClient({ url: filled.url }).appendBatch("c", entries);
+    }
     const passesAtFirstAge = async (...more: string[]): Promise<number> => {
       await using server: ServerProcess = await startServerProcess({ flags: [...flags, ...more] });
       await until("it knows of a pass", async () =>

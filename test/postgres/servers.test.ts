@@ -231,8 +231,8 @@ describePostgres("servers of one database", (database) => {
     await using first = await start(damaged);
     await first.client.append("c", "k", "1");
     await database().sql("UPDATE ledger.entry SET content_hash = sha256('') WHERE key = 'k'", damaged);
-    await using second = await start(damaged, "--scrub-rate", "1000");
-    await using third = await start(damaged, "--scrub-rate", "1000");
+    await using second = await start(damaged);
+    await using third = await start(damaged);
     first.signal("SIGTERM");
     for (const server of [second, third])
       await until("it knows", async () =>

@@ -68,6 +68,8 @@ const auditRowsPerEntry = 16;
 const passMsMin = 60_000;
 /** A database elsewhere may charge for all that it sends. */
 export const storedPassMsMin = 7 * 24 * 3_600_000;
+/** The first server of a new ledger makes such a pass. It lets only that server rest, so the next one verifies what has come since. */
+const smallPassEntriesMax = 16;
 /** The place of a pass is stored at most so often. */
 const advanceMsMin = 10_000;
 /** How long to wait for a storage that does not answer, and after a mistake of this program. */
@@ -82,6 +84,7 @@ export class Scrubber {
   #passes = 0;
   #passEndMs: number | undefined;
   #advancedMs = -Infinity;
+  #smallPassMs = -Infinity;
 
   constructor(parts: ScrubberParts) {
     this.#parts = parts;
@@ -156,19 +159,27 @@ export class Scrubber {
     while (!this.#isStopped) {
       const last = await this.#untilDone(() => passes.last());
       if (last?.endedMsAgo !== undefined) this.#passEndMs = clock.monotonicMs() - last.endedMsAgo;
-      const isDue =
-        last && (last.verifiedThrough !== undefined || (last.beganMsAgo ?? Infinity) >= storedPassMsMin);
-      if (isDue && others?.doesUpkeep !== false) await this.#storedPass(passes, last.verifiedThrough);
+      const beganMsAgo = last?.beganMsAgo ?? clock.monotonicMs() - this.#smallPassMs;
+      const isDue = last && (last.verifiedThrough !== undefined || beganMsAgo >= storedPassMsMin);
+      if (isDue && others?.doesUpkeep === false) {
+        await this.#awaitUpkeep(passMsMin);
+        continue;
+      }
+      if (isDue) await this.#storedPass(passes, last.verifiedThrough);
       await this.#pace.settle();
       await this.#pace.wait(passMsMin);
     }
   }
 
   async #storedPass(passes: ScrubPasses, verifiedThrough: string | undefined): Promise<void> {
+    const { clock, damage } = this.#parts;
+    const entriesBefore = this.#entries;
     if (verifiedThrough === undefined) await this.#untilDone(() => passes.begin());
     if (!(await (verifiedThrough ? this.#walk(verifiedThrough) : this.#pass()))) return;
-    // A restart forgets such damage, so there is no rest while it lasts.
-    await this.#untilDone(() => (this.#parts.damage.hasUnmarked ? passes.begin() : passes.end()));
+    const isSmall = !verifiedThrough && this.#entries - entriesBefore <= smallPassEntriesMax;
+    if (isSmall) this.#smallPassMs = clock.monotonicMs();
+    // A restart forgets unmarked damage, so there is no rest while it lasts.
+    await this.#untilDone(() => (damage.hasUnmarked ? passes.begin() : passes.end({ counts: !isSmall })));
     this.#countPass();
   }
 
@@ -289,8 +300,10 @@ export class Scrubber {
     }
   }
 
-  async #awaitUpkeep(): Promise<void> {
-    while (this.#parts.others?.doesUpkeep === false && !this.#isStopped) await this.#pace.wait(retryMs);
+  async #awaitUpkeep(msMax = Infinity): Promise<void> {
+    const { others } = this.#parts;
+    for (let ms = 0; ms < msMax && others?.doesUpkeep === false && !this.#isStopped; ms += retryMs)
+      await this.#pace.wait(retryMs);
   }
 
   /**

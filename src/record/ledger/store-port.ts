@@ -475,7 +475,7 @@ export interface OtherWriters {
 }
 
 export interface LastScrubPass {
-  /** Undefined if no pass has begun. */
+  /** Undefined if no pass that counts has begun. */
   readonly beganMsAgo: number | undefined;
   /** Set while the pass is unfinished: the id of the last context that is done, and empty before the first. */
   readonly verifiedThrough: string | undefined;
@@ -488,7 +488,8 @@ export interface ScrubPasses {
   last(): Promise<LastScrubPass>;
   begin(): Promise<void>;
   advance(contextId: string): Promise<void>;
-  end(): Promise<void>;
+  /** Unless the pass `counts`, its beginning is forgotten. */
+  end(pass: { readonly counts: boolean }): Promise<void>;
 }
 
 /** What a ledger learns of {@link OtherWriters}. Promises reject with StoreError. */

@@ -31,6 +31,7 @@ export function postgresScrubPasses(query: Query): ScrubPasses {
     },
     begin: () => update("began_at = now(), verified_through = ''"),
     advance: (contextId) => update("verified_through = $1", encodeUtf8(contextId)),
-    end: () => update("verified_through = NULL, ended_at = now()"),
+    end: ({ counts }) =>
+      update(`verified_through = NULL, ended_at = now()${counts ? "" : ", began_at = NULL"}`),
   };
 }
