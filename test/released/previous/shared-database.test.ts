@@ -1,6 +1,7 @@
 // A rolling upgrade on PostgreSQL and its way back: servers of the previous release and of this checkout share a database.
 import { describe, expect, test } from "bun:test";
 import { type Release, stop } from "../../../scripts/record-release/release.ts";
+import { createLedgerClient } from "../../../src/client/index.ts";
 import { listed, type NodeProcess, say, startAlone } from "../../cluster/catalog/node-processes.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
@@ -54,6 +55,29 @@ describe.skipIf(lacksPrevious)(`${previous.version} beside this checkout ${needs
         for (const server of [old, upgraded, downgraded])
           expect(server.stderr()).not.toContain('"level":"error"');
         for (const release of [previous, current]) await release.run(["verify", ...store]);
+      },
+      6 * patienceMs,
+    );
+
+    test(
+      "each refuses to store again what the other has erased",
+      async () => {
+        using folder = temporaryDirectory();
+        const keyFile = ["--key-file", `${folder.path}/node.key`];
+        const flags = ["--store", await postgres().newDatabase(), ...keyFile];
+        await previous.run(["keygen", ...keyFile]);
+        await using old = await startAlone({ executable: previous.executable, flags });
+        await using upgraded = await startAlone({ executable: current.executable, flags });
+        for (const [contextId, erasing, retrying] of [
+          ["a", old, upgraded],
+          ["b", upgraded, old],
+        ] as const) {
+          const append = ({ url }: NodeProcess) =>
+            createLedgerClient({ url }).append(contextId, "k", "secret", { idempotencyKey: "once" });
+          await append(erasing);
+          await createLedgerClient({ url: erasing.url }).erase(contextId, 1);
+          expect((await append(retrying)).entry?.sequence).toBe(1n);
+        }
       },
       6 * patienceMs,
     );

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { decodeUtf8, encodeUtf8 } from "../../../core/utf8.ts";
+import { decodeUtf8 } from "../../../core/utf8.ts";
 import { type Compacted, DatabaseError, type ErasureStep, type StoreNews } from "../../ledger/store-port.ts";
 import { singleFlight } from "../../../system/tasks/serial.ts";
 import { type Query, records } from "./connection.ts";
@@ -48,13 +48,18 @@ export async function erase(query: Query, steps: readonly ErasureStep[], generat
         sequence,
         contentHash,
         wire,
-        id === undefined ? undefined : encodeUtf8(id),
+        id === undefined ? undefined : shortId(id),
         freedBytes,
       ],
     ),
     generation === undefined ? null : BigInt(generation),
   );
   if (rows.length === 0) throw failedOver();
+}
+
+/** Returns the `id` of a tombstone's row. With its length byte it takes 16 bytes, so PostgreSQL adds no padding in the index. */
+function shortId(erasedId: string): Uint8Array {
+  return Uint8Array.fromHex(erasedId).subarray(0, 15);
 }
 
 /** Returns a function that tells of erasures since its last call. The first call only notes where they stand. */

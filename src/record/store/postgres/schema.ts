@@ -20,6 +20,7 @@ import catalogFlags from "./migrations/0012-catalog-flags.sql" with { type: "tex
 import promotions from "./migrations/0013-promotions.sql" with { type: "text" };
 import scrub from "./migrations/0014-scrub.sql" with { type: "text" };
 import compression from "./migrations/0015-compression.sql" with { type: "text" };
+import tombstones from "./migrations/0016-tombstones.sql" with { type: "text" };
 
 export const steps: readonly string[] = [
   tables,
@@ -37,6 +38,7 @@ export const steps: readonly string[] = [
   promotions,
   scrub,
   compression,
+  tombstones,
 ];
 
 /** "CLgr". */
