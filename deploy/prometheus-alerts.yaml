@@ -100,6 +100,40 @@ groups:
           summary: "The write-ahead log of {{ $labels.instance }} has {{ $value | humanize1024 }}B"
           description: "Another program, such as sqlite3, keeps ledger.db open."
 
+      - alert: LedgerCatalogBehind
+        # Each new entry adds at most 1 to the lag, so a greater lag has work that is over 15 minutes old, at any load.
+        # The rows of an earlier version answer while they are replaced.
+        expr: converge_ledger_catalog_lag - converge_ledger_catalog_outdated_rows > clamp_min(delta(converge_ledger_entries[15m]), 1000)
+        for: 30m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The catalog of {{ $labels.instance }} has {{ $value }} contexts and entries to read"
+          description: "Usage, filtered lists and erasures of users wait for it. If converge-ledger status shows no progress or the lag grows, see docs/operations/scaling.md."
+
+      - alert: LedgerCatalogFails
+        expr: converge_ledger_check_status{check=~"catalog-updates|catalog-damage"} == 1
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} cannot keep its catalog: {{ $labels.check }}"
+
+      - alert: LedgerRetentionOverdue
+        # The first round over a million contexts can take four hours. The range bridges restarts and the ends of long rounds.
+        expr: max_over_time(converge_ledger_retention_overdue_seconds[1h]) > 6 * 3600
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.task }} of {{ $labels.instance }} is {{ $value | humanizeDuration }} behind"
+          description: "Data stays longer than it should. If converge-ledger status names no failure, the rounds hang or cannot keep up."
+
+      - alert: LedgerRetentionDelayed
+        expr: converge_ledger_check_status{check=~"retention-.+-delayed"} == 1
+        # Gives the next round time to succeed.
+        for: 2h
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} cannot erase some expired contexts: {{ $labels.check }}"
+          description: "The log line 'retention is delayed in a context' names them and the cause."
+
       - alert: LedgerContextsReadOnly
         expr: converge_ledger_led_contexts_short > 0
         for: 2m

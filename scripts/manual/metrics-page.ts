@@ -32,7 +32,7 @@ const sections: readonly Section[] = [
   },
   {
     heading: "Storage",
-    names: /^(?:contexts$|entries$|bytes$|commit|fsync|queue|wal|erased|merkle|scrub|backup)/,
+    names: /^(?:contexts$|entries$|bytes$|commit|fsync|queue|wal|erased|retention|merkle|scrub|backup)/,
     text: "The stored contexts, entries and bytes are absent while the store does not answer.",
   },
   {
@@ -85,6 +85,7 @@ const notes: Readonly<Record<string, string>> = {
   scrub_last_pass_age_seconds: "Absent before the first pass.",
   backup_taken_timestamp_seconds:
     "Absent before the first [verification](../operations/backup.md#verify-a-backup).",
+  retention_overdue_seconds: "See [Overdue retention](../operations/monitoring.md#overdue-retention).",
   catalog_lag: "See [The catalog](../operations/catalog.md).",
   search_index_lag_entries: "See [The search index](../operations/search-index.md#the-search-index).",
   embedding_index_lag_entries: "See [Embeddings](../operations/search-index.md#embeddings).",

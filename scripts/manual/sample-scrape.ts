@@ -13,6 +13,7 @@ import { catalogLines } from "../../src/server/catalog.ts";
 import { consumerLines } from "../../src/server/consumers.ts";
 import { indexLines } from "../../src/server/derived-indexes.ts";
 import { endpointLines } from "../../src/server/embeddings.ts";
+import { retentionLines } from "../../src/server/erasure.ts";
 import type { Foundation } from "../../src/server/foundation.ts";
 import { postgresFeature } from "../../src/server/on-postgres.ts";
 import { quotaLines } from "../../src/server/tenant-limits.ts";
@@ -61,6 +62,7 @@ function featureLines(): string {
     accessLines(new Map([["TOKEN_MISSING", 1]])),
     consumerLines({ consumers: 1, lags: [["worker", { entries: 1, seconds: 1, isLowerBound: false }]] }),
     backupLines({ takenAtMs: 0, verifiedAtMs: 0 }),
+    retentionLines([["erasing", 0]]),
     indexLines("search", index),
     indexLines("embedding", index),
     catalogLines({ state: "current", lag: 0, percent: 100 }),

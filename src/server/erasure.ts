@@ -11,6 +11,7 @@ import { RuleWarnings } from "../answers/retention/rule-warnings.ts";
 import { startRelisting, startUpkeep } from "../record/erasure/upkeep.ts";
 import { withFeedbackErasure } from "../answers/feedback/eraser.ts";
 import { entryEraser, erasureService } from "../api/rpc/erasure-service.ts";
+import { by, metricLines } from "../system/exposition.ts";
 import { allJobs } from "../system/tasks/background-job.ts";
 import { startConversationRetention } from "./conversation-retention.ts";
 import type { Feature } from "../api/feature.ts";
@@ -29,7 +30,7 @@ export function erasureFeature(
   charges: RecordCharges,
   readers: Omit<ServerPortParts, "eraseEntries" | "notes">,
 ): ErasureFeature {
-  const { config, clock, notices, log, extension, postgres, ledger } = server;
+  const { config, clock, notices, log, extension, postgres, ledger, overdue } = server;
   const local = server.local.erasures;
   const erasures = extension?.erasures ?? local;
   const rules = [
@@ -63,7 +64,7 @@ export function erasureFeature(
         stopTimeoutMs,
         start: async () =>
           allJobs([
-            startUpkeep({ local, peers, rules, clock, notices, log }),
+            startUpkeep({ local, peers, rules, clock, notices, overdue, log }),
             startRelisting({ local, peers, clock }),
             startMarkExpiry({ ledger, erasures, clock, notices }),
             warnings.startCheckingEntries(ledger, clock),
@@ -75,6 +76,7 @@ export function erasureFeature(
           ]),
       },
     ],
+    metrics: () => retentionLines(overdue.seconds()),
     checks: () =>
       reach.details.map((detail, at) => ({
         name: `retention-reach-${at + 1}`,
@@ -89,4 +91,13 @@ export function erasureFeature(
       ...config.retainTraces.map((rule) => ["retain-traces", rule] as const),
     ],
   };
+}
+
+export function retentionLines(overdue: Iterable<readonly [task: string, seconds: number]>): string {
+  return metricLines({
+    retention_overdue_seconds: [
+      "How far a task of retention or erasure is behind its schedule, because its rounds fail, hang or are slow.",
+      by("task", overdue),
+    ],
+  });
 }

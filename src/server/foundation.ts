@@ -9,6 +9,7 @@ import type { Hasher } from "../core/hasher.ts";
 import type { Log } from "../core/log.ts";
 import type { Clock } from "../core/ports.ts";
 import { chooseHasher, type HasherChoice } from "../hash/load-hasher.ts";
+import { OverdueJobs } from "../record/erasure/overdue-jobs.ts";
 import type { ChangeFeed, LedgerApi, StoredKeys } from "../record/ledger/ledger-api.ts";
 import { Ledger } from "../record/ledger/ledger.ts";
 import type { OpenStore } from "../record/ledger/store-port.ts";
@@ -58,6 +59,7 @@ export interface Foundation extends FoundationOptions, ServerLinks {
   readonly hasher: Hasher;
   readonly signer: NodeSigner;
   readonly renewals: Renewals;
+  readonly overdue: OverdueJobs;
   readonly storage: ReplaceableStore;
   readonly readerThread: ReaderThread;
   readonly ledgerParts: ServerInside["ledgerParts"];
@@ -75,13 +77,14 @@ export async function createFoundation(options: FoundationOptions, links: Server
   const { config, log, notices, postgres } = options;
   const { clock } = links;
   const renewals = new Renewals(clock, notices);
+  const overdue = new OverdueJobs(clock);
   const storage = new ReplaceableStore();
   const readerThread = createReaderThread(clock, log);
   const { hasher, nodesHashed } = await chooseHasher();
   const { data: directory, keyFile, logName, nodeName } = config;
   const isShared = postgres !== undefined;
   const signer = new NodeSigner({ directory, keyFile, isShared, logName, nodeName, clock, hasher, notices });
-  const base = { ...options, ...links, renewals, storage, hasher, signer };
+  const base = { ...options, ...links, renewals, overdue, storage, hasher, signer };
   const witnessing: Witnessing | undefined =
     (config.witnessPolicy ?? config.witnessLogs ?? config.timestampUrl) === undefined
       ? undefined

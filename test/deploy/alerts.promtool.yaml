@@ -109,3 +109,52 @@ tests:
           - { labels: '{alertname="LedgerLimitReached", limit="overhead"}', value: 1 }
           - { labels: '{alertname="LedgerRateLimitReached", limit="entries/s"}', value: 1 }
           - { labels: '{alertname="LedgerTokenLimitReached", limit="entries"}', value: 1 }
+
+  - name: a catalog that has stopped or is too slow, and none that keeps up, is upgraded or has little to do
+    interval: 1m
+    input_series:
+      - { series: 'converge_ledger_catalog_lag{instance="stopped"}', values: "5000x120" }
+      - { series: 'converge_ledger_entries{instance="stopped"}', values: "5000x120" }
+      - { series: 'converge_ledger_catalog_outdated_rows{instance="stopped"}', values: "0x120" }
+      - { series: 'converge_ledger_catalog_lag{instance="slow"}', values: "0+20000x120" }
+      - { series: 'converge_ledger_entries{instance="slow"}', values: "0+60000x120" }
+      - { series: 'converge_ledger_catalog_outdated_rows{instance="slow"}', values: "0x120" }
+      - { series: 'converge_ledger_catalog_lag{instance="busy"}', values: "120000x120" }
+      - { series: 'converge_ledger_entries{instance="busy"}', values: "0+60000x120" }
+      - { series: 'converge_ledger_catalog_outdated_rows{instance="busy"}', values: "0x120" }
+      - { series: 'converge_ledger_catalog_lag{instance="upgraded"}', values: "90010-100x120" }
+      - { series: 'converge_ledger_entries{instance="upgraded"}', values: "900000x120" }
+      - { series: 'converge_ledger_catalog_outdated_rows{instance="upgraded"}', values: "90000-100x120" }
+      - { series: 'converge_ledger_catalog_lag{instance="quiet"}', values: "20x120" }
+      - { series: 'converge_ledger_entries{instance="quiet"}', values: "5000x120" }
+      - { series: 'converge_ledger_catalog_outdated_rows{instance="quiet"}', values: "0x120" }
+      - { series: 'converge_ledger_check_status{instance="full", check="catalog-updates"}', values: "1x120" }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertname=~"LedgerCatalog.*", alertstate="firing"})
+        eval_time: 100m
+        exp_samples:
+          - { labels: '{alertname="LedgerCatalogBehind", instance="stopped"}', value: 1 }
+          - { labels: '{alertname="LedgerCatalogBehind", instance="slow"}', value: 1 }
+          - { labels: '{alertname="LedgerCatalogFails", instance="full"}', value: 1 }
+
+  - name: retention that hangs, is restarted late or leaves contexts, and none with rounds of an hour
+    interval: 1m
+    input_series:
+      - { series: 'converge_ledger_retention_overdue_seconds{task="retention-1"}', values: "0+60x420" }
+      - { series: 'converge_ledger_retention_overdue_seconds{task="erasing"}', values: "0+60x390 0+60x30" }
+      - { series: 'converge_ledger_retention_overdue_seconds{task="retention-traces"}', values: "3600x420" }
+      - { series: 'converge_ledger_check_status{check="retention-2-delayed"}', values: "1x420" }
+      - { series: 'converge_ledger_check_status{check="retention-conversations-delayed"}', values: "1x420" }
+      - { series: 'converge_ledger_check_status{check="retention-traces-delayed"}', values: "_x350 1x70" }
+      - { series: 'converge_ledger_check_status{check="retention-reach-1"}', values: "1x420" }
+    promql_expr_test:
+      - expr: count by (alertname, task, check) (ALERTS{alertstate="firing"})
+        eval_time: 7h
+        exp_samples:
+          - { labels: '{alertname="LedgerRetentionOverdue", task="retention-1"}', value: 1 }
+          - { labels: '{alertname="LedgerRetentionOverdue", task="erasing"}', value: 1 }
+          - { labels: '{alertname="LedgerRetentionDelayed", check="retention-2-delayed"}', value: 1 }
+          - {
+              labels: '{alertname="LedgerRetentionDelayed", check="retention-conversations-delayed"}',
+              value: 1,
+            }

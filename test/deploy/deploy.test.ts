@@ -62,7 +62,7 @@ describe("metrics", () => {
     const health = operations.slice(operations.indexOf("## Health"));
     const checks = [...alerts.matchAll(/check=~?"([^"]+)"/g)].flatMap(([, names = ""]) => names.split("|"));
     expect(checks).toContain("signing-key");
-    expect(checks.filter((check) => !health.includes(`]${check}\``))).toEqual([]);
+    expect(checks.filter((check) => !health.includes(`]${check.replace(".+", "RULE")}\``))).toEqual([]);
   });
 });
 

@@ -12,6 +12,7 @@ import { reportingDelays } from "./delayed-contexts.ts";
 import { causeOf } from "./erasures.ts";
 import { relistingMs } from "./hidden-contexts.ts";
 import type { LocalErasures } from "./local-erasures.ts";
+import type { OverdueJobs } from "./overdue-jobs.ts";
 import type { RetentionPeers } from "./retention.ts";
 
 export interface UpkeepParts {
@@ -20,6 +21,7 @@ export interface UpkeepParts {
   readonly rules: readonly RetentionRule[];
   readonly clock: Clock;
   readonly notices: Notices;
+  readonly overdue?: OverdueJobs;
   readonly log: Log;
 }
 
@@ -30,14 +32,15 @@ const failuresBeforeNotice = 3;
 
 /** Starts a job whose lasting failure becomes the notice `name`, which begins with `problem`. */
 export function startUpkeepJob(
-  { clock, notices }: Pick<UpkeepParts, "clock" | "notices">,
+  { clock, notices, overdue }: Pick<UpkeepParts, "clock" | "notices" | "overdue">,
   name: string,
   problem: string,
   run: JobSpec["run"],
 ): BackgroundJob {
   const detail = (error: unknown): string => `${problem}: ${causeOf(error)}`;
   const notice = { notices, name, afterFailures: failuresBeforeNotice, detail };
-  return startJob({ clock, firstDelayMs: restMsMin, run, retry: { backoff, notice } });
+  const measured = overdue?.measured(name, run) ?? run;
+  return startJob({ clock, firstDelayMs: restMsMin, run: measured, retry: { backoff, notice } });
 }
 
 /** A stop interrupts the work between two steps; the next start continues it. */
