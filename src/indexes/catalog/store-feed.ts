@@ -32,13 +32,17 @@ const commitEndMsMax = 1000;
 
 export class StoreFeed implements CatalogFeed {
   readonly #parts: StoreFeedParts;
+  /** The end of the last page. While the stored catalog has this position, the store has not gone back behind it. */
+  #lastPosition: string | undefined;
 
   constructor(parts: StoreFeedParts) {
     this.#parts = parts;
   }
 
   async page(after: string, size?: PageSize): Promise<FeedPage | undefined> {
-    const page = await changesAfter(this.#parts, after, this.#parts.others === undefined ? size : "large");
+    const pageSize = this.#parts.others === undefined ? size : "large";
+    const page = await changesAfter(this.#parts, after, pageSize, after === this.#lastPosition);
+    this.#lastPosition = page?.position;
     if (page === undefined) return undefined;
     const latest = new Map(page.changes.map((change) => [change.contextId, change]));
     await this.#untilVisible([...latest.values()]);
@@ -78,11 +82,12 @@ export async function changesAfter(
   source: IndexSource,
   after: string,
   size: PageSize = "large",
+  isMarkChecked = false,
 ): Promise<StoredChanges | undefined> {
   const { store } = source;
   const order = await store.order();
   const from = placeOf(after, order);
-  if (!(await followsOrder(source, from, order))) return undefined;
+  if (!(isMarkChecked ? fitsOrder(from, order) : await followsOrder(source, from, order))) return undefined;
   if (from.position === order.end) return { changes: [], position: after, behind: 0 };
   const changes: OrderedChange[] = [];
   const contextIds = new Set<string>();

@@ -129,15 +129,15 @@ async function recordedErasures(
   source: IndexSource,
   { entries, logs }: ReadEntries,
 ): Promise<SequenceRange[]> {
-  const ranges: SequenceRange[] = [];
-  if (source.hasRemovals) return ranges;
-  for (const entry of entries) {
+  if (source.hasRemovals) return [];
+  const ranges = await inContextLanes(source, entries.filter(hasErasureKey), async (entry) => {
     const { contextId } = entry;
-    const erasure = hasErasureKey(entry) ? erasureIn(entry) : undefined;
-    if (erasure !== undefined && (await applies(source, contextId, logs.get(contextId) ?? 0, erasure)))
-      ranges.push({ contextId, from: erasure.from, through: erasure.to });
-  }
-  return ranges;
+    const erasure = erasureIn(entry);
+    const isMeant =
+      erasure !== undefined && (await applies(source, contextId, logs.get(contextId) ?? 0, erasure));
+    return isMeant ? [{ contextId, from: erasure.from, through: erasure.to }] : [];
+  });
+  return ranges.flat();
 }
 
 /** Saves the decoding of most entries. The key follows the id, and an id that needs two bytes for its length is not judged. */

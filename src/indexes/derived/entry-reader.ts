@@ -38,7 +38,7 @@ export interface ReadOptions {
 }
 
 /** Reads at once from a database elsewhere. Reads of the file gain nothing from that. */
-const remoteLanes = 16;
+const remoteLanes = 64;
 /** One read of the file takes about 0.2 ms with these. */
 const pageEntriesMax = 64;
 const pageBytesMax = 128 * 1024;

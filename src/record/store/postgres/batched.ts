@@ -1,3 +1,7 @@
+import { array, type Query } from "./connection.ts";
+
+const callsMax = 128;
+
 /**
  * Returns a function that asks one thing, where `run` asks many with one statement: what is asked while one is under way goes into
  * the next, so every answer is from after its question. `run` answers in the order of the questions.
@@ -35,4 +39,23 @@ export function byNumber<Columns extends unknown[]>(
   const answers: (Columns | undefined)[] = [];
   for (const [number, ...columns] of rows) answers[number - 1] = columns;
   return answers;
+}
+
+/**
+ * Batches the calls of a function that takes integers and answers rows. `sql` takes an array for each argument, and puts the number of
+ * its call before each row.
+ */
+export function batchedCalls<Row extends unknown[], Found>(
+  query: Query,
+  sql: string,
+  decode: (row: Row) => Found,
+): (...call: number[]) => Promise<Found[]> {
+  const ask = batched(callsMax, async (calls: readonly (readonly number[])[]) => {
+    const columns = calls[0]?.map((_, at) => array(calls.map((call) => call[at] ?? 0))) ?? [];
+    const answers = calls.map((): Found[] => []);
+    for (const [number, ...row] of await query<[number, ...Row]>(sql, ...columns))
+      answers[number - 1]?.push(decode(row));
+    return answers;
+  });
+  return async (...call) => (await ask(call)) ?? [];
 }

@@ -17,6 +17,7 @@ import {
 } from "../catalog/row-pages.ts";
 import { tallyRows } from "../catalog/row-tally.ts";
 import type { Sql } from "../catalog/sql-text.ts";
+import { batchedCalls } from "./batched.ts";
 import { array, type Parameter, type Query, records } from "./connection.ts";
 import { inheritanceColumns, inheritanceOf, type InheritanceRow } from "./inheritance.ts";
 import { theRow } from "./presence.ts";
@@ -37,15 +38,20 @@ const rowsSql = `SELECT * FROM ledger.catalog_rows(
   ROW($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)::ledger.catalog_query, $13, $14, $15, $16)`;
 const countSql = `SELECT count(*) FROM unnest($1::bigint[]) k,
   LATERAL (SELECT FROM ledger.catalog_row WHERE keys && ARRAY[k] AND id >= $2 AND id < $3 OFFSET 0) r`;
+const marksWithSql = `SELECT a.n::int, m.id, m.first, m.last
+  FROM unnest($1::bigint[], $2::int[]) WITH ORDINALITY a (key, most, n), LATERAL ledger.catalog_marks_with(a.key, a.most) m`;
+
+type MarkRow = [id: Buffer, first: bigint, last: bigint];
 
 /** Its statements wait for no standby. */
 export function postgresCatalog(query: Query, statementRows: StatementRows = usualRows): CatalogStore {
   const ask = async (sql: string, ...values: Parameter[]): Promise<boolean> =>
     theRow(await query<[boolean]>(sql, ...values))[0];
   const marksFrom = async (call: string, ...values: Parameter[]): Promise<StaleMark[]> => {
-    const rows = await query<[Buffer, bigint, bigint]>(`SELECT id, first, last FROM ${call}`, ...values);
-    return rows.map(([id, first, last]) => ({ id: id.toString(), first: Number(first), last: Number(last) }));
+    const rows = await query<MarkRow>(`SELECT id, first, last FROM ${call}`, ...values);
+    return rows.map(toMark);
   };
+  const marksWith = batchedCalls<MarkRow, StaleMark>(query, marksWithSql, toMark);
   return {
     async state() {
       const [version, manifest, isUsable, ...orders] = theRow(
@@ -70,10 +76,14 @@ export function postgresCatalog(query: Query, statementRows: StatementRows = usu
       Number(theRow(await query<[bigint]>(countSql, array(keys), from, to))[0]),
     marks: ({ from, to }, limit) => marksFrom("ledger.catalog_marks($1, $2, $3)", from, to, limit),
     marksOf: (ids) => marksFrom("ledger.catalog_marks_of($1)", idArray(ids)),
-    marksWith: (key, limit) => marksFrom("ledger.catalog_marks_with($1, $2)", BigInt(key), limit),
+    marksWith: (key, limit) => marksWith(key, limit),
     countMarks: async () =>
       Number(theRow(await query<[bigint]>("SELECT count(*) FROM ledger.catalog_mark"))[0]),
   };
+}
+
+function toMark([id, first, last]: MarkRow): StaleMark {
+  return { id: id.toString(), first: Number(first), last: Number(last) };
 }
 
 async function runWithIntegers(query: Query, { text, values }: Sql): Promise<unknown[][]> {

@@ -45,18 +45,19 @@ export class PostgresOrder {
     this.#parts = parts;
   }
 
-  /** Gives positions to the entries of all commits that were visible before the call. */
-  readonly advance: () => Promise<void> = singleFlight(async () => {
-    const { read } = this.#parts;
-    while (!theRow(await read<[boolean]>("SELECT ledger.advance_order($1)", headsPerPass))[0]);
+  /** Gives positions to the entries of all commits that were visible before the call. They may not be durable yet. */
+  readonly advance: () => Promise<CommitOrder> = singleFlight(async () => {
+    for (;;) {
+      const rows = await this.#parts.read<OrderRow>("SELECT * FROM ledger.advanced_order($1)", headsPerPass);
+      if (rows.length > 0) return toOrder(rows);
+    }
   });
 
   /** Resolves with positions that are as durable as an acknowledged commit. */
   readonly order: () => Promise<CommitOrder> = singleFlight(async () => {
-    const { processId, read, write } = this.#parts;
+    const { processId, write } = this.#parts;
     for (;;) {
-      await this.advance();
-      const visible = toOrder(await read<OrderRow>("SELECT * FROM ledger.commit_order"));
+      const visible = await this.advance();
       if (covers(this.#confirmed, visible)) return visible;
       this.#confirmed = toOrder(await write<OrderRow>("SELECT * FROM ledger.confirm_order($1)", processId));
       // A crash of the database in between takes the last passes back.

@@ -159,9 +159,9 @@ export class Postgres implements OtherWriters {
     this.#news = news;
   }
 
-  olderServers(): Promise<readonly string[]> {
-    return olderServers(this.#lane("signal"));
-  }
+  readonly olderServers: OtherWriters["olderServers"] = singleFlight(() =>
+    olderServers(this.#lane("signal")),
+  );
 
   beginReading(): () => Promise<void> {
     const { primary } = this.#presence;

@@ -5,14 +5,14 @@
  */
 
 import { decodeUtf8, encodeUtf8 } from "../../../core/utf8.ts";
-import type { ReadRange, SignedHead, Store, StoredEntry, WholeStore } from "../../ledger/store-port.ts";
-import { toLengths } from "../blank-entries.ts";
+import type { Erased, SignedHead, Store, WholeStore } from "../../ledger/store-port.ts";
 import { idsLookedAtMax, repeatedAmong } from "../facts.ts";
 import { endOfPrefix } from "../end-of-prefix.ts";
 import { headColumns, toContext, toHead } from "../heads/head-columns.ts";
 import { toErased, toPending } from "../sqlite-reader.ts";
-import { batched, byNumber } from "./batched.ts";
+import { batched, batchedCalls, byNumber } from "./batched.ts";
 import { array, type Query, records } from "./connection.ts";
+import { type EntryRow, plain, postgresPages, toEntry } from "./pages.ts";
 
 export type PostgresReads = Omit<
   Store & WholeStore,
@@ -28,7 +28,6 @@ export type PostgresReads = Omit<
   | "lastChanged"
 >;
 
-type EntryRow = [sequence: bigint, contentHash: Buffer, wire: Buffer];
 type SignedRow = [generation: bigint, size: bigint, root: Buffer];
 
 const questionsMax = 1000;
@@ -54,6 +53,17 @@ export function postgresReads(query: Query, erasures: () => number): PostgresRea
       ),
     ),
   );
+  const erased = batched(runsMax, async (asked: readonly (readonly number[])[]) => {
+    const all = toErased(await query(erasedSql, array([...new Set(asked.flat())])));
+    return asked.map((logs) =>
+      logs.flatMap((log) => (all.has(log) ? [[log, all.get(log)] as [number, Erased]] : [])),
+    );
+  });
+  const pending = batchedCalls(query, pendingSql, toPending);
+  const damaged = batchedCalls(query, damagedSql, ([log, sequence]) => ({
+    log: Number(log),
+    sequence: Number(sequence),
+  }));
   const subtreeRoots: Store["subtreeRoots"] = async (...asked) =>
     new Uint8Array((await run(asked))?.[0] ?? []);
   const list: Store["list"] = async ({ prefix, startAfter, limit }) => {
@@ -66,7 +76,7 @@ export function postgresReads(query: Query, erasures: () => number): PostgresRea
   return {
     list,
     subtreeRoots,
-    read: sharedPages(query, erasures),
+    read: postgresPages(query, erasures),
     // One after the other: at once they would take the connections from the calls of clients.
     readTogether: (reads) => Array.fromAsync(reads, (read) => read()),
     contentHashes: (log, first, count) => subtreeRoots(log, 0, first, count),
@@ -109,21 +119,12 @@ export function postgresReads(query: Query, erasures: () => number): PostgresRea
       const rows = await query(unloggedSql, limit, encodeUtf8(after?.contextId ?? ""));
       return rows.map((row) => ({ ...toContext(row), generation: Number(row.at(-1)) }));
     },
-    async damaged(limit) {
-      const rows = await query("SELECT log, sequence FROM ledger.damaged ORDER BY 1, 2 LIMIT $1", limit);
-      return rows.map(([log, sequence]) => ({ log: Number(log), sequence: Number(sequence) }));
-    },
-    async pendingErasures({ log, sequence }, limit) {
-      return (await query("SELECT * FROM ledger.pending_erasures($1, $2, $3)", log, sequence, limit)).map(
-        toPending,
-      );
-    },
+    damaged: (limit) => damaged(limit),
+    pendingErasures: ({ log, sequence }, limit) => pending(log, sequence, limit),
     async inheritedAccess() {
       return Number((await query("SELECT latest FROM ledger.inherited_access"))[0]?.[0] ?? 0);
     },
-    async erased(logs) {
-      return toErased(await query("SELECT log, bytes, hidden_at FROM ledger.erased_of($1)", array(logs)));
-    },
+    erased: async (logs) => new Map(logs.length === 0 ? [] : await erased(logs)),
     async misplacedIds(log) {
       const found: number[] = [];
       for (let after = 0; found.length < misplacedMax; after += idsLookedAtMax) {
@@ -141,6 +142,14 @@ export function postgresReads(query: Query, erasures: () => number): PostgresRea
   };
 }
 
+const erasedSql = "SELECT log, bytes, hidden_at FROM ledger.erased_of($1)";
+const pendingSql = `
+  SELECT a.n::int, p.* FROM unnest($1::bigint[], $2::bigint[], $3::int[]) WITH ORDINALITY a (log, sequence, most, n),
+    LATERAL ledger.pending_erasures(a.log, a.sequence, a.most) p`;
+const damagedSql = `
+  SELECT a.n::int, d.* FROM unnest($1::int[]) WITH ORDINALITY a (most, n),
+    LATERAL (SELECT log, sequence FROM ledger.damaged ORDER BY 1, 2 LIMIT a.most) d`;
+
 const unloggedSql = `
   SELECT id, ${headColumns}, coalesce((SELECT generation FROM ledger.signed WHERE context = c.id), 0)
   FROM ledger.context c WHERE NOT logged AND id > $2 ORDER BY id LIMIT $1`;
@@ -151,42 +160,6 @@ const misplacedSql = `
   SELECT count(*)::int, array_agg(sequence) FILTER (WHERE key <> '' AND substr(wire, 3 + length(id) / 128, length(id)) <> id)
   FROM ledger.entry WHERE log = $1 AND sequence > $2 AND sequence <= $3`;
 
-/** Returns a reader of pages that asks once for all who want the same page at the same time, as the watchers of a context do. */
-function sharedPages(query: Query, erasures: () => number): Store["read"] {
-  const reading = new Map<string, Promise<StoredEntry[]>>();
-  return async (range) => {
-    const name = JSON.stringify([range, erasures()]);
-    const read = async (): Promise<StoredEntry[]> => {
-      if (range.mayWait !== true) return await readPage(query, range).finally(() => reading.delete(name));
-      // A Get joins no query that was sent already: another server may have erased its rows since.
-      await new Promise((resolve) => setImmediate(resolve));
-      reading.delete(name);
-      return await readPage(query, range);
-    };
-    return [...(await reading.getOrInsertComputed(name, read))];
-  };
-}
-
-async function readPage(query: Query, range: ReadRange): Promise<StoredEntry[]> {
-  const { log, key, after, through, newestFirst = false, entriesMax, bytesMax, lengthsOnly = false } = range;
-  const most = Number.MAX_SAFE_INTEGER;
-  const rows = await query<EntryRow>(
-    `SELECT ${lengthsOnly ? "sequence, length(wire)" : "*"} FROM ledger.page($1, $2, $3, $4, $5, $6, $7)`,
-    ...[log, key === undefined ? null : encodeUtf8(key), after, through, newestFirst],
-    ...[Math.min(entriesMax, most), lengthsOnly ? most : Math.max(1, Math.min(bytesMax, most))],
-  );
-  return rows.map(lengthsOnly ? toLengths : toEntry);
-}
-
-function toEntry([sequence, contentHash, wire]: EntryRow): StoredEntry {
-  return { sequence: Number(sequence), contentHash: plain(contentHash), wire: plain(wire) };
-}
-
 function toSigned(contextId: string, [generation, size, root]: SignedRow): SignedHead {
   return { contextId, generation: Number(generation), size: Number(size), root: plain(root) };
-}
-
-/** `slice` of a Buffer does not copy. */
-function plain(bytes: Buffer): Uint8Array {
-  return new Uint8Array(bytes);
 }

@@ -21,6 +21,7 @@ import promotions from "./migrations/0013-promotions.sql" with { type: "text" };
 import scrub from "./migrations/0014-scrub.sql" with { type: "text" };
 import compression from "./migrations/0015-compression.sql" with { type: "text" };
 import tombstones from "./migrations/0016-tombstones.sql" with { type: "text" };
+import advancedOrder from "./migrations/0017-advanced-order.sql" with { type: "text" };
 
 export const steps: readonly string[] = [
   tables,
@@ -39,6 +40,7 @@ export const steps: readonly string[] = [
   scrub,
   compression,
   tombstones,
+  advancedOrder,
 ];
 
 /** "CLgr". */
