@@ -15,9 +15,11 @@ import { entryDamaged } from "../ledger/data-loss.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
 import { type ErasureStep, type PendingErasure, type StoredEntry, StoreError } from "../ledger/store-port.ts";
 import { orAborted } from "../../system/tasks/or-aborted.ts";
+import { inSameTurn } from "../../system/tasks/same-turn.ts";
 import { singleFlight } from "../../system/tasks/serial.ts";
 import type { DerivedData, SequenceRange } from "./derived-data.ts";
 import { inTurns } from "./in-turns.ts";
+import { pendingPages } from "./pending-pages.ts";
 import { applies, RecordChains } from "./record-checks.ts";
 
 type ErasedContext = Pick<ContextState, "id" | "head" | "cuts" | "shared" | "pin">;
@@ -49,8 +51,7 @@ interface Pass {
   holds(): boolean;
 }
 
-/** Records that share a wipe. */
-const pendingPage = 8192;
+const sharedLogsMax = 256;
 /** Records that are carried out at the same time, so that they share their commits. Each holds a page of its context in memory. */
 const smallLanes = 256;
 const largeLanes = 8;
@@ -69,6 +70,15 @@ export class Eraser {
   /** What the next commit writes. */
   readonly #steps: ErasureStep[] = [];
   readonly #commit = singleFlight(() => this.#parts.store.erase(this.#steps.splice(0)));
+  readonly #withOthers = inSameTurn(
+    sharedLogsMax,
+    (logs: readonly number[]) => {
+      const all = this.#carryOut([...new Set(logs)]);
+      // The failure may be that of another log.
+      return logs.map((log) => (logs.length === 1 ? all : all.catch(() => this.carryOut({ log }))));
+    },
+    () => this.#parts.clock.yield(),
+  );
 
   constructor(parts: EraserParts, chains: RecordChains = new RecordChains(parts)) {
     this.#parts = parts;
@@ -79,15 +89,21 @@ export class Eraser {
    * Carries out the committed records of one log, or of all. One that fails does not hold up the others. When `signal` fires, this
    * rejects at once, and unfinished records stay pending.
    */
-  async carryOut(options: CarryOutOptions = {}): Promise<void> {
-    const { log: only, signal = new AbortController().signal, ignoresDamage = false } = options;
+  carryOut({ log, ...options }: CarryOutOptions = {}): Promise<void> {
+    return this.#carryOut(log === undefined ? undefined : [log], options);
+  }
+
+  /** As `carryOut` for one log. The calls of one turn share their commits, the work on indexes and the wipe. */
+  carryOutWithOthers(log: number): Promise<void> {
+    return this.#withOthers(log);
+  }
+
+  async #carryOut(logs: readonly number[] | undefined, options: CarryOutOptions = {}): Promise<void> {
+    const { signal = new AbortController().signal, ignoresDamage = false } = options;
     const { store, contexts, clock } = this.#parts;
     const failures: unknown[] = [];
     const damage: LedgerError[] = [];
-    for (let after = { log: only ?? 0, sequence: 0 }; ;) {
-      const page = (await store.pendingErasures(after, pendingPage)).filter(
-        ({ log }) => log === (only ?? log),
-      );
+    for await (const page of pendingPages(store, logs)) {
       const passes: Pass[] = [];
       using pins = new DisposableStack();
       const large: PendingErasure[] = [];
@@ -113,11 +129,9 @@ export class Eraser {
       signal.throwIfAborted();
       const isForgotten = passes.length > 0 && (await orAborted(this.#forget(passes, failures), signal));
       // A wipe can take minutes; closing the store ends it.
-      if (passes.length + failures.length + damage.length > 0 || only !== undefined)
+      if (passes.length + failures.length + damage.length > 0 || logs !== undefined)
         await orAborted(store.wipe(), signal);
       if (isForgotten) await this.#finish(passes);
-      after = page.at(-1) ?? after;
-      if (page.length < pendingPage) break;
     }
     if (!ignoresDamage) failures.push(...damage);
     if (failures.length > 0) throw failures[0];

@@ -105,7 +105,7 @@ export class LocalErasures implements Erasures {
     for (let tries = 0; tries < 3 && state.head !== undefined && state.head.latest >= sequence; tries += 1) {
       const { cuts } = state;
       const log: number = state.head.log;
-      await this.#eraser.carryOut({ log }).catch(rethrowForClient);
+      await this.#eraser.carryOutWithOthers(log).catch(rethrowForClient);
       await contexts.refresh(state).catch(rethrowForClient);
       const [left] = await store.pendingErasures({ log, sequence: 0 }, 1).catch(rethrowForClient);
       const isLeft = left?.log === log && left.sequence <= sequence;
