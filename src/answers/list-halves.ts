@@ -12,24 +12,36 @@ import {
   ListHalvesResponseSchema,
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { ConversationCall } from "./conversation-call.ts";
+import type { Half } from "./erasure/port.ts";
 import { ScanReader, unansweredGaps } from "./scan-reader.ts";
 import { weightOf } from "../readers/twins/likeness.ts";
-import { tracedCopies } from "../readers/twins/step-pairs.ts";
+import { orderedHalves, tracedCopies } from "../readers/twins/step-pairs.ts";
 
 /** Rejects with LedgerError. */
 export async function listHalves(call: ConversationCall, contextId: string): Promise<ListHalvesResponse> {
   checkContextId(contextId);
   using reader = new ScanReader(call);
   const { halves } = await reader.chatOf(contextId);
-  const storedSteps = halves.find(({ source }) => source !== "otel")?.steps ?? [];
   return create(ListHalvesResponseSchema, {
-    halves: halves.map(({ id, source = "", steps }) => ({
-      id,
-      source,
-      matchingTrace: source === "otel" ? matchingTraceOf(storedSteps, steps) : "",
-    })),
+    halves: withMatchingTraces(halves),
     gaps: unansweredGaps(reader),
   });
+}
+
+/** Returns the same halves for a main context whose namesakes are at hand. */
+export function halvesAmong(namesakes: readonly Row[], id: string): Half[] {
+  const { twins = [] } = namesakes.find((row) => row.id === id) ?? {};
+  const halves = [id, ...twins].flatMap((each) => namesakes.find((row) => row.id === each) ?? []);
+  return halves.length > 1 ? withMatchingTraces(orderedHalves(halves)) : [];
+}
+
+function withMatchingTraces(halves: readonly Row[]): Half[] {
+  const storedSteps = halves.find(({ source }) => source !== "otel")?.steps ?? [];
+  return halves.map(({ id, source = "", steps }) => ({
+    id,
+    source,
+    matchingTrace: source === "otel" ? matchingTraceOf(storedSteps, steps) : "",
+  }));
 }
 
 function matchingTraceOf(stored: Row["steps"], traced: Row["steps"]): string {

@@ -8,6 +8,7 @@ import { RelatedRows } from "../indexes/catalog/related-rows.ts";
 import type { Row } from "../readers/rows/row.ts";
 import { silentNodesGap } from "../core/parsed-sentences.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
+import type { ScanCall } from "./scan/scan.ts";
 import type { ScanSlot } from "./scan/scan-pool.ts";
 import type { ConversationCall } from "./conversation-call.ts";
 import { LedgerPort, type ReadingCall } from "../readers/ledger-port.ts";
@@ -29,7 +30,14 @@ export class ScanReader extends LedgerPort {
   readonly #related: RelatedRows;
 
   /** Throws UNAVAILABLE if the caller has no room. */
-  constructor({ pool, ledger, catalog, readers, holder, signal }: ConversationCall) {
+  constructor({
+    pool,
+    ledger,
+    catalog,
+    readers,
+    holder,
+    signal,
+  }: ScanCall & Pick<ConversationCall, "readers">) {
     const slot = pool.open(holder, signal);
     const onUnanswered = (nodes: readonly string[]): void =>
       nodes.forEach((node) => this.unanswered.add(node));

@@ -59,6 +59,8 @@ export interface ContextReadOptions extends Partial<ReadLimits>, ValueOptions {
   readonly isUnchanged?: (contextId: string) => boolean;
   /** Spares reads without `progress` the decoding of a trace. It must have exactly the entries that the port gives. */
   readonly keptTrace?: ((contextId: string) => Promise<KeptTrace | undefined>) | undefined;
+  /** Is told all contexts that will probably be read next, also those that `keptTrace` has. */
+  readonly expect?: ((contextIds: readonly string[]) => void) | undefined;
   /** What other reads have used of the limits. */
   readonly used?: ReadLimits;
   /** The last part of a traced conversation's id. Its spans stay its own, even below a turn of another conversation. */
@@ -144,6 +146,7 @@ export class ContextReads implements ConversationPort {
   }
 
   expect(contextIds: readonly string[]): void {
+    this.#options.expect?.(contextIds);
     // Traces that others have read may need no entries.
     if (this.#options.progress === undefined) return;
     this.#port.expect?.(contextIds.filter((contextId) => !this.#progress.traces.has(contextId)));
@@ -314,10 +317,10 @@ export function readTrace(port: ConversationPort, contextId: string): Promise<Re
 export function outlinePort(
   port: ConversationPort,
   apart?: string,
-  { pause, hold, wholeBytes, keptTrace }: ContextReadOptions = {},
+  { pause, hold, wholeBytes, keptTrace, expect }: ContextReadOptions = {},
 ): ConversationPort {
   return new ContextReads(port, "", {
-    ...defined({ pause, hold, wholeBytes, keptTrace }),
+    ...defined({ pause, hold, wholeBytes, keptTrace, expect }),
     isOutline: true,
     apart,
     entries: Infinity,

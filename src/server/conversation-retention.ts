@@ -38,6 +38,8 @@ interface RoundJob {
 }
 
 const backoff = { firstMs: restMsMin, maxMs: 60_000 };
+/** On PostgreSQL each look at the load is a statement. */
+const observeEveryMs = 50;
 
 /** All rules of a setting share one job, because the halves of a chat, or the services in a trace, may have different rules. */
 export function startConversationRetention(
@@ -135,12 +137,16 @@ function retentionParts(
 function givingWay({ clock, storage }: Foundation, signal: AbortSignal): () => Promise<void> {
   const pace = new Pace({ clock, cpuMs, cores: availableParallelism() });
   let beganMs = clock.monotonicMs();
+  let observedMs = -Infinity;
   return async () => {
     pace.worked(beganMs, 0, 0);
     await clock.yield();
     for (;;) {
       signal.throwIfAborted();
-      pace.observe((await storage.store.order()).end);
+      if (clock.monotonicMs() - observedMs >= observeEveryMs) {
+        pace.observe((await storage.store.order()).end);
+        observedMs = clock.monotonicMs();
+      }
       if (pace.restMs === 0) break;
       await delayUnlessAborted(clock, Math.min(restMsMin, pace.restMs), signal);
     }

@@ -24,9 +24,9 @@ import { hasUnplannedEntries } from "./unplanned-entries.ts";
 const roundsMax = 6;
 /** From this round on, a part that has grown since its plan is erased up to its head. */
 const firstForcedRound = 2;
-/** At most so many are erased at once: chats, contexts of each, and ranges of one context. */
+/** At most so many are erased at once: chats, contexts of all these together, and ranges of one context. */
 const chatsMax = 16;
-const batchMax = 16;
+const contextsMax = 256;
 const rangesMax = 256;
 
 type Erased = AsyncGenerator<ContextErasure, void>;
@@ -125,7 +125,11 @@ export async function* carryOutParts(
 
 /** Erases the lists side by side, each in its order. Nothing runs while the consumer has a result. */
 async function* eraseParts(erasure: Erasure, lists: readonly (readonly Part[])[], isForced: boolean): Erased {
-  for (let running = lists.map((parts) => stepsOf(erasure, parts, isForced)); running.length > 0;) {
+  const batchMax = Math.floor(contextsMax / Math.min(chatsMax, lists.length));
+  for (
+    let running = lists.map((parts) => stepsOf(erasure, batchesOf(parts, batchMax), isForced));
+    running.length > 0;
+  ) {
     const steps = await inLanes(running, chatsMax, (each) => each.next());
     yield* steps.flatMap(({ value }) => value ?? []);
     running = running.filter((_, at) => steps[at]?.done === false);
@@ -135,17 +139,17 @@ async function* eraseParts(erasure: Erasure, lists: readonly (readonly Part[])[]
 /** Unless forced, it stops before a part that has changed since the plan: a trace may be shared by now, and a pointer may be new. */
 async function* stepsOf(
   erasure: Erasure,
-  parts: readonly Part[],
+  batches: readonly (readonly Part[])[],
   isForced: boolean,
 ): AsyncGenerator<ContextErasure[], undefined> {
   const hasChanged = async ({ contextId, size }: Part): Promise<boolean> =>
     size !== undefined && (await erasure.port.stateOf(contextId))?.size !== size;
-  for (const batch of batchesOf(parts)) {
+  for (const batch of batches) {
     const changed = await Promise.all(batch.map(hasChanged));
     if (changed.includes(true) && !isForced) return;
     const [first] = batch;
     if (first?.ranges === undefined)
-      yield await inLanes(batch, batchMax, (part) =>
+      yield await inLanes(batch, batch.length, (part) =>
         part.hasPointers === true && changed[batch.indexOf(part)]
           ? erasePlanned(erasure, part)
           : eraseWhole(erasure, part),
@@ -215,7 +219,7 @@ function* independentGroups(chats: readonly (readonly Plan[])[]): Generator<(rea
 }
 
 /** Adjacent whole contexts of one role do not lead to each other, so their order is free. */
-export function batchesOf(parts: readonly Part[]): Part[][] {
+export function batchesOf(parts: readonly Part[], batchMax: number): Part[][] {
   const isFree = ({ role, ranges, leadsToRest }: Part): boolean =>
     ranges === undefined && leadsToRest !== true && role !== "service";
   const batches: Part[][] = [];

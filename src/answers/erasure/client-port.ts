@@ -11,7 +11,7 @@ import { limits } from "../../core/limits.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import { clientPort } from "../../readers/client-port.ts";
 import { outlinePort } from "../../readers/read-context.ts";
-import { allRecords, announcing, type ErasurePort, unansweredGap } from "./port.ts";
+import { allRecords, announcing, type ErasurePort, notingStates, unansweredGap } from "./port.ts";
 import { readsWithin } from "./scopes.ts";
 
 export async function clientErasurePort(client: LedgerClient, signal: AbortSignal): Promise<ErasurePort> {
@@ -22,21 +22,23 @@ export async function clientErasurePort(client: LedgerClient, signal: AbortSigna
     signal,
     onUnanswered: (nodes) => nodes.map(unansweredGap).forEach(onGap),
   });
+  const stateOf: ErasurePort["stateOf"] = async (contextId) => {
+    try {
+      const { latestSequence, wholeErasureSequence } = await client.describe(contextId, { signal });
+      return { size: latestSequence, isErased: wholeErasureSequence === latestSequence };
+    } catch (error) {
+      if (readFailure(error).reason === "CONTEXT_NOT_FOUND") return undefined;
+      throw error;
+    }
+  };
   return {
     signal,
     gaps,
     may: (scope) => covers(scopes, scope),
     mayReadWithin: (prefix) => readsWithin(scopes, prefix),
-    read: (work, options = {}) => work(outlinePort(announcing(entries, options), options.apart)),
-    async stateOf(contextId) {
-      try {
-        const { latestSequence, wholeErasureSequence } = await client.describe(contextId, { signal });
-        return { size: latestSequence, isErased: wholeErasureSequence === latestSequence };
-      } catch (error) {
-        if (readFailure(error).reason === "CONTEXT_NOT_FOUND") return undefined;
-        throw error;
-      }
-    },
+    read: (work, options = {}) =>
+      work(outlinePort(announcing(entries, notingStates(options, stateOf)), options.apart)),
+    stateOf,
     scan: (selection) => client.scan({ ...selection, keepParts: true, signal, onGap }),
     async contextsWith(selection) {
       const { groups } = await client.count({ ...selection, groupBy: ["context"], signal, onGap });

@@ -11,9 +11,12 @@ import { readAllFeedback } from "../../readers/feedback/read.ts";
 import type { StoredFeedback } from "../../readers/feedback/record.ts";
 import type { ConversationPort } from "../../readers/conversation.ts";
 import { readTrace } from "../../readers/read-context.ts";
+import { contextsPerSet } from "../../record/ledger/context-set.ts";
+import { inLanes } from "../../system/in-lanes.ts";
+import { statesOf } from "./context-states.ts";
 import { hasEntry, type Part } from "./parts.ts";
 import { rangesOf } from "./ranges.ts";
-import type { ErasurePort, Range } from "./port.ts";
+import type { ContextState, ErasurePort, Range } from "./port.ts";
 import type { Erasure } from "./request.ts";
 
 /** Returns the feedback of those of the parts that can have any. It must be erased first, because only they lead to it. */
@@ -22,13 +25,24 @@ export async function feedbackPartsOf(
   parts: readonly Part[],
   isTraced: boolean,
 ): Promise<Part[]> {
+  const owned = parts
+    .filter(({ role }) => ["main", "service", "trace"].includes(role))
+    .flatMap((owner) =>
+      feedbackContextsOf(owner.contextId, isTraced && owner.role === "main", []).map((contextId) => ({
+        contextId,
+        owner,
+      })),
+    )
+    .filter(({ contextId, owner }) => !goesWithOwner(port, contextId, owner));
+  const readable = await inLanes(owned, contextsPerSet, async ({ contextId }) =>
+    (await isReadable(port, contextId)) ? [contextId] : [],
+  );
+  const states = await statesOf(port, readable.flat());
   const found: Part[] = [];
-  for (const owner of parts) {
-    if (!["main", "service", "trace"].includes(owner.role)) continue;
-    for (const contextId of feedbackContextsOf(owner.contextId, isTraced && owner.role === "main", [])) {
-      const part = await partOf(port, contextId, owner);
-      if (part !== undefined) found.push(part);
-    }
+  for (const { contextId, owner } of owned) {
+    const state = states.get(contextId);
+    const part = state && (await partOf(port, contextId, state, owner.ranges));
+    if (part !== undefined) found.push(part);
   }
   return found;
 }
@@ -77,13 +91,19 @@ export async function feedbackOnTurns(
   return found;
 }
 
-async function partOf(port: ErasurePort, contextId: string, owner: Part): Promise<Part | undefined> {
-  const erased = owner.ranges;
+/** The server erases the feedback of a context that it erases whole, and asks for no further scope. */
+function goesWithOwner(port: ErasurePort, contextId: string, owner: Part): boolean {
   const hasScopes = port.may(onContext("read", contextId)) && port.may(onContext("erase", contextId));
-  // The server erases the feedback of a context that it erases whole, and asks for no further scope.
-  if (!hasScopes && erased === undefined && feedbackOwnerOf(contextId) === owner.contextId) return undefined;
-  const state = (await isReadable(port, contextId)) ? await port.stateOf(contextId) : undefined;
-  if (state === undefined) return undefined;
+  return !hasScopes && owner.ranges === undefined && feedbackOwnerOf(contextId) === owner.contextId;
+}
+
+/** `erased` are the ranges that its owner loses; undefined for all. */
+async function partOf(
+  port: ErasurePort,
+  contextId: string,
+  state: ContextState,
+  erased: readonly Range[] | undefined,
+): Promise<Part | undefined> {
   if (erased === undefined && (await port.read((outlines) => hasOnlyFeedback(outlines, contextId))))
     return { contextId, role: "feedback", ...state };
   const ranges =

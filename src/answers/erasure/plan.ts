@@ -170,9 +170,6 @@ function responseIdsOf(spans: readonly Span[]): string[] {
 /** Also finds the traces whose pointers are erased, or were never written, and its spans below the turns of others. */
 async function membersOf({ port, request }: Erasure, { id, source, trace }: Start): Promise<Part[]> {
   const states = new Map([[id, await port.stateOf(id)]]);
-  const onContext = async (contextId: string): Promise<void> => {
-    if (!states.has(contextId)) states.set(contextId, await port.stateOf(contextId));
-  };
   const furtherTraces = async (ownerId: string): Promise<string[]> => [
     ...(ownerId === id && trace !== undefined ? [trace] : []),
     ...(await tracesNaming(port, ownerId)),
@@ -197,7 +194,7 @@ async function membersOf({ port, request }: Erasure, { id, source, trace }: Star
     for (const member of await port.read(
       (outlines) =>
         membersOfKnown(outlines, { id, source: layout }, { marksWithheld: true, furtherTraces }, onTrace),
-      { apart: segment, onContext },
+      { apart: segment, states },
     ))
       members.set(member.contextId, {
         ...member,

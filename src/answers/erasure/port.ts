@@ -65,8 +65,8 @@ export interface Question extends SearchScope {
 export interface ReadOptions {
   /** As in `ContextReadOptions`. */
   readonly apart?: string;
-  /** Awaited before the entries of a context are read. */
-  readonly onContext?: (contextId: string) => Promise<void>;
+  /** Gets the state that each context had before its entries were read, unless it has one. */
+  readonly states?: Map<string, ContextState | undefined>;
 }
 
 export interface UnconfirmedRecord extends EntryReference {
@@ -116,6 +116,8 @@ export interface ErasurePort {
   countWithoutUser(prefix: string): Promise<number | undefined>;
   /** Takes words, or a phrase in quotation marks. */
   search(text: string, limit: number, scope?: SearchScope): Promise<PhraseHits>;
+  /** Returns those of the contexts that an entry of another one may quote. Only a server has it. */
+  quotableAmong?(contextIds: ReadonlySet<string>): Promise<string[]>;
   /** Takes a traced conversation. Only a server has it. */
   questionsOf?(id: string): Promise<Question[]>;
   /** Answers for any context, whatever the caller's scopes. Only a server has it. */
@@ -138,12 +140,25 @@ export interface ErasurePort {
 
 export const allRecords: EntrySelection = { where: { key: ["span", "log"] } };
 
+/** Returns a function that fills `states` of the options. */
+export function notingStates(
+  { states }: ReadOptions,
+  stateOf: ErasurePort["stateOf"],
+): (contextId: string) => Promise<void> {
+  return async (contextId) => {
+    if (states?.has(contextId) === false) states.set(contextId, await stateOf(contextId));
+  };
+}
+
 /** Returns a port that awaits `onContext` before each read. */
-export function announcing(port: ConversationPort, { onContext }: ReadOptions): ConversationPort {
+export function announcing(
+  port: ConversationPort,
+  onContext: (contextId: string) => Promise<void>,
+): ConversationPort {
   return {
     contexts: (prefix) => port.contexts(prefix),
     async *entries(contextId, after, isProbe) {
-      await onContext?.(contextId);
+      await onContext(contextId);
       yield* port.entries(contextId, after, isProbe);
     },
   };

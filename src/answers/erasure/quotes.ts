@@ -11,9 +11,10 @@ const hitsMax = 100;
 /** Each id is a phrase of its own: a search for the bare ids of several traces would read all their spans. */
 export async function* contextsQuoting(
   { port, notices }: Erasure,
-  erased: Iterable<string>,
+  erased: ReadonlySet<string>,
 ): AsyncGenerator<string, void> {
-  for (const id of erased) {
+  const quotable = await port.quotableAmong?.(erased).catch(() => {});
+  for (const id of quotable ?? erased) {
     const found = await port.search(`"${id}"`, hitsMax).catch(() => {});
     const reference = new RegExp(String.raw`(?<![\w/-])${RegExp.escape(id)}@\d`);
     for (const { contextId, text } of found?.hits ?? []) if (reference.test(text)) yield contextId;

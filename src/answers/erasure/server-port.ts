@@ -15,11 +15,12 @@ import type { EraseInput } from "../../record/erasure/erasures.ts";
 import { feedbackSequences } from "../../readers/feedback/stored-entries.ts";
 import { ListConversationsRequestSchema } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import { ContextSet } from "../../record/ledger/context-set.ts";
 import { getDefaults } from "../../record/ledger/ledger-api.ts";
 import { noPrices } from "../../readers/prices/pricer.ts";
 import { countEntries } from "../scan/count.ts";
 import type { ScanPool } from "../scan/scan-pool.ts";
-import { scanEntries } from "../scan/scan.ts";
+import { type ScanCall, scanEntries } from "../scan/scan.ts";
 import type { Searcher } from "../search/searcher.ts";
 import type { Selection } from "../../indexes/search/selection.ts";
 import type { ConversationPort } from "../../readers/conversation.ts";
@@ -30,6 +31,7 @@ import { type ContextReadOptions, outlinePort } from "../../readers/read-context
 import { type ConversationCall, conversationCall } from "../conversation-call.ts";
 import { ScanReader } from "../scan-reader.ts";
 import { listHalves } from "../list-halves.ts";
+import { stateIn } from "./context-states.ts";
 import type { NoteParts } from "./halves/note-taker.ts";
 import { ServerHalfLinks } from "./halves/server-links.ts";
 import {
@@ -40,6 +42,7 @@ import {
   type FoundEntry,
   type Half,
   type ListedPage,
+  notingStates,
   type PhraseHits,
   type Question,
   type Range,
@@ -48,6 +51,7 @@ import {
   unansweredGap,
   type UnrestrictedReads,
 } from "./port.ts";
+import { quotableAmong } from "./quotable-ids.ts";
 import { readsWithin } from "./scopes.ts";
 import { ServerUnconfirmedErasures } from "./unconfirmed.ts";
 import { indexOfUserRecords } from "./user-index.ts";
@@ -102,26 +106,34 @@ export class ServerErasurePort implements ErasurePort {
     work: (outlines: ConversationPort) => Promise<Result>,
     options: ReadOptions = {},
   ): Promise<Result> {
-    using reader = new ScanReader(this.call);
+    const contexts = this.contextsToRead();
+    using reader = new ScanReader({ ...this.call, ledger: contexts });
+    const noteState = notingStates(options, (contextId) => this.stateIn(contexts, contextId));
     const keptTrace: ContextReadOptions["keptTrace"] = async (contextId) => {
-      await options.onContext?.(contextId);
+      await noteState(contextId);
       return await reader.keptTrace(contextId);
     };
+    const expect = (contextIds: readonly string[]): void => contexts.expect(contextIds);
     const result = await work(
-      outlinePort(announcing(reader, options), options.apart, { ...reader.options, keptTrace }),
+      outlinePort(announcing(reader, noteState), options.apart, { ...reader.options, keptTrace, expect }),
     );
     this.#addGaps(Array.from(reader.unanswered, unansweredGap));
     return result;
   }
 
-  async stateOf(contextId: string): Promise<ContextState | undefined> {
-    try {
-      const { head, hiddenAt } = await this.#pass.ledger.describe(contextId);
-      return { size: BigInt(head.latest), isErased: hiddenAt === head.latest };
-    } catch (error) {
-      if (readFailure(error).reason === "CONTEXT_NOT_FOUND") return undefined;
-      throw error;
-    }
+  /** Each read begins a set of its own, so that it sees all earlier erasures. */
+  protected contextsToRead(...expected: string[]): ContextSet {
+    const contexts = new ContextSet(this.#pass.ledger, this.#pass.caller, this.signal);
+    contexts.expect(expected);
+    return contexts;
+  }
+
+  stateOf(contextId: string): Promise<ContextState | undefined> {
+    return this.stateIn(this.contextsToRead(), contextId);
+  }
+
+  protected stateIn(contexts: ContextSet, contextId: string): Promise<ContextState | undefined> {
+    return stateIn(contexts, contextId);
   }
 
   scan(selected: EntrySelection): AsyncGenerator<FoundEntry, void> {
@@ -164,12 +176,12 @@ export class ServerErasurePort implements ErasurePort {
   }
 
   /** Few entries below a prefix are one person's, so the index is asked before any is read. */
-  #callFor({ context }: EntrySelection): ConversationCall {
-    if (context !== undefined) return this.call;
+  #callFor({ context }: EntrySelection): ScanCall {
+    if (context !== undefined) return { ...this.call, ledger: this.contextsToRead(context) };
     return { ...this.call, index: { ...this.#parts.searcher.indexOf(this.#pass), costEntries: 0 } };
   }
 
-  async *#scan(call: ConversationCall, selected: EntrySelection): AsyncGenerator<FoundEntry, void> {
+  async *#scan(call: ScanCall, selected: EntrySelection): AsyncGenerator<FoundEntry, void> {
     const request = { selection: selectionOf(selected), keepParts: true, allowGaps: true, resumeToken: "" };
     for await (const { entries, gaps } of scanEntries(call, request)) {
       this.#addGaps(gaps);
@@ -227,6 +239,15 @@ export class ServerErasurePort implements ErasurePort {
       })),
       isComplete: gaps.length === 0 && nextPageToken === "",
     };
+  }
+
+  quotableAmong(contextIds: ReadonlySet<string>): Promise<string[]> {
+    const { ledger, signal } = this.call;
+    const { searcher } = this.#parts;
+    return quotableAmong(
+      { ledger, candidates: (required, limit) => searcher.candidates(this.#pass, required, limit, signal) },
+      contextIds,
+    );
   }
 
   questionsOf(id: string): Promise<Question[]> {

@@ -48,7 +48,7 @@ export function isAmongOthers({ role, ranges }: Part): boolean {
 }
 
 async function entryAt(ledger: ReadLedger, contextId: string, sequence: bigint): Promise<Entry> {
-  const range = { afterSequence: sequence - 1n, limit: 1, maxBytes: limits.readPageBytes };
+  const range = { afterSequence: sequence - 1n, limit: 1, maxBytes: limits.readPageBytes, isCheck: true };
   const [stored] = (await ledger.get({ ...getDefaults, contextId, ...range })).entries;
   if (stored?.sequence !== Number(sequence)) throw new Error(`entry ${sequence} of a part cannot be read`);
   return decodeStored(stored);

@@ -1,26 +1,61 @@
 /**
- * The port for the plans of a batch of conversations. A plan looks for entries that name its conversation, and without the search
- * index each such look-up reads all traces. So one count answers it for the whole batch.
+ * The port for the plans of a batch of conversations, which share their reads: the contexts in sets, the namesakes in one question to
+ * the catalog, and one count for each look-up of entries that name a conversation. Without the search index, such a look-up reads all traces.
  *
  * @module
  */
 
 import type { Pass } from "../../record/access/pass.ts";
+import type { ContextSet } from "../../record/ledger/context-set.ts";
 import { nameIn } from "../erasure/names.ts";
-import type { FoundEntry } from "../erasure/port.ts";
+import type { ContextState, FoundEntry, Half } from "../erasure/port.ts";
 import { ServerErasurePort, type ServerPortParts } from "../erasure/server-port.ts";
 import type { EntrySelection } from "../../readers/formats/format.ts";
+import { halvesAmong } from "../list-halves.ts";
+import { BatchLinks } from "./batch-links.ts";
 
 type ContextsByName = ReadonlyMap<string, string[]>;
 
+/** The size of each context that a plan has looked at; undefined if it had no entries. */
+export type SeenSizes = ReadonlyMap<string, bigint | undefined>;
+
 export class BatchPort extends ServerErasurePort {
+  override readonly links: BatchLinks;
+  readonly contexts: ContextSet = super.contextsToRead();
   readonly #names: readonly string[];
   /** By the selection without its name. */
   readonly #lookUps = new Map<string, ContextsByName | undefined>();
+  #seen = new Map<string, bigint | undefined>();
 
   constructor(parts: ServerPortParts, pass: Pass, signal: AbortSignal, ids: readonly string[]) {
     super(parts, pass, signal);
+    this.links = new BatchLinks(parts.notes, pass, signal, this.gaps);
     this.#names = [...new Set(ids.map(nameIn))];
+  }
+
+  /** Returns the sizes that plans have got since the last call. They may be as old as the batch. */
+  takeSeen(): SeenSizes {
+    const seen = this.#seen;
+    this.#seen = new Map();
+    return seen;
+  }
+
+  override async halvesOf(id: string): Promise<readonly Half[]> {
+    const namesakes = this.links.knownNamesakesOf(id);
+    return namesakes === undefined ? await super.halvesOf(id) : halvesAmong(namesakes, id);
+  }
+
+  protected override contextsToRead(): ContextSet {
+    return this.contexts;
+  }
+
+  protected override async stateIn(
+    contexts: ContextSet,
+    contextId: string,
+  ): Promise<ContextState | undefined> {
+    const state = await super.stateIn(contexts, contextId);
+    if (!this.#seen.has(contextId)) this.#seen.set(contextId, state?.size);
+    return state;
   }
 
   override async contextsWith(selection: EntrySelection): Promise<string[]> {

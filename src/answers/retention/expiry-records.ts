@@ -5,26 +5,35 @@
  */
 
 import type { Erasures } from "../../record/erasure/erasures.ts";
+import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
 import { retentionAuthor } from "../../core/erasure.ts";
 import { batchesOf } from "../erasure/carry-out.ts";
+import { stateIn, statesOf } from "../erasure/context-states.ts";
 import type { Part } from "../erasure/parts.ts";
-import type { ErasurePort, Range } from "../erasure/port.ts";
+import type { Range } from "../erasure/port.ts";
 import { isAmongOthers } from "./activity.ts";
+import type { SeenSizes } from "./batch-port.ts";
 
 export interface ExpiryParts {
-  readonly port: Pick<ErasurePort, "stateOf" | "signal">;
+  readonly ledger: Pick<LedgerApi, "describe">;
+  readonly signal: AbortSignal;
   readonly erasures: Pick<Erasures, "erase" | "record">;
   readonly reason: string;
 }
+
+/** The contexts of one chat that are recorded at once. */
+const batchMax = 16;
 
 export class ExpiryRecords {
   readonly #parts: ExpiryParts;
   readonly #planned: readonly Part[];
   /** The size that each member has unless somebody else has appended to it. */
   readonly #sizes = new Map<string, bigint>();
+  readonly #seen: SeenSizes;
 
   /** The `planned` parts have the sizes at which they were found idle. */
-  constructor(parts: ExpiryParts, planned: readonly Part[]) {
+  constructor(parts: ExpiryParts, planned: readonly Part[], seen: SeenSizes) {
+    this.#seen = seen;
     this.#parts = parts;
     this.#planned = planned;
     for (const part of planned) if (!isAmongOthers(part)) this.#sizes.set(part.contextId, part.size ?? 0n);
@@ -33,9 +42,11 @@ export class ExpiryRecords {
   /** Resolves with false if a new entry has saved the chat, or the rest of it. Rejects with LedgerError. */
   async append(): Promise<boolean> {
     const members = [...this.#sizes.keys()];
+    // Feedback may have come to a context that had no entries, and is therefore no part.
+    const planned = new Set([...members, ...this.#seen.keys()]);
     const mains = this.#planned.filter(({ role }) => role === "main").map(({ contextId }) => contextId);
-    for (const [index, batch] of batchesOf(this.#planned).entries()) {
-      if (await this.#hasChanged(index === 0 ? members : mains)) return false;
+    for (const [index, batch] of batchesOf(this.#planned, batchMax).entries()) {
+      if (await this.#hasChanged(index === 0 ? [...planned] : mains)) return false;
       const results = await Promise.allSettled(batch.map((part) => this.#recordPart(part)));
       const failure = results.find((result) => result.status === "rejected");
       if (failure === undefined) continue;
@@ -46,9 +57,11 @@ export class ExpiryRecords {
   }
 
   async #hasChanged(contextIds: readonly string[]): Promise<boolean> {
-    for (const contextId of contextIds)
-      if ((await this.#parts.port.stateOf(contextId))?.size !== this.#sizes.get(contextId)) return true;
-    return false;
+    const states = await statesOf(
+      { stateOf: (contextId) => stateIn(this.#parts.ledger, contextId) },
+      contextIds,
+    );
+    return contextIds.some((id) => states.get(id)?.size !== (this.#sizes.get(id) ?? this.#seen.get(id)));
   }
 
   async #recordPart({ contextId, role, ranges }: Part): Promise<void> {
@@ -59,11 +72,11 @@ export class ExpiryRecords {
   }
 
   async #record(contextId: string, { from, to }: Partial<Range>, method: "erase" | "record"): Promise<void> {
-    const { port, erasures, reason } = this.#parts;
-    port.signal.throwIfAborted();
+    const { signal, erasures, reason } = this.#parts;
+    signal.throwIfAborted();
     const ifLatest = this.#sizes.get(contextId);
     const input = { contextId, from, to, by: retentionAuthor, reason, idempotencyKey: "", ifLatest };
-    const { duplicate } = await erasures[method](input, port.signal);
+    const { duplicate } = await erasures[method](input, signal);
     if (ifLatest !== undefined && !duplicate) this.#sizes.set(contextId, ifLatest + 1n);
   }
 }

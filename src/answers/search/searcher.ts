@@ -17,7 +17,13 @@ import type { PriceSource } from "../../readers/prices/pricer.ts";
 import { Turns } from "../../system/tasks/turns.ts";
 import { checkSelection, filterLimits } from "../../indexes/search/documents/check-selection.ts";
 import { isAboutSteps } from "../../indexes/search/documents/step-fields.ts";
-import type { CallerIndex, Histogram, Periods } from "../../indexes/search/index-port.ts";
+import type {
+  CallerIndex,
+  Histogram,
+  IndexAnswer,
+  IndexConditions,
+  Periods,
+} from "../../indexes/search/index-port.ts";
 import { RunningCalls } from "./running-calls.ts";
 import type { SearchRequest, SearchResult } from "./search-port.ts";
 import { type RunParts, SearchRun } from "./search-run.ts";
@@ -76,6 +82,20 @@ export class Searcher {
           signal,
         ),
     };
+  }
+
+  /** Returns the newest entries that the caller may read, and that may have a term of each group. Rejects with LedgerError. */
+  candidates(
+    pass: Pass,
+    required: IndexConditions["required"],
+    limit: number,
+    signal: AbortSignal,
+  ): Promise<IndexAnswer> {
+    const contexts = readableParts(pass, { id: "", isPrefix: true });
+    const ranking = { kind: "newest", before: undefined } as const;
+    const conditions = { required, fromMs: undefined, throughMs: undefined };
+    const query = { ...conditions, contexts, holder: pass.caller, ranking, limit };
+    return this.#running.run(pass.caller, signal, (ended) => this.#parts.index.find(query, ended));
   }
 
   /** Counts the entries below a prefix that the caller may read, by the times in the index. Rejects with LedgerError. */

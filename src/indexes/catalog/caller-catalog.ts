@@ -25,6 +25,8 @@ import { countWithoutUser } from "./without-user.ts";
 import { CatalogWaits, type Wait } from "./catalog-waits.ts";
 
 const erasureWait: Wait = { waitMs: 5000 };
+/** On average, in a question about several conversations. */
+const namesakesPerIdMax = 4;
 const marksWait: Wait = { waitMs: 50 };
 
 export class GuardedCatalog implements CallerCatalog {
@@ -138,15 +140,21 @@ export class GuardedCatalog implements CallerCatalog {
   }
 
   namesakes(call: ReadingCall, id: string): Promise<Row[] | undefined> {
-    return this.#unlessDamaged(call, this.#namesakes(call, id));
+    return this.#unlessDamaged(call, this.#namesakes(call, [id], Infinity));
   }
 
-  async #namesakes(call: ReadingCall, id: string): Promise<Row[] | undefined> {
+  namesakesOfAll(call: ReadingCall, ids: readonly string[]): Promise<Row[] | undefined> {
+    return this.#unlessDamaged(call, this.#namesakes(call, ids, namesakesPerIdMax * ids.length));
+  }
+
+  async #namesakes(call: ReadingCall, ids: readonly string[], rowsMax: number): Promise<Row[] | undefined> {
     const { store } = this.#catalog.parts;
-    const snapshot = await this.#waits.withFreshNamesakes(call, [id]);
+    const snapshot = await this.#waits.withFreshNamesakes(call, ids);
     if (snapshot === undefined) return undefined;
-    const filter = { keys: snapshot.keys.names(id), ranges: this.#rights.rangesIn(""), withLines: false };
-    const found = await findStored(store, filter).catch(rethrowForClient);
+    const keys = ids.flatMap((id) => snapshot.keys.names(id));
+    const filter = { keys, ranges: this.#rights.rangesIn(""), withLines: false };
+    const found = await findStored(store, filter, rowsMax + 1).catch(rethrowForClient);
+    if (found.length > rowsMax) return undefined;
     return await this.#viewOf(call, snapshot, undefined).rowsOf(found.map((row) => row.id));
   }
 

@@ -22,6 +22,7 @@ import { findStored, marksIn, pageRows, rowOf } from "./stored-rows.ts";
 
 /** The marks and the rows of one name that a look-up of relatives considers. */
 const namesakesMax = 2048;
+const idsPerLookUp = 64;
 const tracesFolder = /(?:^|\/)traces\/$/;
 
 export function scopeOfView(
@@ -61,17 +62,32 @@ export function scopeOfView(
 export function scopeOfRelatives(store: CatalogStore, rights: Rights, ids: readonly string[]): StaleScope {
   return async function* (keys) {
     if ((await store.marks(allIds, 1)).length === 0) return;
-    for (const id of ids) {
-      const filter = { keys: keys.names(id), ranges: rights.rangesIn(""), withLines: false };
-      const found = await Promise.all([
-        store.marksWith(keys.markName(id), namesakesMax),
-        findStored(store, filter, namesakesMax),
-      ]);
-      const namesakes = new Set([id, ...found.flat().map((each) => each.id)]);
-      const readable = [...namesakes].filter((each) => rights.mayRead(each));
-      if (readable.length > 1) yield await store.marksOf(readable);
-    }
+    for (let first = 0; first < ids.length; first += idsPerLookUp)
+      yield* marksOfNamesakes({ store, keys, rights }, ids.slice(first, first + idsPerLookUp));
   };
+}
+
+async function* marksOfNamesakes(
+  parts: { readonly store: CatalogStore; readonly keys: Keys; readonly rights: Rights },
+  ids: readonly string[],
+): AsyncGenerator<StaleMark[], void> {
+  const { store, keys, rights } = parts;
+  const filter = { keys: ids.flatMap((id) => keys.names(id)), ranges: rights.rangesIn(""), withLines: false };
+  const [rows, ...marks] = await Promise.all([
+    findStored(store, filter, namesakesMax),
+    ...ids.map((id) => store.marksWith(keys.markName(id), namesakesMax)),
+  ]);
+  if (rows.length === namesakesMax && ids.length > 1) {
+    for (const id of ids) yield* marksOfNamesakes(parts, [id]);
+    return;
+  }
+  const all = new Set([...ids, ...[rows, ...marks].flatMap((found) => found.map(({ id }) => id))]);
+  const byName = Map.groupBy(
+    all.values().filter((id) => rights.mayRead(id)),
+    chatNameOf,
+  );
+  const namesakes = [...byName.values()].filter(({ length }) => length > 1).flat();
+  if (namesakes.length > 0) yield await store.marksOf(namesakes);
 }
 
 /** Yields the marks of the contexts that parts have looked at: their conversations are among them. */

@@ -10,6 +10,7 @@ import { RelatedRows } from "../../../indexes/catalog/related-rows.ts";
 import { openRows, type RowSource } from "../../../indexes/catalog/row-source.ts";
 import type { Row } from "../../../readers/rows/row.ts";
 import { readFailure } from "../../../client/failure.ts";
+import { chatNameOf } from "../../../readers/twins/chat-name.ts";
 import { MarkTaker } from "../late/take-marks.ts";
 import { type NoteParts, NoteTaker } from "./note-taker.ts";
 import {
@@ -51,6 +52,18 @@ export class ServerHalfLinks implements HalfLinks {
     using slot = this.#parts.scans.open(pass.caller, this.#signal);
     const call = { ...slot.reading, ledger: pass.ledger };
     return await new RelatedRows(call, this.#parts.catalog?.of(pass)).namesakesOf(id);
+  }
+
+  /** Returns the namesakes of many conversations by their names; undefined if the catalog cannot tell them at once. */
+  protected async storedNamesakesOf(
+    ids: readonly string[],
+  ): Promise<Map<string, readonly Row[]> | undefined> {
+    const pass = this.#pass;
+    using slot = this.#parts.scans.open(pass.caller, this.#signal);
+    const call = { ...slot.reading, ledger: pass.ledger };
+    const rows = await this.#parts.catalog?.of(pass).namesakesOfAll(call, ids);
+    const byName = rows && Map.groupBy(rows, ({ id }) => chatNameOf(id));
+    return byName && new Map(ids.map(chatNameOf).map((name) => [name, byName.get(name) ?? []]));
   }
 
   notesNamed(id: string): Promise<StoredNote[]> {

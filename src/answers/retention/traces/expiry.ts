@@ -1,14 +1,16 @@
-import type { Pass } from "../../../record/access/pass.ts";
+import type { ContextSet } from "../../../record/ledger/context-set.ts";
 import type { RetentionRule, RetentionRules } from "../../../core/retention.ts";
 import type { Part } from "../../erasure/parts.ts";
 import type { ErasurePort } from "../../erasure/port.ts";
 import type { LinkSpan } from "./link-spans.ts";
 import type { TracedChats } from "./traced-chats.ts";
 
-/** What the plans of one round share. */
+/** What the plans of one page of contexts share. */
 export interface Planning {
   readonly rules: RetentionRules;
-  readonly ledger: Pass["ledger"];
+  /** The rule for traces with the shortest age. */
+  readonly shortest: RetentionRule;
+  readonly ledger: ContextSet;
   readonly port: ErasurePort;
   readonly chats: TracedChats;
   readonly nowMs: number;

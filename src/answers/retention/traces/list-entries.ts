@@ -7,6 +7,7 @@
 
 import { joinBytes, partListType } from "../../../client/split-value.ts";
 import type { Entry } from "../../../core/entry.ts";
+import { entryOf } from "../../../core/erasure.ts";
 import { asObject, firstText } from "../../../core/json-values.ts";
 import { limits } from "../../../core/limits.ts";
 import { typeName } from "../../../core/readable-payload.ts";
@@ -32,9 +33,19 @@ export interface ListEntry {
   readonly user?: string | undefined;
 }
 
-/** Yields the entries of both keys, oldest first. Erased ones have no key, and cost nothing. Throws LedgerError. */
-export async function* listEntries(ledger: Reader, contextId: string): AsyncGenerator<ListEntry, void> {
-  const [pointers, logs] = [withKey(ledger, contextId, "trace"), withKey(ledger, contextId, "log")];
+/**
+ * Yields the entries of both keys, oldest first. Erased ones have no key, and cost nothing. `onPointers` gets each page of pointers
+ * ahead of its entries. Throws LedgerError.
+ */
+export async function* listEntries(
+  ledger: Reader,
+  contextId: string,
+  onPointers: (page: readonly Entry[]) => void,
+): AsyncGenerator<ListEntry, void> {
+  const [pointers, logs] = [
+    withKey(ledger, contextId, "trace", onPointers),
+    withKey(ledger, contextId, "log"),
+  ];
   let log = await logs.next();
   for (let pointer = await pointers.next(); ; pointer = await pointers.next()) {
     for (
@@ -58,10 +69,12 @@ export async function* withKey(
   ledger: Reader,
   contextId: string,
   key: string,
+  onPage?: (page: readonly Entry[]) => void,
 ): AsyncGenerator<Entry, undefined> {
   const request = { ...getDefaults, contextId, key, maxBytes: limits.readPageBytes, isCheck: true };
   for (let afterSequence = 0n, limit = 4; ; limit = Math.min(8 * limit, limits.readPageEntries)) {
     const { entries, more } = await ledger.get({ ...request, afterSequence, limit });
+    onPage?.(entries.flatMap((stored) => entryOf(stored) ?? []));
     for (const stored of entries) yield decodeStored(stored);
     const last = entries.at(-1);
     if (last === undefined || (!more && entries.length < limit)) return undefined;

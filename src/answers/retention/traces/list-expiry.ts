@@ -5,11 +5,13 @@
  * @module
  */
 
+import type { Entry } from "../../../core/entry.ts";
 import { recordedErasure } from "../../../core/erasure.ts";
 import type { RetentionRule } from "../../../core/retention.ts";
 import { isSessionFeedbackContext } from "../../../readers/feedback/contexts.ts";
 import { feedbackPartsOf } from "../../erasure/feedback-parts.ts";
 import type { Part } from "../../erasure/parts.ts";
+import { pointedTrace } from "../../../readers/formats/otel/pointers.ts";
 import { readTrace } from "../../../readers/read-context.ts";
 import { expiryMs } from "../longest-rule.ts";
 import type { Expiry, Planning } from "./expiry.ts";
@@ -42,7 +44,7 @@ export async function listExpiry(planning: Planning, contextId: string, size: bi
 }
 
 async function expiredEntries(planning: Planning, contextId: string): Promise<ExpiredEntries> {
-  const { rules, ledger, nowMs, giveWay } = planning;
+  const { rules, shortest, ledger, nowMs, giveWay } = planning;
   const found: ExpiredEntries = {
     ranges: [],
     users: new Set(),
@@ -53,7 +55,11 @@ async function expiredEntries(planning: Planning, contextId: string): Promise<Ex
   const keep = (dueMs: number): ExpiredEntries =>
     Object.assign(found, { areAll: false, dueMs: Math.min(found.dueMs, dueMs) });
   let count = 0;
-  for await (const { sequences, atNs, origin, user } of listEntries(ledger, contextId)) {
+  const expectTraces = (pointers: readonly Entry[]): void => {
+    const old = pointers.filter(({ appendedAtNs }) => expiryMs(appendedAtNs, shortest) <= nowMs);
+    ledger.expect(old.flatMap((pointer) => pointedTrace(contextId, pointer) ?? []));
+  };
+  for await (const { sequences, atNs, origin, user } of listEntries(ledger, contextId, expectTraces)) {
     if ((count += 1) % entriesPerStep === 0) await giveWay();
     if (origin === undefined) continue;
     found.isConversation = idOf(origin) === contextId;

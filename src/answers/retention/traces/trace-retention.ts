@@ -23,7 +23,6 @@ import { decodeStored } from "../../../record/ledger/data-loss.ts";
 import { getDefaults } from "../../../record/ledger/ledger-api.ts";
 import type { StoredContext } from "../../../record/ledger/store-port.ts";
 import { inLanes } from "../../../system/in-lanes.ts";
-import { ServerErasurePort } from "../../erasure/server-port.ts";
 import { readTrace } from "../../../readers/read-context.ts";
 import { contextActivity } from "../activity.ts";
 import { requireAllContexts } from "../all-contexts.ts";
@@ -31,6 +30,7 @@ import type { ConversationRetentionParts, RoundOptions } from "../conversation-r
 import { expiryMs } from "../longest-rule.ts";
 import type { Expiry, ExpiryWork, Planning } from "./expiry.ts";
 import { listExpiry } from "./list-expiry.ts";
+import { PagePort } from "./page-port.ts";
 import { traceExpiry } from "./trace-expiry.ts";
 import { prefixesOfLists, prefixesOfTraces } from "./trace-rules.ts";
 import { TracedChats } from "./traced-chats.ts";
@@ -38,12 +38,15 @@ import { TracedChats } from "./traced-chats.ts";
 type Kind = "traces" | "lists";
 type Schedule = Pick<ContextSchedule, "round">;
 
-interface Round extends RoundOptions, Planning {
+interface Round extends RoundOptions, Omit<Planning, "ledger"> {
+  readonly port: PagePort;
   /** The traces that have lost records. */
   erased: number;
 }
 
 const bucketsPerAge = 256;
+/** Each takes a place among the scans while it reads. A gap fails all that run beside it. */
+const judgeLanes = 8;
 /** Records that can share a commit. */
 const recordLanes = 128;
 const linksPerBatch = 64;
@@ -76,16 +79,15 @@ export class TraceRetention {
   /** A context that fails does not hold up the others. */
   async round(options: RoundOptions): Promise<void> {
     const { rules, readers, pass, finishPending, log } = this.#parts;
-    const { ledger } = pass;
-    const port = new ServerErasurePort(readers, pass, options.signal);
+    const port = new PagePort(readers, pass, options.signal);
     const nowMs = Number(options.nowNs / 1_000_000n);
     const round: Round = {
       ...options,
       rules,
-      ledger,
+      shortest: this.#shortest,
       port,
       nowMs,
-      chats: new TracedChats(port, ledger),
+      chats: new TracedChats(port, pass.ledger),
       erased: 0,
     };
     for (const [kind, schedule] of this.#schedules) {
@@ -99,17 +101,12 @@ export class TraceRetention {
   async #examine(round: Round, kind: Kind, contexts: readonly StoredContext[]): Promise<Due[]> {
     const dues = new Map<string, Due>();
     const works = new Map<string, ExpiryWork>();
-    for (const context of contexts.filter(({ contextId }) => kindOf(contextId) === kind)) {
-      const { contextId } = context;
-      dues.set(contextId, nextRound);
-      await this.#attempt(round, contextId, async () => {
-        const { dueMs, work } = await this.#judge(round, kind, context);
-        if (work === undefined)
-          dues.set(contextId, dueMs === Infinity ? "never" : BigInt(dueMs) * 1_000_000n);
-        else if (await this.#parts.leads(contextId)) works.set(contextId, work);
-      });
-      await round.giveWay();
-    }
+    const own = contexts.filter(({ contextId }) => kindOf(contextId) === kind);
+    for (const { contextId } of own) dues.set(contextId, nextRound);
+    await this.#judgeAll(round, kind, own, async (contextId, { dueMs, work }) => {
+      if (work === undefined) dues.set(contextId, dueMs === Infinity ? "never" : BigInt(dueMs) * 1_000_000n);
+      else if (await this.#parts.leads(contextId)) works.set(contextId, work);
+    });
     if (works.size > 0) await this.#prepare(round, works);
     await inLanes([...works], recordLanes, ([contextId, work]) =>
       this.#attempt(round, contextId, async () => {
@@ -120,6 +117,27 @@ export class TraceRetention {
       }),
     );
     return contexts.map(({ contextId }) => dues.get(contextId) ?? "never");
+  }
+
+  #judgeAll(
+    round: Round,
+    kind: Kind,
+    contexts: readonly StoredContext[],
+    take: (contextId: string, expiry: Expiry) => Promise<void>,
+  ): Promise<void> {
+    const old = contexts.filter(({ head }) => expiryMs(head.appendedAtNs, this.#shortest) <= round.nowMs);
+    return round.port.withSharedReads(async (ledger) => {
+      ledger.expect(old.map(({ contextId }) => contextId));
+      const planning = { ...round, ledger };
+      for (let first = 0; first < contexts.length; first += judgeLanes) {
+        await inLanes(contexts.slice(first, first + judgeLanes), judgeLanes, (context) =>
+          this.#attempt(round, context.contextId, async () =>
+            take(context.contextId, await this.#judge(planning, kind, context)),
+          ),
+        );
+        await round.giveWay();
+      }
+    });
   }
 
   /** Returns false after a failure, which it reports. */
@@ -139,7 +157,11 @@ export class TraceRetention {
     }
   }
 
-  async #judge(round: Round, kind: Kind, { contextId, head }: StoredContext): Promise<Expiry> {
+  async #judge(
+    round: RoundOptions & Planning,
+    kind: Kind,
+    { contextId, head }: StoredContext,
+  ): Promise<Expiry> {
     const { ledger, port, nowMs } = round;
     const request = { ...getDefaults, contextId, limit: 1, anyCopy: true, isCheck: true };
     const { entries, latestSequence } = await ledger.get(request);
@@ -176,14 +198,14 @@ export class TraceRetention {
   }
 
   /** Resolves with false if the context has got a new entry. */
-  async #record({ ledger, port, signal }: Round, contextId: string, work: ExpiryWork): Promise<boolean> {
-    const { erasures } = this.#parts;
+  async #record({ port, signal }: Round, contextId: string, work: ExpiryWork): Promise<boolean> {
+    const { erasures, pass } = this.#parts;
     const { rule, size, links, parts } = work;
     const hasGrown = async (): Promise<boolean> => (await port.stateOf(contextId))?.size !== size;
     if (parts.length > 1 && parts.at(-1)?.ranges === undefined && (await hasGrown())) return false;
     for (let at = 0; at < links.length; at += linksPerBatch) {
       const batch = links.slice(at, at + linksPerBatch);
-      const [first] = await ledger.appendBatch(contextId, batch, { minCopies: 0, salt: true });
+      const [first] = await pass.ledger.appendBatch(contextId, batch, { minCopies: 0, salt: true });
       // An erasure may have come first. The next round then finds that nothing needs the links.
       if (first?.sequence !== Number(size) + at + 1) return false;
     }

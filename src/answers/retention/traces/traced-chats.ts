@@ -36,7 +36,7 @@ export class TracedChats {
   readonly #port: ServerErasurePort;
   readonly #ledger: Pick<LedgerApi, "get">;
   /** Each erasure makes a row of the catalog stale, so a long chat would be read again for each of its traces. */
-  readonly #known = new Map<string, TracedChat>();
+  readonly #known = new Map<string, Promise<TracedChat>>();
 
   constructor(port: ServerErasurePort, ledger: Pick<LedgerApi, "get">) {
     this.#port = port;
@@ -45,11 +45,15 @@ export class TracedChats {
 
   /** Takes the context that a service has for a conversation. */
   async of(contextId: string): Promise<TracedChat> {
-    const chat = this.#known.get(contextId) ?? (await this.#read(contextId));
-    if (this.#port.gaps.size > 0) throw new Error([...this.#port.gaps].join("; "));
-    if (this.#known.size === knownMax) this.#known.clear();
-    this.#known.set(contextId, chat);
-    return chat;
+    if (this.#known.size === knownMax && !this.#known.has(contextId)) this.#known.clear();
+    try {
+      const chat = await this.#known.getOrInsertComputed(contextId, () => this.#read(contextId));
+      if (this.#port.gaps.size > 0) throw new Error([...this.#port.gaps].join("; "));
+      return chat;
+    } catch (error) {
+      this.#known.delete(contextId);
+      throw error;
+    }
   }
 
   /** Call it before a chat loses records that name the `users`. `keepsTraces` gets the time of its newest trace. */

@@ -1,0 +1,203 @@
+/**
+ * Plans a batch of candidates one after the other from shared reads, and then records the erasure of those that are idle together.
+ *
+ * @module
+ */
+
+import { asError, LedgerError } from "../../core/errors.ts";
+import { halvesContextId } from "../../core/own-contexts.ts";
+import type { RetentionRule } from "../../core/retention.ts";
+import { feedbackContextOf, feedbackContextsOf } from "../../readers/feedback/contexts.ts";
+import type { ListedRow } from "../../readers/rows/row.ts";
+import { type Chat, chatOfId } from "../erasure/chats.ts";
+import { noteChats, releaseNotes } from "../erasure/halves/keep-links.ts";
+import { isTraced } from "../erasure/halves/note.ts";
+import type { Part } from "../erasure/parts.ts";
+import type { Erasure } from "../erasure/request.ts";
+import { contextActivity, partActivity } from "./activity.ts";
+import { requireAllContexts } from "./all-contexts.ts";
+import { BatchPort } from "./batch-port.ts";
+import type { ConversationRetentionParts, RoundOptions } from "./conversation-retention.ts";
+import { contextIdsOf, type ExpiredChat, ExpiryGroup } from "./expiry-group.ts";
+import { ExpiryRecords } from "./expiry-records.ts";
+import { expiryMs, longestRule } from "./longest-rule.ts";
+
+export type Candidate = Pick<ListedRow, "id" | "twins" | "gap" | "members" | "source">;
+
+export interface Round extends RoundOptions {
+  readonly nowMs: number;
+  /** Takes a candidate that need not be planned again before a time. */
+  readonly postpone: (id: string, untilMs: number) => void;
+  erased: number;
+  failuresInRow: number;
+}
+
+const partsPerStep = 64;
+/** So many failures in a row are those of the server, and end the round of a rule. */
+const failuresInRowMax = 32;
+
+export class ConversationBatch {
+  readonly #parts: ConversationRetentionParts;
+  readonly #round: Round;
+  readonly #candidates: readonly Candidate[];
+  readonly #port: BatchPort;
+  readonly #erasure: Erasure;
+  readonly #group = new ExpiryGroup();
+  readonly #erased: Chat[] = [];
+
+  constructor(parts: ConversationRetentionParts, round: Round, candidates: readonly Candidate[]) {
+    const ids = candidates.map(({ id }) => id);
+    this.#parts = parts;
+    this.#round = round;
+    this.#candidates = candidates;
+    this.#port = new BatchPort(parts.readers, parts.pass, round.signal, ids);
+    this.#erasure = { port: this.#port, request: {}, notices: new Set() };
+  }
+
+  /** A conversation that fails does not hold up the others. */
+  async run(): Promise<void> {
+    try {
+      for (const candidate of await this.#begin()) {
+        await this.#examine(candidate);
+        await this.#round.giveWay();
+      }
+      await this.#recordGroup();
+    } finally {
+      this.#round.erased += this.#erased.length;
+      await this.#releaseNotes();
+    }
+  }
+
+  /** Returns the candidates that this server leads. */
+  async #begin(): Promise<Candidate[]> {
+    const { leads } = this.#parts;
+    await requireAllContexts(this.#parts, this.#candidates[0]?.id ?? "", this.#round.signal);
+    const areLed = await Promise.all(
+      this.#candidates.map(({ id, twins }) =>
+        this.#attempt(id, () => leads([id, ...twins].toSorted()[0] ?? id)),
+      ),
+    );
+    const led = this.#candidates.filter((_, at) => areLed[at] === true);
+    for (const { id, members, source } of led)
+      this.#port.contexts.expect([
+        id,
+        ...members,
+        ...feedbackContextsOf(id, source === "otel", []),
+        ...(source === "otel" ? members.map(feedbackContextOf) : []),
+      ]);
+    if (led.length > 1) await this.#port.links.readNamesakes(led.map(({ id }) => id));
+    return led;
+  }
+
+  async #examine(candidate: Candidate): Promise<void> {
+    const { id } = candidate;
+    const group = this.#group;
+    // Only namesakes from the shared question are checked again before the records.
+    const isAlone = this.#port.links.knownNamesakesOf(id) === undefined || group.hasNameOf(id);
+    if (isAlone) await this.#recordGroup();
+    let chat = await this.#attempt(id, () => this.#plan(candidate));
+    if (chat !== undefined && group.overlaps(chat)) {
+      await this.#recordGroup();
+      chat = await this.#attempt(id, () => this.#plan(candidate));
+    }
+    const expired = chat && (await this.#attempt(id, () => this.#ifExpired(chat)));
+    if (expired !== undefined) group.add(expired);
+    if (isAlone) await this.#recordGroup();
+  }
+
+  /** Returns undefined after a failure, which it reports. */
+  async #attempt<Result>(id: string, work: () => Promise<Result>): Promise<Result | undefined> {
+    const round = this.#round;
+    try {
+      return await work();
+    } catch (error) {
+      round.signal.throwIfAborted();
+      round.onDelayed(id, asError(error).message);
+      if (error instanceof LedgerError && error.code === "UNAVAILABLE") round.failuresInRow += 1;
+      if (round.failuresInRow >= failuresInRowMax) throw error;
+      return undefined;
+    }
+  }
+
+  async #plan({ id, gap }: Candidate): Promise<Chat | undefined> {
+    const port = this.#port;
+    port.gaps.clear();
+    port.takeSeen();
+    if ((await contextActivity(port.contexts, id)).isErased) return undefined;
+    // No size keeps a plan from finding all members.
+    if (gap !== undefined && gap.cause !== "too-large") throw new Error(gap.text);
+    const chat = await chatOfId({ ...this.#erasure, request: { conversationId: id } }, id);
+    if (port.gaps.size > 0) throw new Error([...port.gaps].join("; "));
+    return chat;
+  }
+
+  async #ifExpired(chat: Chat): Promise<ExpiredChat | undefined> {
+    const { rules, pass, erasures, reach } = this.#parts;
+    const { id, plans } = chat;
+    const halves = plans.map((plan) => ({ id: plan.id, members: plan.parts.map((part) => part.contextId) }));
+    const rule = longestRule(rules, halves);
+    if (rule === undefined) return this.#keep(id, Infinity);
+    reach?.check(
+      id,
+      plans.filter((plan) => !isTraced(plan)).map((plan) => plan.id),
+    );
+    const idleParts = await this.#partsIfIdle(chat, rule);
+    if (idleParts === undefined) return undefined;
+    // A note leads to a half that is left after a crash, or that is in doubt and stays.
+    const added = plans.length + chat.stays.length > 1 ? await noteChats(this.#erasure, [chat]) : [];
+    const [reason, { signal }] = [`conversation idle for ${rule.age}`, this.#round];
+    const parts = { ledger: pass.ledger, signal, erasures, reason };
+    return {
+      chat: { ...chat, notes: [...chat.notes, ...added] },
+      records: new ExpiryRecords(parts, idleParts, this.#port.takeSeen()),
+    };
+  }
+
+  async #partsIfIdle({ id, plans }: Chat, rule: RetentionRule): Promise<Part[] | undefined> {
+    const { nowMs, giveWay } = this.#round;
+    const idleParts: Part[] = [];
+    for (const part of plans.flatMap(({ parts }) => parts)) {
+      const { size, lastAtNs, isErased } = await partActivity(this.#port.contexts, part);
+      if (part.role !== "feedback" && expiryMs(lastAtNs, rule) > nowMs)
+        return this.#keep(id, expiryMs(lastAtNs, rule));
+      if (!isErased) idleParts.push({ ...part, size: part.size ?? size });
+      if (idleParts.length % partsPerStep === 0) await giveWay();
+    }
+    return idleParts;
+  }
+
+  #keep(id: string, untilMs: number): undefined {
+    this.#round.failuresInRow = 0;
+    this.#round.postpone(id, untilMs);
+  }
+
+  async #recordGroup(): Promise<void> {
+    const members = this.#group.take();
+    const ids = members.map(({ chat }) => chat.id);
+    if (ids[0] === undefined) return;
+    await requireAllContexts(this.#parts, ids[0], this.#round.signal);
+    const outdated = await this.#port.links.takeOutdated(ids);
+    const ends = await Promise.allSettled(
+      members
+        .filter(({ chat }) => !outdated.has(chat.id))
+        .map(({ chat, records }) =>
+          this.#attempt(chat.id, async () => {
+            if (await records.append()) this.#erased.push(chat);
+            this.#round.failuresInRow = 0;
+          }),
+        ),
+    );
+    this.#port.contexts.forget(members.flatMap(({ chat }) => contextIdsOf(chat)));
+    for (const end of ends) if (end.status === "rejected") throw end.reason;
+  }
+
+  async #releaseNotes(): Promise<void> {
+    const { gaps } = this.#port;
+    // The note of another chat goes only once the records of all that it names are carried out.
+    if (this.#erased.some(({ otherNotes }) => otherNotes.length > 0))
+      await this.#parts.finishPending(this.#round.signal);
+    gaps.clear();
+    await releaseNotes(this.#erasure, this.#erased, []);
+    for (const gap of gaps) this.#round.onDelayed(halvesContextId, gap);
+  }
+}
