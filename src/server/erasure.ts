@@ -30,7 +30,7 @@ export function erasureFeature(
   charges: RecordCharges,
   readers: Omit<ServerPortParts, "eraseEntries" | "notes">,
 ): ErasureFeature {
-  const { config, clock, notices, log, extension, postgres, ledger, overdue } = server;
+  const { config, clock, notices, log, extension, postgres, ledger, overdue, shareOf } = server;
   const local = server.local.erasures;
   const erasures = extension?.erasures ?? local;
   const rules = [
@@ -46,7 +46,8 @@ export function erasureFeature(
   warnings.checkPatterns();
   const reach = new ReachWarnings(allRules, log);
   const peers: RetentionPeers = {
-    leads: (contextId) => erasures.leads(contextId),
+    // On a database the shares decide, and not the upkeep.
+    leads: async (contextId) => postgres !== undefined || (await erasures.leads(contextId)),
     ledger,
     saved: savedSchedules(ledger, server.ledgerParts.store),
   };
@@ -64,7 +65,7 @@ export function erasureFeature(
         stopTimeoutMs,
         start: async () =>
           allJobs([
-            startUpkeep({ local, peers, rules, clock, notices, overdue, log }),
+            startUpkeep({ local, peers, rules, clock, notices, overdue, log, shareOf }),
             startRelisting({ local, peers, clock }),
             startMarkExpiry({ ledger, erasures, clock, notices }),
             warnings.startCheckingEntries(ledger, clock),

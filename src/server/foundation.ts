@@ -21,6 +21,7 @@ import { createZstd, inflate } from "../system/decoders.ts";
 import { Nursery } from "../system/nursery.ts";
 import { Renewals } from "../system/renewals.ts";
 import { systemRandom } from "../system/system-clock.ts";
+import { type ShareOf, wholeShare } from "../system/tasks/share.ts";
 import type { Extension, ServerInside } from "../api/extension.ts";
 import type { NoticeBoard } from "./notice-board.ts";
 import { plugged } from "./plugged.ts";
@@ -67,6 +68,7 @@ export interface Foundation extends FoundationOptions, ServerLinks {
   readonly local: Ledger;
   /** Answers clients: the local ledger, or the extension's. */
   readonly ledger: LedgerApi & StoredKeys & ChangeFeed;
+  readonly shareOf: ShareOf;
   readonly extension: Extension | undefined;
   readonly witnessing: Witnessing | undefined;
   readonly nodesHashed: HasherChoice["nodesHashed"];
@@ -139,7 +141,8 @@ export async function createFoundation(options: FoundationOptions, links: Server
   const local: Ledger = extension?.local ?? new Ledger(ledgerParts);
   const ledger: Foundation["ledger"] = extension?.ledger ?? local;
   local.erasures.addDerived(readerThread);
-  return { ...base, readerThread, ledgerParts, local, ledger, extension, witnessing, nodesHashed };
+  const shareOf: ShareOf = (job) => postgres?.shareOf(job) ?? wholeShare;
+  return { ...base, readerThread, ledgerParts, local, ledger, shareOf, extension, witnessing, nodesHashed };
 }
 
 /** Returns the addresses of the listeners, once they listen. */

@@ -17,6 +17,7 @@ import { type ErasureStep, type PendingErasure, type StoredEntry, StoreError } f
 import { orAborted } from "../../system/tasks/or-aborted.ts";
 import { inSameTurn } from "../../system/tasks/same-turn.ts";
 import { singleFlight } from "../../system/tasks/serial.ts";
+import { type Share, wholeShare } from "../../system/tasks/share.ts";
 import type { DerivedData, SequenceRange } from "./derived-data.ts";
 import { inTurns } from "./in-turns.ts";
 import { pendingPages } from "./pending-pages.ts";
@@ -37,6 +38,8 @@ export interface EraserParts extends Pick<LedgerInside, "store" | "hasher" | "re
 
 interface CarryOutOptions {
   readonly log?: number | undefined;
+  /** Records in other contexts stay pending. */
+  readonly share?: Share | undefined;
   readonly signal?: AbortSignal | undefined;
   /** A record that meets a damaged entry stays pending, and is no failure. */
   readonly ignoresDamage?: boolean;
@@ -99,7 +102,7 @@ export class Eraser {
   }
 
   async #carryOut(logs: readonly number[] | undefined, options: CarryOutOptions = {}): Promise<void> {
-    const { signal = new AbortController().signal, ignoresDamage = false } = options;
+    const { signal = new AbortController().signal, ignoresDamage = false, share = wholeShare } = options;
     const { store, contexts, clock } = this.#parts;
     const failures: unknown[] = [];
     const damage: LedgerError[] = [];
@@ -108,7 +111,8 @@ export class Eraser {
       using pins = new DisposableStack();
       const large: PendingErasure[] = [];
       const carryOutOne = async (pending: PendingErasure, onlySmall: boolean): Promise<void> => {
-        if (signal.aborted) return;
+        if (signal.aborted || !share.isMine(pending.contextId)) return;
+        share.renew();
         try {
           const state = await contexts.load(pending.contextId);
           pins.use(state.pin());

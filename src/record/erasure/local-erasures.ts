@@ -8,6 +8,7 @@ import { fromStoreError, rethrowForClient } from "../ledger/store-failure.ts";
 import type { OtherWriters, Store } from "../ledger/store-port.ts";
 import { orAborted } from "../../system/tasks/or-aborted.ts";
 import { singleFlight } from "../../system/tasks/serial.ts";
+import type { Share } from "../../system/tasks/share.ts";
 import { createListCheck, type ListCheck } from "./complete-lists.ts";
 import { ContextSchedule, type Examine, type SavedSchedules } from "./context-schedule.ts";
 import type { DerivedData } from "./derived-data.ts";
@@ -114,9 +115,13 @@ export class LocalErasures implements Erasures {
     throw refused("ERASURE_UNFINISHED", "the history of the context has changed meanwhile");
   }
 
-  /** Carries out what came from other nodes, by loads, or before a crash. `signal` leaves the rest pending. */
-  async finishPending(signal?: AbortSignal): Promise<void> {
-    if (await this.leads()) await this.#eraser.carryOut({ signal }).catch(rethrowForClient);
+  /**
+   * Carries out what came from other nodes, by loads, or before a crash. `signal` leaves the rest pending. Without a `share` of the
+   * contexts, all are left to the server that does the upkeep.
+   */
+  async finishPending(signal?: AbortSignal, share?: Share): Promise<void> {
+    if (share !== undefined || (await this.leads()))
+      await this.#eraser.carryOut({ signal, share }).catch(rethrowForClient);
   }
 
   async finishEarlier(signal: AbortSignal): Promise<void> {

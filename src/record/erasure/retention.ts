@@ -36,6 +36,8 @@ export interface RetentionPeers extends Pick<Erasures, "leads"> {
   /** Lists the contexts of groups. The local ledger unless given. */
   readonly ledger?: GroupLedger;
   readonly saved?: SavedSchedules;
+  /** Is called for each page of contexts. */
+  readonly onProgress?: () => void;
 }
 
 export interface RetentionParts
@@ -65,6 +67,11 @@ const readLanes = 16;
 const recordLanes = 500;
 const bucketsPerAge = 256;
 
+/** Other rules decide which contexts are this rule's. */
+export function jobName(rule: RetentionRule, rules: readonly RetentionRule[]): string {
+  return JSON.stringify([rule, rules.map((each) => JSON.stringify(each)).sort()]);
+}
+
 export class Retention {
   readonly schedule: ContextSchedule;
   readonly #parts: RetentionParts;
@@ -88,8 +95,7 @@ export class Retention {
     this.#futureTimes = new FutureTimes(parts, rule.ageMs);
     this.#areListsTrusted = createListCheck(parts);
     const spec = {
-      // Other rules decide which contexts are this rule's.
-      name: JSON.stringify([rule, rules.map((each) => JSON.stringify(each)).sort()]),
+      name: jobName(rule, rules),
       prefix: prefixOf(rule),
       bucketMs: rule.ageMs / bucketsPerAge,
       roundMs: roundMs(rule),
@@ -107,6 +113,7 @@ export class Retention {
 
   async #examine(round: Round, contexts: readonly StoredContext[]): Promise<Due[]> {
     const { store, clock, contexts: table } = this.#parts;
+    round.peers.onProgress?.();
     const own = contexts.filter(
       ({ contextId }) => !isOwnContext(contextId) && retentionOf(this.#rules, contextId) === this.#rule,
     );

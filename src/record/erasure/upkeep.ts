@@ -6,14 +6,15 @@
 
 import type { Log, Notices } from "../../core/log.ts";
 import type { Clock } from "../../core/ports.ts";
-import { type RetentionRule, roundMs } from "../../core/retention.ts";
+import { groupOf, type RetentionRule, roundMs } from "../../core/retention.ts";
 import { allJobs, type BackgroundJob, type JobSpec, startJob } from "../../system/tasks/background-job.ts";
+import { type Share, sharedRounds, type ShareOf, wholeShare } from "../../system/tasks/share.ts";
 import { reportingDelays } from "./delayed-contexts.ts";
 import { causeOf } from "./erasures.ts";
 import { relistingMs } from "./hidden-contexts.ts";
 import type { LocalErasures } from "./local-erasures.ts";
 import type { OverdueJobs } from "./overdue-jobs.ts";
-import type { RetentionPeers } from "./retention.ts";
+import { jobName, type RetentionPeers } from "./retention.ts";
 
 export interface UpkeepParts {
   readonly local: LocalErasures;
@@ -23,6 +24,8 @@ export interface UpkeepParts {
   readonly notices: Notices;
   readonly overdue?: OverdueJobs;
   readonly log: Log;
+  /** Unless given, this server does all work. */
+  readonly shareOf?: ShareOf;
 }
 
 export const restMsMin = 1000;
@@ -45,22 +48,33 @@ export function startUpkeepJob(
 
 /** A stop interrupts the work between two steps; the next start continues it. */
 export function startUpkeep(parts: UpkeepParts): BackgroundJob {
-  const { local, peers, rules, clock, notices, log } = parts;
+  const { local, peers, rules, clock, notices, log, shareOf = () => wholeShare } = parts;
+  const pending = shareOf("erasing");
   const erasing = startUpkeepJob(parts, "erasing", "an erasure is not finished", async (signal) => {
-    await local.finishPending(signal);
+    pending.renew();
+    await local.finishPending(signal, pending);
     return restMsMin;
   });
   const expiring = rules.flatMap((rule, index) => {
     if (rule.ageMs === Infinity) return [];
     const runRound = reportingDelays(`retention-${index + 1}-delayed`, notices, log);
-    return startUpkeepJob(parts, `retention-${index + 1}`, "old entries are not erased", async (signal) => {
-      if (!(await local.leads())) return restMsMin;
-      const beganMs = clock.monotonicMs();
-      await runRound((onDelayed) => local.expire(rule, rules, peers, signal, onDelayed));
-      return Math.max(restMsMin, roundMs(rule) - (clock.monotonicMs() - beganMs));
-    });
+    const share = shareOf(jobName(rule, rules));
+    const sharing = { ...peers, ...leadingIn(share, rule, peers) };
+    const round = (signal: AbortSignal): Promise<void> =>
+      runRound((onDelayed) => local.expire(rule, rules, sharing, signal, onDelayed));
+    const run = sharedRounds({ clock, share, intervalMs: roundMs(rule), round });
+    return startUpkeepJob(parts, `retention-${index + 1}`, "old entries are not erased", run);
   });
   return allJobs([erasing, ...expiring]);
+}
+
+/** The contexts of a group fall to one server, which looks at the group once. */
+function leadingIn(share: Share, rule: RetentionRule, peers: RetentionPeers): RetentionPeers {
+  return {
+    leads: async (contextId) =>
+      share.isMine(groupOf(rule, contextId) ?? contextId) && (await peers.leads(contextId)),
+    onProgress: () => share.renew(),
+  };
 }
 
 /** Checks the hidden contexts once, and every hour those that have changed, because an older server on the same database may hide more. */

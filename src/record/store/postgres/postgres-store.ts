@@ -21,6 +21,7 @@ import {
   type WholeStore,
 } from "../../ledger/store-port.ts";
 import { singleFlight } from "../../../system/tasks/serial.ts";
+import type { Share } from "../../../system/tasks/share.ts";
 import { StoreOpenError } from "../sqlite-failure.ts";
 import { batched } from "./batched.ts";
 import { postgresCatalog } from "./catalog.ts";
@@ -41,6 +42,7 @@ import { promisesOf, readDurability } from "./primary.ts";
 import { postgresReads } from "./reads.ts";
 import { migrate } from "./schema.ts";
 import { postgresScrubPasses } from "./scrub-passes.ts";
+import { Shares } from "./shares.ts";
 import { turnsOf } from "./turns.ts";
 
 const beatMs = 1000;
@@ -95,6 +97,7 @@ export class Postgres implements OtherWriters {
   readonly takeTurn: OtherWriters["takeTurn"];
   readonly passTurn: OtherWriters["passTurn"];
   readonly #options: PostgresOptions & Required<Omit<PostgresOptions, "deadlines">>;
+  readonly #shares = new Shares(this.processId, { monotonicMs: () => performance.now() });
   readonly #presence: Presence;
   readonly #hints: Hints;
   /** Logs that this process could not discard. */
@@ -117,7 +120,12 @@ export class Postgres implements OtherWriters {
     };
     const { processId } = this;
     const query = this.#lane("signal");
-    this.#presence = new Presence({ ...this.#options, processId, news: () => this.#news });
+    this.#presence = new Presence({
+      ...this.#options,
+      processId,
+      shares: this.#shares,
+      news: () => this.#news,
+    });
     this.#hints = new Hints({
       processId,
       query,
@@ -153,6 +161,11 @@ export class Postgres implements OtherWriters {
       conflicts: this.#conflicts,
       wakesBy: this.#hints.arrive === false ? "polling" : "notifications",
     };
+  }
+
+  /** As `ShareOf`. */
+  shareOf(job: string): Share {
+    return this.#shares.of(job);
   }
 
   tell(news: StoreNews): void {

@@ -15,6 +15,7 @@ import type { Query } from "./connection.ts";
 import { keyList, movedPlace } from "./offline-changes.ts";
 import type { Primary, Promises } from "./primary.ts";
 import { steps } from "./schema.ts";
+import type { Shares } from "./shares.ts";
 
 /** Log numbers are taken so many at a time, and again when half are used: twice as many as entries can be queued. */
 const logsTaken = 2 ** 18;
@@ -24,6 +25,7 @@ export interface PresenceParts {
   readonly isCopy: boolean;
   readonly notices: Notices;
   readonly log: Pick<Log, "warn" | "error">;
+  readonly shares: Shares;
   readonly news: () => StoreNews | undefined;
 }
 
@@ -112,16 +114,17 @@ export class Presence {
 
   /** Says that this process is still there, and learns what has changed. */
   async beat(query: Query, { durability }: Pick<Promises, "durability">): Promise<void> {
-    const { processId, notices } = this.#parts;
+    const { processId, notices, shares } = this.#parts;
     this.durability = durability;
-    const said = [processId, this.describe?.() ?? null, durability.copies > 1, steps.length];
-    const [generation, doesUpkeep, servers, damage, waitsForStandby] = theRow(
-      await query<[bigint, boolean, number, string, boolean]>(
-        "SELECT * FROM ledger.beat($1, $2, $3, $4)",
+    const said = [processId, this.describe?.() ?? null, durability.copies > 1, steps.length, shares.jobs];
+    const [generation, doesUpkeep, servers, damage, waitsForStandby, sharers] = theRow(
+      await query<[bigint, boolean, number, string, boolean, string]>(
+        "SELECT * FROM ledger.beat($1, $2, $3, $4, $5)",
         ...said,
       ),
     );
     Object.assign(this, { doesUpkeep, servers, damage });
+    shares.update(sharers);
     // It stays ready: reads work, and no other server would take appends.
     if (waitsForStandby) notices.raise("standby", { ok: true, detail: standbyAway });
     else notices.clear("standby");

@@ -22,6 +22,7 @@ import scrub from "./migrations/0014-scrub.sql" with { type: "text" };
 import compression from "./migrations/0015-compression.sql" with { type: "text" };
 import tombstones from "./migrations/0016-tombstones.sql" with { type: "text" };
 import advancedOrder from "./migrations/0017-advanced-order.sql" with { type: "text" };
+import shares from "./migrations/0018-shares.sql" with { type: "text" };
 
 export const steps: readonly string[] = [
   tables,
@@ -41,6 +42,7 @@ export const steps: readonly string[] = [
   compression,
   tombstones,
   advancedOrder,
+  shares,
 ];
 
 /** "CLgr". */
