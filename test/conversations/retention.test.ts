@@ -186,6 +186,68 @@ test("a turn that comes after the catalog's answer saves all traces", async () =
   expect(await entriesWith(world.client, "wombatword")).toBe(before);
 });
 
+describe("a batch of chats", () => {
+  const names = Array.from({ length: 12 }, (_, at) => `chat-${at}`);
+
+  /** Returns a check of lists that runs `work` between the plans and the records. */
+  function afterPlans(work: () => Promise<unknown>): () => Promise<boolean> {
+    let checks = 0;
+    return async () => {
+      if ((checks += 1) === 2) await work();
+      return true;
+    };
+  }
+
+  test("is recorded in shared commits", async () => {
+    await using world = await startWorld();
+    for (const name of names) await sendChat(world.url, name, "wombatword");
+    world.store.commits.length = 0;
+    expect(await world.roundAfter(31, ["otel/shop/*=30d"])).toEqual([]);
+    expect(await world.contexts()).toEqual([]);
+    expect(world.store.commits.length).toBeLessThan(names.length);
+  });
+
+  test("spares the chat that gets a turn, and leaves no feedback behind that comes after the plans", async () => {
+    await using world = await startWorld();
+    const { url, client } = world;
+    for (const name of names) await sendChat(url, name, name === "chat-3" ? "keptword" : "wombatword");
+    const kept = await entriesWith(client, "keptword");
+    const areListsTrusted = afterPlans(async () => {
+      await send(url, turnOf({ trace: "new", conversation: "chat-3", word: "new" }));
+      await client.addFeedback("otel/shop/chat-7", { note: "noteword" });
+    });
+    expect(await world.roundAfter(31, ["otel/shop/*=30d"], { areListsTrusted })).toEqual([]);
+    expect((await world.contexts()).filter((id) => /^otel\/shop\/[^/]+$/.test(id))).toEqual([
+      "otel/shop/chat-3",
+      "otel/shop/chat-7",
+    ]);
+    await world.roundAfter(1, ["otel/shop/*=30d"]);
+    const left = ["wombatword", "noteword", "keptword"].map((word) => entriesWith(client, word));
+    expect(await Promise.all(left)).toEqual([0, 0, kept]);
+  });
+
+  test("spares the chat that gets a namesake after the plans", async () => {
+    await using world = await startWorld();
+    for (const name of names) await sendChat(world.url, name, "wombatword");
+    const areListsTrusted = afterPlans(() => world.client.append("chats/chat-5", "message", message));
+    await world.roundAfter(31, ["otel/shop/*=30d"], { areListsTrusted });
+    expect((await world.contexts()).filter((id) => id.includes("chat-"))).toEqual([
+      "chats/chat-5",
+      "otel/shop/chat-5",
+    ]);
+  });
+
+  test("takes both halves of a chat that is stored and traced, with their note", async () => {
+    await using world = await startWorld();
+    await storeSample(world.url, sampleOf({ scenario: "twins", name: "openai-agents" })[1]);
+    await world.client.append("traced/plain/other", "message", message);
+    expect(await world.roundAfter(31, ["traced/*=30d"])).toEqual([]);
+    expect((await world.contexts()).filter((id) => id !== "traced/plain/other")).toEqual([]);
+    const notes = await Array.fromAsync(world.client.get("converge-ledger/halves"));
+    expect(notes.filter(({ key }) => key.startsWith("name:"))).toEqual([]);
+  });
+});
+
 test.each([
   [["otel/shop/a=forever"], [], true],
   [[], ["otel/shop/a=forever"], true],

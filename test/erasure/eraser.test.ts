@@ -160,3 +160,20 @@ test("a record with no time of its last entry applies", async () => {
   await ledger.erasures.finishPending();
   expect(await shape(ledger, "c")).toBe("- R");
 });
+
+test("erasures of one moment share a wipe, and a damaged context stays pending alone", async () => {
+  const { ledger, store } = await worldOf(1);
+  const ids = Array.from({ length: 20 }, (_, at) => `many/${at}`);
+  for (const id of [...ids, "sound"]) await appendMany(ledger, id, 2);
+  const wipes = spyOn(store, "wipe");
+  const results = await Promise.all(ids.map((id) => erase(ledger, id)));
+  expect(results.flatMap(({ pending }) => pending)).toEqual([]);
+  expect(wipes.mock.calls.length).toBeLessThan(3);
+
+  await appendMany(ledger, "damaged", 3);
+  store.editPage = (page) =>
+    page.filter(({ sequence, wire }) => !(sequence === 3 && Buffer.from(wire).includes("p3")));
+  const [sound, damaged] = await Promise.all([erase(ledger, "sound"), erase(ledger, "damaged")]);
+  expect([sound.pending.length, damaged.pending.length]).toEqual([0, 1]);
+  expect(await shape(ledger, "sound")).toBe("- - R");
+});
