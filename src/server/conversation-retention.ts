@@ -24,6 +24,7 @@ import { restMsMin, startUpkeepJob } from "../record/erasure/upkeep.ts";
 import { type BackgroundJob, startJob } from "../system/tasks/background-job.ts";
 import { delayUnlessAborted } from "../system/tasks/delay.ts";
 import { orAborted } from "../system/tasks/or-aborted.ts";
+import { type Share, sharedRounds, wholeShare } from "../system/tasks/share.ts";
 import { cpuMs } from "./derived-indexes.ts";
 import type { Foundation } from "./foundation.ts";
 import { savedSchedules } from "./saved-schedules.ts";
@@ -34,7 +35,7 @@ interface RoundJob {
   readonly name: string;
   readonly problem: string;
   readonly rules: readonly RetentionRule[];
-  readonly load: () => Promise<Pick<ConversationRetention, "round">>;
+  readonly load: (share: Share) => Promise<Pick<ConversationRetention, "round">>;
 }
 
 const backoff = { firstMs: restMsMin, maxMs: 60_000 };
@@ -54,49 +55,57 @@ export function startConversationRetention(
       name: "retention-conversations",
       problem: "old conversations are not erased",
       rules: conversations,
-      async load() {
+      async load(share) {
         const { ConversationRetention } = await import("../answers/retention/conversation-retention.ts");
-        return new ConversationRetention(parts);
+        return new ConversationRetention({ ...parts, share });
       },
     },
     {
       name: "retention-traces",
       problem: "old traces are not erased",
       rules: traces,
-      async load() {
+      async load(share) {
         const { TraceRetention } = await import("../answers/retention/traces/trace-retention.ts");
         const { ledger, ledgerParts, clock, hasher } = server;
         const { store } = ledgerParts;
         const scheduling = { store, clock, hasher, pausing: { rounds: 0 } };
         const saved = savedSchedules(ledger, store);
-        return new TraceRetention(parts, (spec) => new ContextSchedule(scheduling, spec, saved));
+        return new TraceRetention(
+          { ...parts, share },
+          (spec) => new ContextSchedule(scheduling, spec, saved),
+        );
       },
     },
   ];
   return [
-    ...jobs.filter(({ rules }) => rules.some(erases)).map((job) => startRounds(server, job)),
+    ...jobs
+      .filter(({ rules }) => rules.some(erases))
+      .map((job) => startRounds(server, job, server.shareOf(JSON.stringify([job.name, policy.rules])))),
     ...(conversations.some(erases) ? [startReachChecks(server, { ...parts, ...policy })] : []),
   ];
 }
 
-function startRounds(server: Foundation, { name, problem, rules, load }: RoundJob): BackgroundJob {
-  const { clock, notices, log, local } = server;
+function startRounds(
+  server: Foundation,
+  { name, problem, rules, load }: RoundJob,
+  share: Share,
+): BackgroundJob {
+  const { clock, notices, log } = server;
   const intervalMs = Math.min(...rules.map(roundMs));
   const runRound = reportingDelays(`${name}-delayed`, notices, log);
   const jumps = new ClockJumps(clock);
   let retention: ReturnType<typeof load> | undefined;
-  return startUpkeepJob(server, name, problem, async (signal) => {
+  const round = async (signal: AbortSignal): Promise<void> => {
     const nowNs = jumps.trustedNowNs();
-    if (!(await local.erasures.leads())) return restMsMin;
-    const beganMs = clock.monotonicMs();
-    const loaded = await (retention ??= load());
-    const giveWay = givingWay(server, signal);
+    const loaded = await (retention ??= load(share));
+    const rest = givingWay(server, signal);
+    const giveWay = (): Promise<void> => rest().then(() => share.renew());
     await runRound((onDelayed) => orAborted(loaded.round({ nowNs, signal, onDelayed, giveWay }), signal));
-    return Math.max(restMsMin, intervalMs - (clock.monotonicMs() - beganMs));
-  });
+  };
+  return startUpkeepJob(server, name, problem, sharedRounds({ clock, share, intervalMs, round }));
 }
 
-/** Runs on every server, also on one that leaves the erasing to another, so that `status` says the same everywhere. */
+/** Each server looks at all conversations, not only at its share, so that `status` says the same everywhere. */
 function startReachChecks(server: Foundation, parts: ConversationRetentionParts & Policy): BackgroundJob {
   const intervalMs = Math.min(...parts.rules.conversations.map(roundMs));
   let sinceNs = 0n;
@@ -112,7 +121,7 @@ function startReachChecks(server: Foundation, parts: ConversationRetentionParts 
 }
 
 function retentionParts(
-  { ledger, local, extension, storage, clock, log }: Foundation,
+  { ledger, local, extension, storage, postgres, clock, log }: Foundation,
   policy: Policy,
   readers: ServerPortParts,
 ): ConversationRetentionParts {
@@ -125,10 +134,11 @@ function retentionParts(
     clock,
     log,
     pass: new Pass(caller, { ledger, reserved: new ReservedContexts(ledger) }),
-    // A node that is asked to lead a context without a copy would begin one.
-    leads: async (id) => (await storage.store.head(id)) !== undefined && (await erasures.leads(id)),
+    // A node that is asked to lead a context without a copy would begin one. On PostgreSQL every server can append.
+    leads: async (id) =>
+      (await storage.store.head(id)) !== undefined && (postgres !== undefined || (await erasures.leads(id))),
     // The eraser's own job reports a failure.
-    finishPending: (signal) => local.erasures.finishPending(signal).catch(() => {}),
+    finishPending: (signal) => local.erasures.finishPending(signal, wholeShare).catch(() => {}),
     areListsTrusted: local.erasures.areListsTrusted,
   };
 }

@@ -16,6 +16,8 @@ import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { ListCheck } from "../../record/erasure/complete-lists.ts";
 import type { Erasures } from "../../record/erasure/erasures.ts";
 import type { OnDelayed } from "../../record/erasure/retention.ts";
+import { chatNameOf } from "../../readers/twins/chat-name.ts";
+import type { Share } from "../../system/tasks/share.ts";
 import type { ServerPortParts } from "../erasure/server-port.ts";
 import { candidates } from "./candidates.ts";
 import { type Candidate, ConversationBatch, type Round } from "./conversation-batch.ts";
@@ -33,6 +35,8 @@ export interface ConversationRetentionParts extends Pick<Erasures, "leads"> {
   readonly areListsTrusted: ListCheck;
   readonly clock: Pick<Clock, "nowNs">;
   readonly log: Log;
+  /** Of the servers on one database. Unless given, this server does all work. */
+  readonly share?: Pick<Share, "isMine">;
   readonly reach?: Pick<ReachWarnings, "check">;
 }
 
@@ -77,13 +81,17 @@ export class ConversationRetention {
   }
 
   async #apply(round: Round, rule: RetentionRule): Promise<void> {
-    const { rules, readers, pass, clock } = this.#parts;
+    const { rules, readers, pass, clock, share } = this.#parts;
     using slot = readers.scans.open(pass.caller, round.signal);
     const rows = candidates({
       call: { ...slot.reading, ledger: pass.ledger },
       catalog: readers.catalog?.of(pass),
       prefix: prefixOf(rule),
-      isWanted: (id) => retentionOf(rules.conversations, id) === rule && !this.#postponed.has(id),
+      // The halves of a chat, and all that may be, have one name, and so fall to one server.
+      isWanted: (id) =>
+        retentionOf(rules.conversations, id) === rule &&
+        !this.#postponed.has(id) &&
+        share?.isMine(chatNameOf(id)) !== false,
       idleSinceMs: round.nowMs - rule.ageMs,
       clock,
       onFuture: (id) => round.onDelayed(id, "entries are dated in the future"),

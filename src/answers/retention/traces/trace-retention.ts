@@ -47,6 +47,11 @@ interface Round extends RoundOptions, Omit<Planning, "ledger"> {
 const bucketsPerAge = 256;
 /** Each takes a place among the scans while it reads. A gap fails all that run beside it. */
 const judgeLanes = 8;
+/**
+ * An old context of another server's share stays due, in case that server dies. In each so many rounds it is read all the same, or one
+ * that a rule keeps would stay due for ever.
+ */
+const roundsPerLookAtAll = 4;
 /** Records that can share a commit. */
 const recordLanes = 128;
 const linksPerBatch = 64;
@@ -55,6 +60,7 @@ export class TraceRetention {
   readonly #parts: ConversationRetentionParts;
   readonly #schedules: readonly (readonly [Kind, Schedule])[];
   readonly #shortest: RetentionRule;
+  #rounds = 0;
 
   /** At least one of the rules for traces must erase. */
   constructor(parts: ConversationRetentionParts, scheduleOf: (spec: ScheduleSpec) => Schedule) {
@@ -79,6 +85,7 @@ export class TraceRetention {
   /** A context that fails does not hold up the others. */
   async round(options: RoundOptions): Promise<void> {
     const { rules, readers, pass, finishPending, log } = this.#parts;
+    this.#rounds += 1;
     const port = new PagePort(readers, pass, options.signal);
     const nowMs = Number(options.nowNs / 1_000_000n);
     const round: Round = {
@@ -105,7 +112,7 @@ export class TraceRetention {
     for (const { contextId } of own) dues.set(contextId, nextRound);
     await this.#judgeAll(round, kind, own, async (contextId, { dueMs, work }) => {
       if (work === undefined) dues.set(contextId, dueMs === Infinity ? "never" : BigInt(dueMs) * 1_000_000n);
-      else if (await this.#parts.leads(contextId)) works.set(contextId, work);
+      else if (this.#isMine(contextId) && (await this.#parts.leads(contextId))) works.set(contextId, work);
     });
     if (works.size > 0) await this.#prepare(round, works);
     await inLanes([...works], recordLanes, ([contextId, work]) =>
@@ -125,7 +132,10 @@ export class TraceRetention {
     contexts: readonly StoredContext[],
     take: (contextId: string, expiry: Expiry) => Promise<void>,
   ): Promise<void> {
-    const old = contexts.filter(({ head }) => expiryMs(head.appendedAtNs, this.#shortest) <= round.nowMs);
+    const old = contexts.filter(
+      ({ contextId, head }) =>
+        expiryMs(head.appendedAtNs, this.#shortest) <= round.nowMs && !this.#leavesToOthers(contextId),
+    );
     return round.port.withSharedReads(async (ledger) => {
       ledger.expect(old.map(({ contextId }) => contextId));
       const planning = { ...round, ledger };
@@ -174,11 +184,20 @@ export class TraceRetention {
     if (earliestMs > nowMs) return { dueMs: isAhead ? nowMs : earliestMs };
     const { size, isErased } = await contextActivity(ledger, contextId);
     if (isErased) return { dueMs: Infinity };
+    if (this.#leavesToOthers(contextId)) return { dueMs: nowMs };
     const expiry = await (kind === "traces"
       ? traceExpiry(round, await port.read((outlines) => readTrace(outlines, contextId)))
       : listExpiry(round, contextId, size));
     if (port.gaps.size > 0) throw new Error([...port.gaps].join("; "));
     return expiry;
+  }
+
+  #isMine(contextId: string): boolean {
+    return this.#parts.share?.isMine(contextId) !== false;
+  }
+
+  #leavesToOthers(contextId: string): boolean {
+    return this.#rounds % roundsPerLookAtAll !== 0 && !this.#isMine(contextId);
   }
 
   /** Keeps the links between halves before anything is erased, and drops the work for which that fails. */
