@@ -43,7 +43,15 @@ export class StoreFeed implements CatalogFeed {
     const pageSize = this.#parts.others === undefined ? size : "large";
     const page = await changesAfter(this.#parts, after, pageSize, after === this.#lastPosition);
     this.#lastPosition = page?.position;
-    if (page === undefined) return undefined;
+    return page && (await this.#feedPageOf(page));
+  }
+
+  async replay(after: string): Promise<FeedPage | undefined> {
+    const page = await changesAfter(this.#parts, after);
+    return page && (await this.#feedPageOf(page));
+  }
+
+  async #feedPageOf(page: StoredChanges): Promise<FeedPage> {
     const latest = new Map(page.changes.map((change) => [change.contextId, change]));
     await this.#untilVisible([...latest.values()]);
     const inertAmong = (contextIds: readonly string[]): Promise<string[]> => {
@@ -52,10 +60,6 @@ export class StoreFeed implements CatalogFeed {
       return inertContexts(this.#parts, changedRanges(changes).added);
     };
     return { contextIds: [...latest.keys()], inertAmong, position: page.position, behind: page.behind };
-  }
-
-  replay(after: string): Promise<FeedPage | undefined> {
-    return this.page(after);
   }
 
   async behind(after: string): Promise<number> {
