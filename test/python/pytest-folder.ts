@@ -7,6 +7,8 @@ import { builtExecutable } from "../support/built-executable.ts";
 import { sizedLimitMs } from "../support/sized.ts";
 
 const timeoutMs = sizedLimitMs(900_000);
+const causeLinesMax = 8;
+const causeLengthMax = 800;
 const seed = process.env["CONVERGE_LEDGER_TEST_SEED"];
 const seedOptions = seed === undefined ? [] : [`--hypothesis-seed=${seed}`];
 
@@ -31,8 +33,14 @@ export async function testPytestFolder(folder: string, env: Record<string, strin
   for (const { name, outcome, detail } of cases) {
     if (outcome === "skipped") test.skip(`${name} (${detail})`, () => {});
     else
-      test(name, () => {
+      test(outcome === "failed" ? `${name} (${causeIn(detail)})` : name, () => {
         if (outcome === "failed") throw new Error(detail);
       });
   }
+}
+
+/** The runner's summary has only the names of failed tests, and the end of a long log may be all that is kept. */
+function causeIn(traceback: string): string {
+  const lines = traceback.split("\n").filter((line) => /^(?:E |\S+:\d+: in )/.test(line));
+  return lines.slice(-causeLinesMax).join(" ").replaceAll(/\s+/g, " ").slice(0, causeLengthMax);
 }
