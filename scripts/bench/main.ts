@@ -65,6 +65,7 @@ import { why } from "./rows/why.ts";
 import { sequential } from "./rows/sequential.ts";
 import { snapshot, snapshotLarge } from "./rows/snapshot.ts";
 import { spanCosts } from "./rows/span-costs.ts";
+import { erasureCosts } from "./rows/span-costs/erasure.ts";
 import { postgresSpanDisk } from "./rows/span-costs/postgres-disk.ts";
 import { spanRate } from "./rows/span-costs/rate.ts";
 import { upkeep } from "./rows/upkeep.ts";
@@ -94,6 +95,7 @@ const rows: readonly Row[] = [
   spanRate,
   postgresSpanDisk,
   hook,
+  erasureCosts,
   dayOne,
   appendConnect,
   appendGrpc,
