@@ -45,15 +45,15 @@ export function byNumber<Columns extends unknown[]>(
  * Batches the calls of a function that takes integers and answers rows. `sql` takes an array for each argument, and puts the number of
  * its call before each row.
  */
-export function batchedCalls<Row extends unknown[], Found>(
+export function batchedCalls<Found>(
   query: Query,
   sql: string,
-  decode: (row: Row) => Found,
+  decode: (row: readonly unknown[]) => Found,
 ): (...call: number[]) => Promise<Found[]> {
   const ask = batched(callsMax, async (calls: readonly (readonly number[])[]) => {
     const columns = calls[0]?.map((_, at) => array(calls.map((call) => call[at] ?? 0))) ?? [];
     const answers = calls.map((): Found[] => []);
-    for (const [number, ...row] of await query<[number, ...Row]>(sql, ...columns))
+    for (const [number, ...row] of await query<[number, ...unknown[]]>(sql, ...columns))
       answers[number - 1]?.push(decode(row));
     return answers;
   });

@@ -41,17 +41,15 @@ const countSql = `SELECT count(*) FROM unnest($1::bigint[]) k,
 const marksWithSql = `SELECT a.n::int, m.id, m.first, m.last
   FROM unnest($1::bigint[], $2::int[]) WITH ORDINALITY a (key, most, n), LATERAL ledger.catalog_marks_with(a.key, a.most) m`;
 
-type MarkRow = [id: Buffer, first: bigint, last: bigint];
-
 /** Its statements wait for no standby. */
 export function postgresCatalog(query: Query, statementRows: StatementRows = usualRows): CatalogStore {
   const ask = async (sql: string, ...values: Parameter[]): Promise<boolean> =>
     theRow(await query<[boolean]>(sql, ...values))[0];
   const marksFrom = async (call: string, ...values: Parameter[]): Promise<StaleMark[]> => {
-    const rows = await query<MarkRow>(`SELECT id, first, last FROM ${call}`, ...values);
+    const rows = await query(`SELECT id, first, last FROM ${call}`, ...values);
     return rows.map(toMark);
   };
-  const marksWith = batchedCalls<MarkRow, StaleMark>(query, marksWithSql, toMark);
+  const marksWith = batchedCalls(query, marksWithSql, toMark);
   return {
     async state() {
       const [version, manifest, isUsable, ...orders] = theRow(
@@ -82,8 +80,8 @@ export function postgresCatalog(query: Query, statementRows: StatementRows = usu
   };
 }
 
-function toMark([id, first, last]: MarkRow): StaleMark {
-  return { id: id.toString(), first: Number(first), last: Number(last) };
+function toMark([id, first, last]: readonly unknown[]): StaleMark {
+  return { id: (id as Buffer).toString(), first: Number(first), last: Number(last) };
 }
 
 async function runWithIntegers(query: Query, { text, values }: Sql): Promise<unknown[][]> {
