@@ -66,6 +66,7 @@ import { sequential } from "./rows/sequential.ts";
 import { snapshot, snapshotLarge } from "./rows/snapshot.ts";
 import { spanCosts } from "./rows/span-costs.ts";
 import { erasureCosts } from "./rows/span-costs/erasure.ts";
+import { expiredSpanDisk } from "./rows/span-costs/expired-disk.ts";
 import { postgresSpanDisk } from "./rows/span-costs/postgres-disk.ts";
 import { spanRate } from "./rows/span-costs/rate.ts";
 import { upkeep } from "./rows/upkeep.ts";
@@ -94,6 +95,7 @@ const rows: readonly Row[] = [
   spanCosts,
   spanRate,
   postgresSpanDisk,
+  expiredSpanDisk,
   hook,
   erasureCosts,
   dayOne,
@@ -141,7 +143,7 @@ rows: ${[...rowNames].join(" ")}
   --out FOLDER       --report and --render: the folder of these files; default docs
   --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/internals/benchmarking.md
   --server COMMAND   starts the server; default dist/converge-ledger, from source: "bun src/main.ts"
-  --older-server FILE  rows live, append-against-older, import-against-older, span-costs, span-rate, postgres-span-disk, conversations-cpu, catalog and everyday: the executable of an earlier release
+  --older-server FILE  rows live, append-against-older, import-against-older, span-costs, span-rate, postgres-span-disk, expired-span-disk, conversations-cpu, catalog and everyday: the executable of an earlier release
   --dir PATH         where data is written; default the system's directory for temporary files
   --rounds N         repetitions of each pair of measurements; default 3
   --seconds N        length of one measurement; default 2

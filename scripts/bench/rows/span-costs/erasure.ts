@@ -6,9 +6,6 @@
 
 import { ok } from "node:assert";
 import { createLedgerClient } from "../../../../src/client/index.ts";
-import { post } from "../../../../test/adapters/otel/requests.ts";
-import { scrape } from "../../../../test/support/scrape.ts";
-import { until } from "../../../../test/support/until.ts";
 import type { Line } from "../../line.ts";
 import { waitForCatalog } from "../../measure/catalog-lag.ts";
 import { cpuDuring } from "../../measure/cpu-during.ts";
@@ -16,24 +13,13 @@ import { waitForIndex } from "../../measure/search-index.ts";
 import { type Ledger, startDefaultLedger } from "../../peers/ledger.ts";
 import { type Database, postgresProgram, startDatabase, storeFlags } from "../../peers/postgres.ts";
 import { type Bench, type Row, scratchDirectory } from "../../run/bench.ts";
+import { conversationsRule, type Rule, sendSpans, tracesRule, untilExpired } from "./expiry.ts";
 import { shortChats } from "./load.ts";
 import { type Exported, workloadOf } from "./workload.ts";
 
-interface Rule {
-  readonly flag: string;
-  /** The entries that it erases for each trace, beside the spans. */
-  readonly listings: number;
-}
-
-const rules: readonly Rule[] = [
-  { flag: "--retain-conversations", listings: 1 },
-  { flag: "--retain-traces", listings: 2 },
-];
 const serverFlags = ["--scrub-rate", "0"];
 const erasedTurns = 30;
 const idleMs = 3000;
-const retentionMsMax = 1_800_000;
-const pollMs = 250;
 
 /** Each measurement has a new ledger, and intake and retention each begin with a new process. */
 export const erasureCosts: Row = {
@@ -43,7 +29,7 @@ export const erasureCosts: Row = {
   run: async (bench): Promise<readonly Line[]> => {
     const { measured } = workloadOf(shortChats);
     const lines = [await chatErasure(bench)];
-    for (const rule of rules) {
+    for (const rule of [conversationsRule, tracesRule]) {
       await using database = await countingDatabase(bench);
       lines.push(...(await retention(bench, rule, measured, undefined)));
       lines.push(...(await retention(bench, rule, measured, database)));
@@ -89,12 +75,9 @@ async function retention(
     return await cpuDuring(ledger.pid, () => takeIn(ledger, load));
   })();
   await using ledger = await startDefaultLedger(bench, data.path, [...flags, rule.flag, "otel/*=1s"]);
-  const expected = load.spans + rule.listings * load.traces.length;
-  const hasErasedAll = async (): Promise<boolean> =>
-    (await scrape(ledger.url)).value("converge_ledger_erased_entries_total") >= expected;
   const before = database && (await statementCount(database));
   const spent = await cpuDuring(ledger.pid, async () => {
-    await until(`${expected} entries are erased`, hasErasedAll, retentionMsMax, pollMs);
+    await untilExpired(ledger, rule, load);
     await settle(ledger);
   });
   const cpu: Line = {
@@ -113,11 +96,8 @@ async function retention(
   return [cpu, { what: `statements of ${rule.flag}, for a chat`, ours, bar }];
 }
 
-async function takeIn(ledger: Ledger, { requests }: Exported): Promise<void> {
-  for (const body of requests) {
-    const answer = await post(`${ledger.url}/v1/traces`, body, { "content-type": "application/x-protobuf" });
-    ok(answer.ok, await answer.text());
-  }
+async function takeIn(ledger: Ledger, load: Exported): Promise<void> {
+  await sendSpans(ledger, load);
   await settle(ledger);
 }
 
