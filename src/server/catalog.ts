@@ -9,6 +9,7 @@ import { CatalogJob } from "../indexes/catalog/catalog-job.ts";
 import { Catalog } from "../indexes/catalog/catalog.ts";
 import type { CatalogReading } from "../indexes/catalog/progress.ts";
 import { startStaleUsersJob } from "../indexes/catalog/stale-users-job.ts";
+import { erasedAmong } from "../indexes/catalog/erased-contexts.ts";
 import { StoreFeed } from "../indexes/catalog/store-feed.ts";
 import { metricLines } from "../system/exposition.ts";
 import type { Check } from "../api/rpc/health-service.ts";
@@ -97,7 +98,8 @@ function catalogOf(server: Foundation): Catalog {
     store: postgres?.catalog ?? fileCatalogOf(server),
     feed: new StoreFeed({ ...source, readableSizeOf }),
     ledger,
-    ...cluster?.parts,
+    // A node's own copy of a context may be behind.
+    ...(cluster?.parts ?? { erasedAmong: (ids: readonly string[]) => erasedAmong(storage.store, ids) }),
     onDamage: (listener: () => void) => local.onDamage(listener),
     wipe: () => storage.store.wipe(),
     generation: config.indexGeneration,

@@ -11,6 +11,7 @@ import type { Scope } from "../../src/record/access/scopes.ts";
 import type { CatalogParts } from "../../src/indexes/catalog/catalog-parts.ts";
 import type { CallerCatalog } from "../../src/indexes/catalog/catalog-port.ts";
 import { Catalog } from "../../src/indexes/catalog/catalog.ts";
+import { erasedAmong } from "../../src/indexes/catalog/erased-contexts.ts";
 import { StoreFeed } from "../../src/indexes/catalog/store-feed.ts";
 import type { ReadingCall } from "../../src/readers/ledger-port.ts";
 import type { ConversationCall } from "../../src/answers/conversation-call.ts";
@@ -57,6 +58,7 @@ export function catalogWorld(
           }),
         list: (range) => ledger.list(range),
       },
+      erasedAmong: (contextIds) => erasedAmong(store, contextIds),
       onDamage: (listener) => ledger.onDamage(listener),
       generation: 0,
       lanes: 1,

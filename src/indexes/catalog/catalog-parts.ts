@@ -35,6 +35,8 @@ export interface CatalogParts {
   readonly feed: CatalogFeed;
   /** With the rights of the server. */
   readonly ledger: Pick<LedgerApi, "get" | "list">;
+  /** Returns contexts that need no reading, because they are erased as a whole. Never rejects. */
+  readonly erasedAmong?: (contextIds: readonly string[]) => Promise<ReadonlySet<string>>;
   readonly threads?: ReadingThreads | undefined;
   /** True while the catalog must be neither read nor written, although its store is usable. */
   readonly isPaused?: () => boolean;

@@ -73,6 +73,11 @@ async function readRowHere(call: ReadingCall, id: string): Promise<RowReading> {
   }
 }
 
+/** Returns the reading of a context that is erased as a whole. */
+export function erasedRow(id: string): RowReading {
+  return alone(emptyRow("part", id));
+}
+
 export function emptyRow(kind: Row["kind"], id: string): ListedRow {
   const line = emptyLine(id);
   const lists = { users: [], members: [id], probed: [], listed: [], steps: [], notices: [] };

@@ -14,7 +14,7 @@ import { singleFlight } from "../../system/tasks/serial.ts";
 import type { CatalogParts } from "./catalog-parts.ts";
 import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
 import { KeptReaders } from "../../readers/kept-readers.ts";
-import { readRow } from "./read-row.ts";
+import { erasedRow, readRow, type RowReading } from "./read-row.ts";
 import { planReadings, type Reading } from "./store-readings.ts";
 import { threadTime } from "../../system/thread-time.ts";
 
@@ -75,12 +75,15 @@ export class Refresher {
     if (begun === undefined) return false;
     const failures: unknown[] = [];
     const marks = await store.marksOf(ids);
+    const erased = await this.#parts.erasedAmong?.(marks.map(({ id }) => id));
     await inLanes(marks, lanes, async ({ id }) => {
       if (signal.aborted || this.#isOwned(id)) return;
       const [beganMs, beganCpuMs] = [clock.monotonicMs(), threadTime.nowMs()];
       let threadMs: number | undefined;
       const call = { ...this.#call, onThreadTime: (ms: number) => (threadMs = (threadMs ?? 0) + ms) };
-      const kind = await this.#readOnce(call, id, begun).catch((error: unknown) => {
+      const kind = await this.#readOnce(id, begun, () =>
+        erased?.has(id) === true ? erasedRow(id) : readRow(call, id),
+      ).catch((error: unknown) => {
         failures.push(error);
       });
       const allLanesMs = Math.min(clock.monotonicMs() - beganMs, threadTime.nowMs() - beganCpuMs);
@@ -102,10 +105,10 @@ export class Refresher {
     return this.#unstored.some(({ row, ownsMembers }) => ownsMembers && row.members.includes(id));
   }
 
-  #readOnce(call: ReadingCall, id: string, begun: Snapshot): Promise<Row["kind"]> {
+  #readOnce(id: string, begun: Snapshot, read: () => RowReading | Promise<RowReading>): Promise<Row["kind"]> {
     return this.#begun.getOrInsertComputed(id, async () => {
       try {
-        const reading = await readRow(call, id);
+        const reading = await read();
         this.#unstored.push({ ...reading, begun });
         return reading.row.kind;
       } catch (error) {
