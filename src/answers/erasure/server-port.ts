@@ -81,6 +81,8 @@ export class ServerErasurePort implements ErasurePort {
   readonly links: ServerHalfLinks;
   readonly unconfirmed: ServerUnconfirmedErasures;
   protected readonly call: ConversationCall;
+  /** The traces of a running chat are taken from these. */
+  protected readonly keptReaders: ConversationCall["readers"];
   readonly #parts: ServerPortParts;
   readonly #pass: Pass;
 
@@ -92,6 +94,7 @@ export class ServerErasurePort implements ErasurePort {
     this.#pass = pass;
     const call = conversationCall({ ...parts, prices: noPrices }, pass, signal);
     this.call = { ...call, catalog: parts.catalog?.of(pass) };
+    this.keptReaders = call.readers;
   }
 
   may(scope: Scope): boolean {
@@ -107,7 +110,7 @@ export class ServerErasurePort implements ErasurePort {
     options: ReadOptions = {},
   ): Promise<Result> {
     const contexts = this.contextsToRead();
-    using reader = new ScanReader({ ...this.call, ledger: contexts });
+    using reader = new ScanReader({ ...this.call, ledger: contexts, readers: this.keptReaders });
     const noteState = notingStates(options, (contextId) => this.stateIn(contexts, contextId));
     const keptTrace: ContextReadOptions["keptTrace"] = async (contextId) => {
       await noteState(contextId);

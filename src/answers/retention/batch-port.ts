@@ -22,6 +22,8 @@ export type SeenSizes = ReadonlyMap<string, bigint | undefined>;
 export class BatchPort extends ServerErasurePort {
   override readonly links: BatchLinks;
   readonly contexts: ContextSet = super.contextsToRead();
+  /** Old chats have none, and the question costs a message to each reading thread. */
+  protected override readonly keptReaders = undefined;
   readonly #names: readonly string[];
   /** By the selection without its name. */
   readonly #lookUps = new Map<string, ContextsByName | undefined>();

@@ -85,7 +85,7 @@ export class ConversationBatch {
         ...feedbackContextsOf(id, source === "otel", []),
         ...(source === "otel" ? members.map(feedbackContextOf) : []),
       ]);
-    if (led.length > 1) await this.#port.links.readNamesakes(led.map(({ id }) => id));
+    if (led.length > 1) await this.#port.links.readTogether(led.map(({ id }) => id));
     return led;
   }
 

@@ -66,6 +66,14 @@ export class ServerHalfLinks implements HalfLinks {
     return byName && new Map(ids.map(chatNameOf).map((name) => [name, byName.get(name) ?? []]));
   }
 
+  /** Unlike `notesNamed`, it adds no gap after a failure. */
+  protected mayHaveNotes(id: string): Promise<boolean> {
+    return this.#taker.store.named(id).then(
+      (notes) => notes.length > 0,
+      () => true,
+    );
+  }
+
   notesNamed(id: string): Promise<StoredNote[]> {
     return this.#readable(this.#taker.store.named(id));
   }

@@ -8,6 +8,7 @@
 import { readFailure } from "../../../client/failure.ts";
 import { retentionAuthor } from "../../../core/erasure.ts";
 import { asError } from "../../../core/errors.ts";
+import { shares } from "../../../core/memory-shares.ts";
 import { halvesContextId, isOwnContext } from "../../../core/own-contexts.ts";
 import { erases, type RetentionRule, roundMs } from "../../../core/retention.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
@@ -18,12 +19,12 @@ import {
   type ScheduleSpec,
 } from "../../../record/erasure/context-schedule.ts";
 import { toleranceNs } from "../../../record/erasure/future-times.ts";
-import { isFeedbackContext } from "../../../readers/feedback/contexts.ts";
+import { feedbackContextsOf, isFeedbackContext } from "../../../readers/feedback/contexts.ts";
 import { decodeStored } from "../../../record/ledger/data-loss.ts";
 import { getDefaults } from "../../../record/ledger/ledger-api.ts";
 import type { StoredContext } from "../../../record/ledger/store-port.ts";
 import { inLanes } from "../../../system/in-lanes.ts";
-import { readTrace } from "../../../readers/read-context.ts";
+import { readTrace, type ReadTrace } from "../../../readers/read-context.ts";
 import { contextActivity } from "../activity.ts";
 import { requireAllContexts } from "../all-contexts.ts";
 import type { ConversationRetentionParts, RoundOptions } from "../conversation-retention.ts";
@@ -94,7 +95,7 @@ export class TraceRetention {
       shortest: this.#shortest,
       port,
       nowMs,
-      chats: new TracedChats(port, pass.ledger),
+      chats: new TracedChats(port),
       erased: 0,
     };
     for (const [kind, schedule] of this.#schedules) {
@@ -110,10 +111,16 @@ export class TraceRetention {
     const works = new Map<string, ExpiryWork>();
     const own = contexts.filter(({ contextId }) => kindOf(contextId) === kind);
     for (const { contextId } of own) dues.set(contextId, nextRound);
-    await this.#judgeAll(round, kind, own, async (contextId, { dueMs, work }) => {
+    const found = new Map<string, ExpiryWork>();
+    await this.#judgeAll(round, kind, own, (contextId, { dueMs, work }) => {
       if (work === undefined) dues.set(contextId, dueMs === Infinity ? "never" : BigInt(dueMs) * 1_000_000n);
-      else if (this.#isMine(contextId) && (await this.#parts.leads(contextId))) works.set(contextId, work);
+      else if (this.#isMine(contextId)) found.set(contextId, work);
     });
+    await inLanes([...found], recordLanes, ([contextId, work]) =>
+      this.#attempt(round, contextId, async () => {
+        if (await this.#parts.leads(contextId)) works.set(contextId, work);
+      }),
+    );
     if (works.size > 0) await this.#prepare(round, works);
     await inLanes([...works], recordLanes, ([contextId, work]) =>
       this.#attempt(round, contextId, async () => {
@@ -130,7 +137,7 @@ export class TraceRetention {
     round: Round,
     kind: Kind,
     contexts: readonly StoredContext[],
-    take: (contextId: string, expiry: Expiry) => Promise<void>,
+    take: (contextId: string, expiry: Expiry) => void,
   ): Promise<void> {
     const old = contexts.filter(
       ({ contextId, head }) =>
@@ -138,16 +145,34 @@ export class TraceRetention {
     );
     return round.port.withSharedReads(async (ledger) => {
       ledger.expect(old.map(({ contextId }) => contextId));
+      ledger.expect(old.flatMap(({ contextId }) => feedbackContextsOf(contextId, kind === "lists", [])));
       const planning = { ...round, ledger };
-      for (let first = 0; first < contexts.length; first += judgeLanes) {
-        await inLanes(contexts.slice(first, first + judgeLanes), judgeLanes, (context) =>
-          this.#attempt(round, context.contextId, async () =>
-            take(context.contextId, await this.#judge(planning, kind, context)),
-          ),
+      for (const group of groupsBySize(contexts)) {
+        const traces: ReadTrace[] = [];
+        await this.#attemptEach(round, group, async (context) => {
+          const found = await this.#look(planning, kind, context);
+          if ("spans" in found) traces.push(found);
+          else take(context.contextId, found);
+        });
+        await round.chats.expect(traces.flatMap(({ conversations }) => conversations));
+        await this.#attemptEach(round, traces, async (trace) =>
+          take(trace.contextId, unlessGaps(round, await traceExpiry(planning, trace))),
         );
-        await round.giveWay();
       }
     });
+  }
+
+  async #attemptEach<Item extends { readonly contextId: string }>(
+    round: Round,
+    items: readonly Item[],
+    step: (item: Item) => Promise<void>,
+  ): Promise<void> {
+    for (let first = 0; first < items.length; first += judgeLanes) {
+      await inLanes(items.slice(first, first + judgeLanes), judgeLanes, (item) =>
+        this.#attempt(round, item.contextId, () => step(item)),
+      );
+      await round.giveWay();
+    }
   }
 
   /** Returns false after a failure, which it reports. */
@@ -167,11 +192,12 @@ export class TraceRetention {
     }
   }
 
-  async #judge(
+  /** Returns a trace that may be due, and the verdict on any other context. */
+  async #look(
     round: RoundOptions & Planning,
     kind: Kind,
     { contextId, head }: StoredContext,
-  ): Promise<Expiry> {
+  ): Promise<Expiry | ReadTrace> {
     const { ledger, port, nowMs } = round;
     const request = { ...getDefaults, contextId, limit: 1, anyCopy: true, isCheck: true };
     const { entries, latestSequence } = await ledger.get(request);
@@ -185,11 +211,10 @@ export class TraceRetention {
     const { size, isErased } = await contextActivity(ledger, contextId);
     if (isErased) return { dueMs: Infinity };
     if (this.#leavesToOthers(contextId)) return { dueMs: nowMs };
-    const expiry = await (kind === "traces"
-      ? traceExpiry(round, await port.read((outlines) => readTrace(outlines, contextId)))
+    const found = await (kind === "traces"
+      ? port.read((outlines) => readTrace(outlines, contextId))
       : listExpiry(round, contextId, size));
-    if (port.gaps.size > 0) throw new Error([...port.gaps].join("; "));
-    return expiry;
+    return unlessGaps(round, found);
   }
 
   #isMine(contextId: string): boolean {
@@ -239,6 +264,26 @@ export class TraceRetention {
       throw error;
     }
   }
+}
+
+function unlessGaps<Found>({ port }: Pick<Planning, "port">, found: Found): Found {
+  if (port.gaps.size > 0) throw new Error([...port.gaps].join("; "));
+  return found;
+}
+
+/** The outlines of a group's traces are in memory together. */
+function* groupsBySize(contexts: readonly StoredContext[]): Generator<StoredContext[], void> {
+  const group: StoredContext[] = [];
+  let bytes = 0;
+  for (const context of contexts) {
+    bytes += context.head.bytes;
+    if (bytes > shares.smallReadBytes / 2 && group.length > 0) {
+      yield group.splice(0);
+      bytes = context.head.bytes;
+    }
+    group.push(context);
+  }
+  yield group;
 }
 
 function kindOf(contextId: string): Kind | undefined {

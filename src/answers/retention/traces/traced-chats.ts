@@ -6,16 +6,18 @@
  */
 
 import type { Row } from "../../../readers/rows/row.ts";
+import { contextsPerSet } from "../../../record/ledger/context-set.ts";
 import { decodeStored } from "../../../record/ledger/data-loss.ts";
-import { getDefaults, type LedgerApi } from "../../../record/ledger/ledger-api.ts";
+import { getDefaults } from "../../../record/ledger/ledger-api.ts";
 import { storedStateOf } from "../../erasure/halves/eras.ts";
 import { hasHalf, isTraced, namesUser, type StoredNote, usersOfNote } from "../../erasure/halves/note.ts";
-import type { ServerErasurePort } from "../../erasure/server-port.ts";
 import { spansOfConversation } from "../../../readers/formats/otel/messages.ts";
 import { pointedTrace } from "../../../readers/formats/otel/pointers.ts";
 import { usersOfSpans } from "../../../readers/formats/otel/trace.ts";
 import { conversationIdOf } from "../../../readers/members.ts";
 import { readTrace } from "../../../readers/read-context.ts";
+import { inLanes } from "../../../system/in-lanes.ts";
+import type { PagePort } from "./page-port.ts";
 
 export interface TracedChat {
   /** The main context of the traced half. */
@@ -33,14 +35,26 @@ const knownMax = 20_000;
 
 /** For one round. Methods reject with LedgerError. */
 export class TracedChats {
-  readonly #port: ServerErasurePort;
-  readonly #ledger: Pick<LedgerApi, "get">;
+  readonly #port: PagePort;
   /** Each erasure makes a row of the catalog stale, so a long chat would be read again for each of its traces. */
   readonly #known = new Map<string, Promise<TracedChat>>();
 
-  constructor(port: ServerErasurePort, ledger: Pick<LedgerApi, "get">) {
+  constructor(port: PagePort) {
     this.#port = port;
-    this.#ledger = ledger;
+  }
+
+  /** Takes contexts for which `of` will be called, so that they share their reads. Each of these calls meets a failure again. */
+  async expect(contextIds: readonly string[]): Promise<void> {
+    const unknown = [...new Set(contextIds)].filter((contextId) => !this.#known.has(contextId));
+    if (unknown.length < 2) return;
+    this.#port.contexts.expect(unknown);
+    await Promise.allSettled([
+      this.#port.links.readTogether(unknown),
+      inLanes(unknown, contextsPerSet, async (contextId) => {
+        const ends = [await this.#pointerOf(contextId, "first"), await this.#pointerOf(contextId, "newest")];
+        this.#port.contexts.expect(ends.flatMap((end) => end?.trace ?? []));
+      }),
+    ]);
   }
 
   /** Takes the context that a service has for a conversation. */
@@ -75,8 +89,8 @@ export class TracedChats {
   async release(ids: readonly string[]): Promise<void> {
     const spent: StoredNote[] = [];
     const settled = new Set(ids);
-    for (const id of ids)
-      for (const note of await this.#notesOn(id)) {
+    for (const notes of await inLanes(ids, contextsPerSet, (id) => this.#notesOn(id)))
+      for (const note of notes) {
         const stored = note.halves.find((half) => !isTraced(half));
         const addsUser = [...usersOfNote(note)].some((user) => stored?.users.includes(user) !== true);
         if (addsUser && (await storedStateOf(this.#port, note)) === "intact") continue;
@@ -111,14 +125,28 @@ export class TracedChats {
   }
 
   async #newestOf(contextId: string): Promise<TracedChat["newest"]> {
+    const newest = await this.#pointerOf(contextId, "newest");
+    if (newest === undefined) return undefined;
+    const read = await this.#port.read((outlines) => readTrace(outlines, newest.trace));
+    return { ...newest, hasUser: usersOfSpans(spansOfConversation(contextId, [read])).length > 0 };
+  }
+
+  async #pointerOf(
+    contextId: string,
+    end: "first" | "newest",
+  ): Promise<{ trace: string; atMs: number } | undefined> {
     if ((await this.#port.stateOf(contextId)) === undefined) return undefined;
-    const request = { ...getDefaults, contextId, key: "trace", limit: 1, newestFirst: true };
-    const [pointer] = (await this.#ledger.get(request)).entries.map(decodeStored);
+    const request = {
+      ...getDefaults,
+      contextId,
+      key: "trace",
+      limit: 1,
+      newestFirst: end === "newest",
+      isCheck: true,
+    };
+    const [pointer] = (await this.#port.contexts.get(request)).entries.map(decodeStored);
     const trace = pointer && pointedTrace(contextId, pointer);
-    if (pointer === undefined || trace === undefined) return undefined;
-    const read = await this.#port.read((outlines) => readTrace(outlines, trace));
-    const hasUser = usersOfSpans(spansOfConversation(contextId, [read])).length > 0;
-    return { trace, atMs: Number(pointer.appendedAtNs / 1_000_000n), hasUser };
+    return pointer && trace ? { trace, atMs: Number(pointer.appendedAtNs / 1_000_000n) } : undefined;
   }
 }
 
