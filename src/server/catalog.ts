@@ -7,6 +7,7 @@
 import { availableParallelism } from "node:os";
 import { CatalogJob } from "../indexes/catalog/catalog-job.ts";
 import { Catalog } from "../indexes/catalog/catalog.ts";
+import { catalogRevision } from "../indexes/catalog/manifest.ts";
 import type { CatalogReading } from "../indexes/catalog/progress.ts";
 import { startStaleUsersJob } from "../indexes/catalog/stale-users-job.ts";
 import { erasedAmong } from "../indexes/catalog/erased-contexts.ts";
@@ -98,6 +99,8 @@ function catalogOf(server: Foundation): Catalog {
     store: postgres?.catalog ?? fileCatalogOf(server),
     feed: new StoreFeed({ ...source, readableSizeOf }),
     ledger,
+    // A server with another revision or generation may be unable to use the stored catalog.
+    share: server.shareOf(`catalog ${catalogRevision} ${config.indexGeneration}`),
     // A node's own copy of a context may be behind.
     ...(cluster?.parts ?? { erasedAmong: (ids: readonly string[]) => erasedAmong(storage.store, ids) }),
     onDamage: (listener: () => void) => local.onDamage(listener),

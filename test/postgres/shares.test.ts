@@ -35,6 +35,15 @@ describe("the shares of a job", () => {
     for (const part of parts) expect(part.length).toBeWithin(900, 1100);
   });
 
+  test("are in proportion to the weights", () => {
+    const { a, b, c, beat } = threeServers();
+    a.share.renew(1 / 8);
+    beat(a, b, c);
+    expect([a, b, c].flatMap(({ share }) => idsOf(share)).sort()).toEqual(ids.toSorted());
+    expect(idsOf(a.share).length).toBeWithin(130, 230);
+    expect(b.share.takeovers).toBe(1);
+  });
+
   test("keep their ids when another server goes, and take over its ids", () => {
     const { a, b, beat } = threeServers();
     const before = idsOf(a.share);

@@ -1,6 +1,6 @@
 /**
  * The background job that marks changes and reads stale contexts, so that a question finds few. It gives way to appends, and sleeps
- * while nothing is stale.
+ * while nothing is stale. Of the servers on a database, one marks the changes, and each reads its share of the marks.
  *
  * @module
  */
@@ -13,11 +13,14 @@ import { nodeLogId, StoreError } from "../../record/ledger/store-port.ts";
 import { type BackgroundJob, startJob } from "../../system/tasks/background-job.ts";
 import { delayUnlessAborted } from "../../system/tasks/delay.ts";
 import { orAborted } from "../../system/tasks/or-aborted.ts";
+import { type Share, wholeShare } from "../../system/tasks/share.ts";
 import type { Catalog } from "./catalog.ts";
+import type { Snapshot } from "./catalog-writer.ts";
 import { allIds } from "./id-ranges.ts";
 import { CatalogProgress } from "./progress.ts";
 import { idleMs, QuietMarks } from "./quiet-marks.ts";
 import type { ReadCost } from "./refresher.ts";
+import { ownMarks } from "./shared-marks.ts";
 import { findStored, marksIn } from "./stored-rows.ts";
 import { withoutWaitingTraces } from "./waiting-traces.ts";
 
@@ -26,7 +29,7 @@ export interface CatalogJobParts extends Omit<PaceParts, "clock"> {
   readonly onChange: (listener: (contextId?: string) => void) => () => void;
   /** True if contexts may change without `onChange`. */
   readonly hasOthers: boolean;
-  /** False while another server on the same database does the work. */
+  /** False while it is for another server on the same database to begin a catalog, or to upgrade one. */
   readonly isOnDuty: () => boolean;
   /** Returns the number of entries in the commit order, whose growth is the load. */
   readonly entries: () => Promise<number>;
@@ -45,6 +48,12 @@ const contextsPerStep = { usual: 64, underLoad: 8 } as const;
 const probeAfter = { ms: 2000, entries: 64 } as const;
 /** Small pages might never reach the end of a long or growing backlog. */
 const smallPagesMax = 64;
+/** While another server has so many entries left to mark, a chat that is read would be marked again. */
+const unmarkedEntriesMax = 20_000;
+/** The server to which this id falls marks the changes. */
+const markingId = "";
+/** The server on duty also keeps the search index and the log of logs, which take about as long as half of all readings. */
+const weightOnDuty = 1 / 8;
 const usualEntryBytes = 2048;
 const retriedGapsMax = 1000;
 const backoff = { firstMs: 1000, maxMs: 60_000 };
@@ -53,6 +62,7 @@ export class CatalogJob {
   readonly progress: CatalogProgress;
   readonly #catalog: Catalog;
   readonly #parts: CatalogJobParts;
+  readonly #share: Share;
   readonly #pace: Pace;
   readonly #quiet: QuietMarks;
   #pass: AsyncGenerator<void, void> | undefined;
@@ -61,6 +71,8 @@ export class CatalogJob {
   /** The pages since all changes were last marked. */
   #pagesInRow = 0;
   #probed = { atMs: -Infinity, entries: 0 };
+  /** True while another server has changes to mark. */
+  #awaitsMarks = false;
   #hasRetriedGaps = false;
   /** The contexts of the step at which a pass has first failed. */
   #failedIds: readonly string[] = [];
@@ -69,8 +81,9 @@ export class CatalogJob {
   #isIdle = false;
 
   constructor(catalog: Catalog, parts: CatalogJobParts) {
-    const { clock } = catalog.parts;
+    const { clock, share = wholeShare } = catalog.parts;
     this.#catalog = catalog;
+    this.#share = share;
     this.#parts = parts;
     this.#pace = new Pace({ ...parts, clock, entryBytes: usualEntryBytes, sharesThreads: true });
     this.#quiet = new QuietMarks(clock);
@@ -116,6 +129,7 @@ export class CatalogJob {
       }
       const beganMs = clock.monotonicMs();
       const outcome = await this.#step(signal);
+      this.#share.renew(this.#parts.isOnDuty() ? weightOnDuty : 1);
       await this.progress.note(outcome === "more");
       this.#pace.worked(beganMs, 0, 0);
       this.#isIdle = outcome === "idle";
@@ -144,7 +158,9 @@ export class CatalogJob {
   async #step(signal: AbortSignal): Promise<StepOutcome> {
     const { clock, store } = this.#catalog.parts;
     if (this.#pass === undefined || clock.monotonicMs() - this.#followedMs >= idleMs) {
-      const outcome = await this.#follow();
+      this.#hasNews = false;
+      this.#news = Promise.withResolvers();
+      const outcome = await this.#untilMarked();
       // The server on duty may be of the earlier version.
       if (outcome === "idle" && (await this.#upgrade(signal))) return "more";
       if (outcome !== undefined) return outcome;
@@ -153,25 +169,42 @@ export class CatalogJob {
       this.#pass ??= this.#passOverMarks(signal);
     if ((await this.#pass?.next())?.done === false) return "more";
     if (await this.#upgrade(signal)) return "more";
-    return (await store.marks(allIds, 1)).length > 0 ? "waiting" : "idle";
+    return this.#awaitsMarks || (await store.marks(allIds, 1)).length > 0 ? "waiting" : "idle";
   }
 
   #upgrade(signal: AbortSignal): Promise<boolean> {
     return this.#catalog.upgrade.step({ signal }, contextsPerStep[this.#pace.isBusy ? "underLoad" : "usual"]);
   }
 
+  /** Marks changes, or leaves that to another server. Returns undefined once the marks may be read. */
+  async #untilMarked(): Promise<StepOutcome | undefined> {
+    const snapshot = await this.#catalog.writer.snapshot();
+    this.#awaitsMarks = false;
+    if (snapshot === undefined) return this.#parts.isOnDuty() ? await this.#follow() : "idle";
+    return await (this.#share.isMine(markingId) ? this.#follow() : this.#observe(snapshot));
+  }
+
   /** Returns undefined once all changes are marked. */
   async #follow(): Promise<StepOutcome | undefined> {
     const { writer, parts } = this.#catalog;
-    this.#hasNews = false;
-    this.#news = Promise.withResolvers();
     const size = this.#pagesInRow < smallPagesMax ? "small" : "large";
-    const followed = this.#parts.isOnDuty() ? await writer.follow(size) : undefined;
+    const followed = await writer.follow(size);
     if (followed === undefined) return "idle";
     this.#pagesInRow = followed.behind > 0 ? this.#pagesInRow + 1 : 0;
     if (followed.behind > 0) return "more";
     if (!this.#hasRetriedGaps) await this.#retryGaps(followed.keys.undecided);
     this.#quiet.observe(followed);
+    this.#followedMs = parts.clock.monotonicMs();
+    return undefined;
+  }
+
+  /** Returns undefined if another server has marked enough of the changes. */
+  async #observe(snapshot: Snapshot): Promise<StepOutcome | undefined> {
+    const { parts } = this.#catalog;
+    const behind = await parts.feed.behind(snapshot.manifest.position);
+    this.#awaitsMarks = behind > 0;
+    if (behind >= unmarkedEntriesMax) return "waiting";
+    this.#quiet.observe({ ...snapshot, behind });
     this.#followedMs = parts.clock.monotonicMs();
     return undefined;
   }
@@ -191,7 +224,7 @@ export class CatalogJob {
     let restMs: number = passRestMs.min;
     const failures: unknown[] = [];
     try {
-      for await (const marks of marksIn(parts.store, [allIds])) {
+      for await (const marks of ownMarks(marksIn(parts.store, [allIds]), this.#share)) {
         restMs = Math.min(passRestMs.max, restMs + marks.length * passRestMs.perMark);
         const load = { isBusy: this.#pace.isBusy || !gauge.hasSpareRoom() };
         const rested = marks.filter((mark) => this.#quiet.isDue(mark, load)).map(({ id }) => id);

@@ -3,6 +3,7 @@ import type { Clock, Random } from "../../core/ports.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
 import type { CatalogStore } from "../../record/store/catalog-store.ts";
 import type { ReadingThreads } from "../../readers/threads/reading-threads.ts";
+import type { Share } from "../../system/tasks/share.ts";
 
 export interface FeedPage {
   /** A read that begins now sees their changes. */
@@ -40,6 +41,8 @@ export interface CatalogParts {
   readonly threads?: ReadingThreads | undefined;
   /** True while the catalog must be neither read nor written, although its store is usable. */
   readonly isPaused?: () => boolean;
+  /** The marks that this server's job reads. All unless given. */
+  readonly share?: Share;
   /** As `Ledger.onDamage`. */
   readonly onDamage?: (listener: () => void) => unknown;
   /** As `Store.wipe`. */

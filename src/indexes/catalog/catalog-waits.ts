@@ -129,7 +129,7 @@ export class CatalogWaits {
   ): Promise<Snapshot | Backlog | undefined> {
     const { parts, writer, refresher } = this.#catalog;
     if (parts.store.isDamaged === true) return undefined;
-    const catchUp = new CatchUp(writer, refresher, waitToken);
+    const catchUp = new CatchUp(writer, refresher, parts.share, waitToken);
     const late = new AbortController();
     const cancel = parts.clock.after(waitMs, () => late.abort());
     const ended = signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]);

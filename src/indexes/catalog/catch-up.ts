@@ -5,9 +5,11 @@
  */
 
 import type { StaleMark } from "../../record/store/catalog-store.ts";
+import { type Share, wholeShare } from "../../system/tasks/share.ts";
 import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
 import type { Keys } from "./keys.ts";
 import type { Refresher } from "./refresher.ts";
+import { ownChatsOfBacklog } from "./shared-marks.ts";
 
 /** Yields the marks that matter to a question, in pages. Changes after the version `target` do not matter. */
 export type StaleScope = (
@@ -27,12 +29,19 @@ export class CatchUp {
   examined = 0;
   readonly #writer: CatalogWriter;
   readonly #refresher: Refresher;
+  readonly #share: Share;
   /** Changes that are marked after it are not waited for, so that the wait ends under any load. */
   #target: Target | undefined;
 
-  constructor(writer: CatalogWriter, refresher: Refresher, waitToken: string = "") {
+  constructor(
+    writer: CatalogWriter,
+    refresher: Refresher,
+    share: Share = wholeShare,
+    waitToken: string = "",
+  ) {
     this.#writer = writer;
     this.#refresher = refresher;
+    this.#share = share;
     const [, seed, version] = /^(\d{1,16})v(\d{1,16})$/.exec(waitToken) ?? [];
     this.#target = seed === undefined ? undefined : { seed: Number(seed), version: Number(version) };
   }
@@ -52,9 +61,12 @@ export class CatchUp {
       this.examined += 1;
     };
     // A new row may mark its former members.
-    for (let isFresh = false; !isFresh;) {
+    for (let [isFresh, isFirst] = [false, true]; !isFresh; isFirst = false) {
       isFresh = true;
-      for await (const marks of scope(keys, signal, target)) {
+      const all = scope(keys, signal, target);
+      // Meanwhile the other servers read their shares.
+      const pages = isFirst ? ownChatsOfBacklog(all, this.#share, () => (isFresh = false)) : all;
+      for await (const marks of pages) {
         signal.throwIfAborted();
         const ids = marks.filter(({ first }) => first <= target).map(({ id }) => id);
         if (ids.length === 0) continue;

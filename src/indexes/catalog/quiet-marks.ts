@@ -8,7 +8,7 @@
 import type { Clock } from "../../core/ports.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { StaleMark } from "../../record/store/catalog-store.ts";
-import type { Snapshot } from "./catalog-writer.ts";
+import type { Followed } from "./catalog-writer.ts";
 import type { ReadCost } from "./refresher.ts";
 
 /** After so long without a change, a turn may be over. */
@@ -62,10 +62,10 @@ export class QuietMarks {
     return this.#clock.monotonicMs() - this.#changedMs >= idleMs;
   }
 
-  /** Takes the catalog when all changes are marked. The marks that it has the first time are taken for old ones. */
-  observe({ version, manifest }: Snapshot): void {
+  /** Takes the catalog when few changes or none are left to mark. The marks that it has the first time are taken for old ones. */
+  observe({ version, manifest, behind }: Followed): void {
     const nowMs = this.#clock.monotonicMs();
-    if (manifest.position !== this.#position) this.#changedMs = nowMs;
+    if (manifest.position !== this.#position || behind > 0) this.#changedMs = nowMs;
     this.#position = manifest.position;
     if (this.#versions.at(-1)?.version !== version) this.#versions.push({ version, atMs: nowMs });
     while ((this.#versions[1]?.atMs ?? nowMs) <= nowMs - quietMs) this.#versions.shift();

@@ -10,8 +10,11 @@ import type { JobSpec } from "./background-job.ts";
 /** Each id falls to at least one server. It may fall to two, so the work must be safe to do twice. */
 export interface Share {
   isMine(id: string): boolean;
-  /** Tells the others that the job is alive here. Without that for half a minute, they take over its share. */
-  renew(): void;
+  /**
+   * Tells the others that the job is alive here. Without that for half a minute, they take over its share. The size of the share is in
+   * proportion to `weight`, which is above 0, and 1 unless given.
+   */
+  renew(weight?: number): void;
   /** Rises whenever this server takes over ids from another. */
   readonly takeovers: number;
 }

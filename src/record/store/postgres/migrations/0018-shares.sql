@@ -1,7 +1,7 @@
 -- Programs without this step take no share. The one with the upkeep does all work itself, beside the others.
 WITH moved AS (DELETE FROM ledger.migration WHERE step = 18 RETURNING *) INSERT INTO ledger.compatible_migration SELECT * FROM moved;
 
--- The jobs of which a server does its share: the hashes of their names, separated by spaces.
+-- The jobs of which a server does its share: for each the hash of its name, `=` and the server's weight, separated by spaces.
 SET LOCAL lock_timeout = '2s';
 ALTER TABLE ledger.process ADD COLUMN jobs text NOT NULL DEFAULT '';
 SET LOCAL lock_timeout = DEFAULT;
