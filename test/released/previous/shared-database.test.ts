@@ -3,6 +3,7 @@ import { describe, expect, test } from "bun:test";
 import { type Release, stop } from "../../../scripts/record-release/release.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { listed, type NodeProcess, say, startAlone } from "../../cluster/catalog/node-processes.ts";
+import { takeoverPatienceMs, untilInCatalog, untilShared } from "../../postgres/sharing-servers.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { patienceMs, until } from "../../support/until.ts";
@@ -57,6 +58,38 @@ describe.skipIf(lacksPrevious)(`${previous.version} beside this checkout ${needs
         for (const release of [previous, current]) await release.run(["verify", ...store]);
       },
       6 * patienceMs,
+    );
+
+    test(
+      "retention and the catalog go on beside it, with its upkeep and without",
+      async () => {
+        using folder = temporaryDirectory();
+        const url = await postgres().newDatabase();
+        const keyFile = ["--key-file", `${folder.path}/node.key`];
+        const flags = ["--store", url, ...keyFile, "--retain-conversations", "old/*=1s"];
+        await previous.run(["keygen", ...keyFile]);
+        const chats: string[] = [];
+        const untilWorkIsDone = async (servers: readonly NodeProcess[]): Promise<void> => {
+          for (const server of servers.flatMap((each) => [each, each, each])) {
+            const name = String(chats.length).padStart(2, "0");
+            for (const id of [`old/${name}`, `chats/${name}`]) await say(server, id, "customer");
+            chats.push(`chats/${name}`);
+          }
+          await untilInCatalog(postgres(), url, chats);
+          for (const server of servers)
+            await until("the old chats are erased", async () => Bun.deepEquals(await listed(server), chats));
+        };
+
+        await using old = await startAlone({ executable: previous.executable, flags });
+        await using one = await startAlone({ executable: current.executable, flags });
+        await using two = await startAlone({ executable: current.executable, flags });
+        await untilShared(postgres(), url, { servers: 2, jobs: 3 });
+        await untilWorkIsDone([old, one, two]);
+        await old.kill();
+        await using back = await startAlone({ executable: previous.executable, flags });
+        await untilWorkIsDone([back, one, two]);
+      },
+      3 * takeoverPatienceMs,
     );
 
     test(
