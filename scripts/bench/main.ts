@@ -67,6 +67,7 @@ import { snapshot, snapshotLarge } from "./rows/snapshot.ts";
 import { spanCosts } from "./rows/span-costs.ts";
 import { erasureCosts } from "./rows/span-costs/erasure.ts";
 import { expiredSpanDisk } from "./rows/span-costs/expired-disk.ts";
+import { postgresCeiling } from "./rows/span-costs/postgres-ceiling.ts";
 import { postgresSpanDisk } from "./rows/span-costs/postgres-disk.ts";
 import { spanRate } from "./rows/span-costs/rate.ts";
 import { upkeep } from "./rows/upkeep.ts";
@@ -96,6 +97,7 @@ const rows: readonly Row[] = [
   spanRate,
   postgresSpanDisk,
   expiredSpanDisk,
+  postgresCeiling,
   hook,
   erasureCosts,
   dayOne,

@@ -1,0 +1,76 @@
+/**
+ * The ceiling of three servers on one database against that of one. A thread can use one core, so the busiest one gives the ceiling,
+ * however many cores there are.
+ *
+ * @module
+ */
+
+import { ok, strictEqual } from "node:assert";
+import { createLedgerClient } from "../../../../src/client/index.ts";
+import { post } from "../../../../test/adapters/otel/requests.ts";
+import type { Line } from "../../line.ts";
+import { compare } from "../../measure/alternate.ts";
+import { waitForCatalog } from "../../measure/catalog-lag.ts";
+import { waitForIndex } from "../../measure/search-index.ts";
+import { threadCpuMs } from "../../measure/thread-cpu.ts";
+import { type Ledger, startDefaultLedger } from "../../peers/ledger.ts";
+import { postgresProgram, startDatabase, storeFlags } from "../../peers/postgres.ts";
+import type { Bench, Row } from "../../run/bench.ts";
+import { exportedBatchesOf, shortChats } from "./load.ts";
+import { protobufRequestOf } from "./protobuf.ts";
+
+export const postgresCeiling: Row = {
+  name: "postgres-ceiling",
+  needs: [postgresProgram("initdb")],
+  onRequest: true,
+  run: async (bench): Promise<readonly Line[]> => {
+    const rounds: [three: number, one: number][] = [];
+    while (rounds.length < bench.rounds) rounds.push([await ceilingOf(bench, 3), await ceilingOf(bench, 1)]);
+    const { ours, theirs, ratio } = compare(rounds);
+    return [
+      {
+        what: "spans of three servers on PostgreSQL, by the busiest thread",
+        ours: { value: ours, unit: "/s" },
+        against: { name: "one server", value: theirs, unit: "/s" },
+        bar: { score: { value: ratio, unit: "x" }, better: "more", atLeast: 2, aim: 2.7 },
+      },
+    ];
+  },
+};
+
+/** Returns the spans for a second of the busiest thread's CPU, after a load that is not counted. */
+async function ceilingOf(bench: Bench, count: number): Promise<number> {
+  await using stack = new AsyncDisposableStack();
+  const flags = [...(await storeFlags(bench, stack.use(await startDatabase(bench)))), "--scrub-rate", "0"];
+  const servers: Ledger[] = [];
+  while (servers.length < count) servers.push(stack.use(await startDefaultLedger(bench, undefined, flags)));
+  await takeIn(servers, 0);
+  const before = servers.map(({ pid }) => threadCpuMs(pid));
+  const spans = await takeIn(servers, shortChats.chats);
+  const usedMs = servers.map(({ pid }, at) =>
+    Array.from(threadCpuMs(pid), ([id, ms]) => ms - (before[at]?.get(id) ?? 0)),
+  );
+  const micros = usedMs.map((threads) => threads.map((ms) => Math.round((1000 * ms) / spans)).join(" "));
+  bench.log(`µs for a span, in the main thread and the Workers of each server: ${micros.join(", ")}`);
+  return (1000 * spans) / Math.max(...usedMs.flat());
+}
+
+/** The servers get the requests in turn. Returns the number of spans, once the index and the catalog have them. */
+async function takeIn(servers: readonly Ledger[], chatsBefore: number): Promise<number> {
+  const batches = [...exportedBatchesOf({ ...shortChats, firstChat: shortChats.firstChat + chatsBefore })];
+  const requests = batches.map(protobufRequestOf);
+  const headers = { "content-type": "application/x-protobuf" };
+  await Promise.all(
+    servers.map(async ({ url }, at) => {
+      for (const request of requests.filter((_, index) => index % servers.length === at)) {
+        const answer = await post(`${url}/v1/traces`, request, headers);
+        ok(answer.ok, await answer.text());
+      }
+    }),
+  );
+  // An earlier question would do the work of the catalog's jobs. This one reads the few chats that they let rest.
+  for (const server of servers) await Promise.all([waitForCatalog(server), waitForIndex(server)]);
+  const client = createLedgerClient({ url: servers.at(-1)?.url ?? "" });
+  strictEqual((await client.countConversations({})).all?.count, chatsBefore + shortChats.chats);
+  return batches.flat().length;
+}
