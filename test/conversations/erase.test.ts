@@ -388,6 +388,9 @@ test("among many traces, only one that is quoted is searched for", async () => {
   expect(searches.mock.calls.map(([text]) => text).filter((text) => text.includes("otel/traces/"))).toEqual([
     `"${traceContext("quoted 5")}"`,
   ]);
+  const escaped = `{"role":"tool","content":"see ${traceContext("quoted 1")}\\u00401"}`;
+  await client.append("chats/escaped", "message", escaped);
+  expect((await erase("otel/shop/quoted", {}, "--dry-run")).out).toContain("stays: chats/escaped");
 });
 
 test.each(["erase --conversation", "prove --conversation", "show"])(

@@ -237,6 +237,33 @@ describe("a batch of chats", () => {
     ]);
   });
 
+  test("takes a chat with a common name beside one that fails", async () => {
+    await using world = await startWorld();
+    const folders = Array.from({ length: 12 }, (_, at) => `tenant-${at}`);
+    for (const id of ["chats/broken", ...["chats", ...folders].map((folder) => `${folder}/default`)])
+      await world.client.append(id, "message", message);
+    const pass = openPass(world.ledger);
+    const describe = pass.ledger.describe.bind(pass.ledger);
+    pass.ledger.describe = (id) =>
+      id === "chats/broken" ? Promise.reject(new Error("damaged")) : describe(id);
+    expect(await world.roundAfter(31, ["chats/*=30d"], { pass })).toEqual(["chats/broken: damaged"]);
+    expect((await world.contexts()).filter((id) => id.startsWith("chats/"))).toEqual(["chats/broken"]);
+  });
+
+  test("takes a chat whose delegate shares a busy history with others", async () => {
+    await using world = await startWorld();
+    const { client } = world;
+    await store(client, "pydantic-ai", "p/conversations/x", "wombatword");
+    await client.append("p/runs/r1", "run", { run_id: "r1", conversation_id: "x" });
+    const child = { run_id: "c1", parent_run_id: "r1", conversation_id: "researcher" };
+    await client.append("p/parents/r1", "run", child);
+    for (const run of [child, { ...child, run_id: "c2", parent_run_id: "other" }])
+      await client.append("p/histories/researcher", "run", run);
+    const areListsTrusted = afterPlans(() => client.append("p/histories/researcher", "note", "busy"));
+    expect(await world.roundAfter(31, ["p/conversations/*=30d"], { areListsTrusted })).toEqual([]);
+    expect(await entriesWith(client, "wombatword")).toBe(0);
+  });
+
   test("takes both halves of a chat that is stored and traced, with their note", async () => {
     await using world = await startWorld();
     await storeSample(world.url, sampleOf({ scenario: "twins", name: "openai-agents" })[1]);

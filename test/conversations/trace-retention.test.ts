@@ -3,6 +3,7 @@
 import { describe, expect, spyOn, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { ConversationErasures } from "../../src/answers/erasure/conversation-erasures.ts";
+import { NoteStore } from "../../src/answers/erasure/halves/note-store.ts";
 import { checkReach } from "../../src/answers/retention/check-reach.ts";
 import {
   ConversationRetention,
@@ -539,4 +540,29 @@ test.each<[Rules, string[]]>([
     warn: (text) => void warnings.push(text),
   }).checkPatterns();
   expect(warnings).toEqual(expected.map((text) => expect.stringContaining(text)));
+});
+
+test("a note that cannot be read delays only its own chat", async () => {
+  await using world = await startWorld();
+  for (let at = 0; at < 8; at += 1) await world.span({ trace: `t${at}`, chat: `c${at}`, word: "oldword" });
+  using named = spyOn(NoteStore.prototype, "named");
+  named.mockImplementation((id) =>
+    id.endsWith("/c3") ? Promise.reject(new Error("damaged")) : Promise.resolve([]),
+  );
+  expect(await world.roundAfter(31)).toHaveLength(2);
+  expect(await world.having("oldword")).toEqual([traceContext("t3")]);
+});
+
+test("a server leaves the traces of another's share, and takes them over", async () => {
+  await using world = await startWorld();
+  for (const trace of ["own", "other"]) await world.span({ trace, chat: trace, word: "oldword" });
+  let hasOthers = true;
+  Object.assign(world.parts, {
+    share: { isMine: (id: string) => !hasOthers || id !== traceContext("other") },
+  });
+  for (const days of [31, 1, 1, 1, 1]) await world.roundAfter(days);
+  expect(await world.having("oldword")).toEqual([traceContext("other")]);
+  hasOthers = false;
+  await world.roundAfter(1);
+  expect(await world.having("oldword")).toEqual([]);
 });

@@ -74,6 +74,35 @@ test("expected contexts are read together, and are described before that", async
   expect((await set.get(all("other"))).entries).toHaveLength(3);
 });
 
+test("a check of an end reads only the last entries, and fails after an append", async () => {
+  const { ledger, store } = ledgerWorld();
+  const checks: GetRequest[] = [];
+  for (const contextId of ["a", "b", "grown"]) {
+    await appendMany(ledger, contextId, 5);
+    const { resumeToken } = await get(ledger, contextId);
+    checks.push({ ...all(contextId), resumeToken, beforeSequence: 1n, limit: 1, isCheck: true });
+  }
+  await append(ledger, "grown");
+  const set = new ContextSet(ledger, undefined, never);
+  set.expect(["a", "b", "grown"]);
+  store.reads.length = 0;
+  const answers = await Array.fromAsync(checks, (check) => set.get(check));
+  expect(store.reads.filter(({ after, through }) => through - after > 1)).toEqual([]);
+  expect(answers.map(({ latestSequence }) => latestSequence)).toEqual([5, 5, 6]);
+  expect(answers).toEqual(await Array.fromAsync(checks, (check) => ledger.get(check)));
+});
+
+test("a failure that has passed is not kept", async () => {
+  const { ledger } = ledgerWorld();
+  for (const id of ["a", "b"]) await append(ledger, id);
+  const set = new ContextSet(ledger, undefined, never);
+  set.expect(["a", "b"]);
+  const failing = spyOn(ledger, "describe").mockRejectedValue(new Error("away"));
+  expect(await set.describe("a").catch(String)).toBe("Error: away");
+  failing.mockRestore();
+  expect((await set.describe("b")).head.latest).toBe(1);
+});
+
 test("a set holds a bounded number of bytes, and no large context", async () => {
   const { ledger } = ledgerWorld();
   const ids = Array.from({ length: 60 }, (_, at) => `c${at}`);

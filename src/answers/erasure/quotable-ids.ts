@@ -21,8 +21,9 @@ const idsPerQuestion = 64;
 const candidatesMax = 1000;
 /** Each may hold an entry of the largest size. */
 const lanes = 16;
-/** No encoding of a payload writes such a name in another way. */
+/** A payload has such a name as it is, unless it has an escape of JSON for a character of ASCII. */
 const plainName = /^[\w.%~-]+$/;
+const asciiEscape = /\\u00[2-7]/;
 
 /** Returns those of the contexts that an entry of another context may quote; all, where that is not known. Rejects with LedgerError. */
 export async function quotableAmong(lookUp: QuoteLookUp, erased: ReadonlySet<string>): Promise<string[]> {
@@ -50,7 +51,8 @@ async function unquotedAmong(
     const [stored] = (await ledger.get({ ...getDefaults, ...range })).entries;
     const payload = stored && entryOf(stored)?.payload;
     const text = payload && decodeUtf8(payload);
-    for (const id of unquoted) if (text?.includes(`${nameOf(id)}@`) !== false) unquoted.delete(id);
+    if (text === undefined || asciiEscape.test(text)) unquoted.clear();
+    else for (const id of unquoted) if (text.includes(`${nameOf(id)}@`)) unquoted.delete(id);
   });
   return [...unquoted];
 }

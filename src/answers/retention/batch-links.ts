@@ -17,10 +17,10 @@ export class BatchLinks extends ServerHalfLinks {
   /** Few chats have a note, and one that has is asked for again. */
   #namesWithoutNotes = new Set<string>();
 
-  /** Replaces what is known. Nothing is if the catalog cannot answer for all at once. Rejects with LedgerError. */
+  /** Replaces what is known. Nothing is if the catalog cannot answer for all at once. Never rejects. */
   async readTogether(ids: readonly string[]): Promise<void> {
     this.forgetAll();
-    const namesakes = await this.storedNamesakesOf(ids);
+    const namesakes = await this.#namesakesOfAll(ids);
     if (namesakes === undefined) return;
     const haveNotes = await inLanes(ids, contextsPerSet, (id) => this.mayHaveNotes(id));
     this.#namesakes = namesakes;
@@ -45,23 +45,31 @@ export class BatchLinks extends ServerHalfLinks {
   }
 
   /**
-   * Returns those of the conversations whose known namesakes may be outdated, and forgets what is known of all. Rejects with
-   * LedgerError.
+   * Forgets what is known of the conversations. Returns a function that tells if one has other namesakes than were known, and may
+   * reject with LedgerError.
    */
-  async takeOutdated(ids: readonly string[]): Promise<Set<string>> {
-    const known = new Map(ids.flatMap((id) => this.#othersOf(id, this.#namesakes)));
+  async beginRecheck(ids: readonly string[]): Promise<(id: string) => Promise<boolean>> {
+    const known = new Map(ids.map((id) => [id, this.knownNamesakesOf(id)]));
     for (const name of ids.map(chatNameOf)) {
       this.#namesakes.delete(name);
       this.#namesWithoutNotes.delete(name);
     }
-    const now = known.size === 0 ? undefined : await this.storedNamesakesOf([...known.keys()]);
-    const current = new Map(known.keys().flatMap((id) => this.#othersOf(id, now)));
-    return new Set(known.keys().filter((id) => current.get(id) !== known.get(id)));
+    const now = await this.#namesakesOfAll(ids.filter((id) => known.get(id) !== undefined));
+    return async (id) => {
+      const before = known.get(id);
+      if (before === undefined) return false;
+      return othersOf(id, before) !== othersOf(id, now?.get(chatNameOf(id)) ?? (await this.namesakesOf(id)));
+    };
   }
 
-  /** The catalog may lack the row of a conversation that is alone with its name. */
-  #othersOf(id: string, namesakes: ReadonlyMap<string, readonly Row[]> | undefined): [string, string][] {
-    const others = namesakes?.get(chatNameOf(id))?.filter((row) => row.id !== id);
-    return others === undefined ? [] : [[id, JSON.stringify(others.map((row) => [row.id, row.twins]))]];
+  /** The question about one conversation meets a failure again, if it is that one's. */
+  async #namesakesOfAll(ids: readonly string[]): Promise<Map<string, readonly Row[]> | undefined> {
+    return ids.length === 0 ? undefined : await this.storedNamesakesOf(ids).catch(() => undefined);
   }
+}
+
+/** The catalog may lack the row of a conversation that is alone with its name. */
+function othersOf(id: string, namesakes: readonly Row[]): string {
+  const others = namesakes.filter((row) => row.id !== id);
+  return JSON.stringify(others.map((row) => JSON.stringify([row.id, row.twins])).toSorted());
 }

@@ -11,12 +11,13 @@ import { nameIn } from "../erasure/names.ts";
 import type { ContextState, FoundEntry, Half } from "../erasure/port.ts";
 import { ServerErasurePort, type ServerPortParts } from "../erasure/server-port.ts";
 import type { EntrySelection } from "../../readers/formats/format.ts";
+import { isFeedbackContext } from "../../readers/feedback/contexts.ts";
 import { halvesAmong } from "../list-halves.ts";
 import { BatchLinks } from "./batch-links.ts";
 
 type ContextsByName = ReadonlyMap<string, string[]>;
 
-/** The size of each context that a plan has looked at; undefined if it had no entries. */
+/** The size of each context of feedback that a plan has looked at, and undefined for each context that had no entries. */
 export type SeenSizes = ReadonlyMap<string, bigint | undefined>;
 
 export class BatchPort extends ServerErasurePort {
@@ -56,7 +57,9 @@ export class BatchPort extends ServerErasurePort {
     contextId: string,
   ): Promise<ContextState | undefined> {
     const state = await super.stateIn(contexts, contextId);
-    if (!this.#seen.has(contextId)) this.#seen.set(contextId, state?.size);
+    // Other contexts that a plan has refused may be busy, and must not keep its chat.
+    const mayJoin = state === undefined || isFeedbackContext(contextId);
+    if (mayJoin && !this.#seen.has(contextId)) this.#seen.set(contextId, state?.size);
     return state;
   }
 

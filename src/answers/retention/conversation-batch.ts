@@ -176,16 +176,19 @@ export class ConversationBatch {
     const ids = members.map(({ chat }) => chat.id);
     if (ids[0] === undefined) return;
     await requireAllContexts(this.#parts, ids[0], this.#round.signal);
-    const outdated = await this.#port.links.takeOutdated(ids);
+    const hasNewNamesakes = await this.#port.links.beginRecheck(ids);
+    const confirmed: ExpiredChat[] = [];
+    for (const member of members) {
+      const { id } = member.chat;
+      if ((await this.#attempt(id, () => hasNewNamesakes(id))) === false) confirmed.push(member);
+    }
     const ends = await Promise.allSettled(
-      members
-        .filter(({ chat }) => !outdated.has(chat.id))
-        .map(({ chat, records }) =>
-          this.#attempt(chat.id, async () => {
-            if (await records.append()) this.#erased.push(chat);
-            this.#round.failuresInRow = 0;
-          }),
-        ),
+      confirmed.map(({ chat, records }) =>
+        this.#attempt(chat.id, async () => {
+          if (await records.append()) this.#erased.push(chat);
+          this.#round.failuresInRow = 0;
+        }),
+      ),
     );
     this.#port.contexts.forget(members.flatMap(({ chat }) => contextIdsOf(chat)));
     for (const end of ends) if (end.status === "rejected") throw end.reason;

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { shares } from "../../core/memory-shares.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { rethrowForClient } from "../../record/ledger/store-failure.ts";
 import type { Backlog, CallerCatalog, CatalogView, ViewRequest } from "./catalog-port.ts";
@@ -17,7 +18,7 @@ import type { Rights } from "./rights.ts";
 import { type ListedRow, relativeIdsOf, type Row } from "../../readers/rows/row.ts";
 import { noneBehind } from "./rows-behind.ts";
 import { scopeOfView } from "./stale-scopes.ts";
-import { findRows, findStored } from "./stored-rows.ts";
+import { findIds, findRows, findStored } from "./stored-rows.ts";
 import { withoutUpgradeMarks } from "./upgrade.ts";
 import { scopeOfUsers } from "./user-scope.ts";
 import { View } from "./view.ts";
@@ -25,8 +26,8 @@ import { countWithoutUser } from "./without-user.ts";
 import { CatalogWaits, type Wait } from "./catalog-waits.ts";
 
 const erasureWait: Wait = { waitMs: 5000 };
-/** On average, in a question about several conversations. */
-const namesakesPerIdMax = 4;
+/** A decoded row takes up to so many times its stored bytes. */
+const decodedRowFactor = 8;
 const marksWait: Wait = { waitMs: 50 };
 
 export class GuardedCatalog implements CallerCatalog {
@@ -144,18 +145,17 @@ export class GuardedCatalog implements CallerCatalog {
   }
 
   namesakesOfAll(call: ReadingCall, ids: readonly string[]): Promise<Row[] | undefined> {
-    return this.#unlessDamaged(call, this.#namesakes(call, ids, namesakesPerIdMax * ids.length));
+    return this.#unlessDamaged(call, this.#namesakes(call, ids, shares.smallReadBytes / decodedRowFactor));
   }
 
-  async #namesakes(call: ReadingCall, ids: readonly string[], rowsMax: number): Promise<Row[] | undefined> {
+  async #namesakes(call: ReadingCall, ids: readonly string[], bytesMax: number): Promise<Row[] | undefined> {
     const { store } = this.#catalog.parts;
     const snapshot = await this.#waits.withFreshNamesakes(call, ids);
     if (snapshot === undefined) return undefined;
     const keys = ids.flatMap((id) => snapshot.keys.names(id));
-    const filter = { keys, ranges: this.#rights.rangesIn(""), withLines: false };
-    const found = await findStored(store, filter, rowsMax + 1).catch(rethrowForClient);
-    if (found.length > rowsMax) return undefined;
-    return await this.#viewOf(call, snapshot, undefined).rowsOf(found.map((row) => row.id));
+    const filter = { keys, ranges: this.#rights.rangesIn("") };
+    const found = await findIds(store, filter, bytesMax).catch(rethrowForClient);
+    return found && (await this.#viewOf(call, snapshot, undefined).rowsOf(found));
   }
 
   async rowsWith(

@@ -90,7 +90,7 @@ export interface CallerCatalog {
   relatives(call: ReadingCall, ids: readonly string[]): Promise<ListedRow[] | undefined>;
   /** Returns the rows that may have the name of `id`. If the name is its own alone, its row may be stale or lacking. */
   namesakes(call: ReadingCall, id: string): Promise<Row[] | undefined>;
-  /** As `namesakes`, for several conversations. Also returns undefined if their names are too common. */
+  /** As `namesakes`, for several conversations. Also returns undefined if the rows are too large together. */
   namesakesOfAll(call: ReadingCall, ids: readonly string[]): Promise<Row[] | undefined>;
   /**
    * Returns the rows that have each context as a member, without reading entries. A context is left out unless the answer for it is

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { shares } from "../../core/memory-shares.ts";
 import type { CatalogParts } from "./catalog-parts.ts";
 import type { ViewRequest } from "./catalog-port.ts";
 import {
@@ -18,7 +19,7 @@ import type { Keys } from "./keys.ts";
 import { chatNameOf } from "./relatives.ts";
 import { pagesOf } from "./pages.ts";
 import type { Rights } from "./rights.ts";
-import { findStored, marksIn, pageRows, rowOf } from "./stored-rows.ts";
+import { findIds, findStored, marksIn, pageRows, rowOf } from "./stored-rows.ts";
 
 /** The marks and the rows of one name that a look-up of relatives considers. */
 const namesakesMax = 2048;
@@ -72,16 +73,18 @@ async function* marksOfNamesakes(
   ids: readonly string[],
 ): AsyncGenerator<StaleMark[], void> {
   const { store, keys, rights } = parts;
-  const filter = { keys: ids.flatMap((id) => keys.names(id)), ranges: rights.rangesIn(""), withLines: false };
-  const [rows, ...marks] = await Promise.all([
-    findStored(store, filter, namesakesMax),
-    ...ids.map((id) => store.marksWith(keys.markName(id), namesakesMax)),
-  ]);
-  if (rows.length === namesakesMax && ids.length > 1) {
+  const filter = { keys: ids.flatMap((id) => keys.names(id)), ranges: rights.rangesIn("") };
+  // A reading turns a mark into a row, so the marks come first.
+  const marks = await Promise.all(ids.map((id) => store.marksWith(keys.markName(id), namesakesMax)));
+  const rowIds =
+    ids.length > 1
+      ? await findIds(store, filter, shares.smallReadBytes)
+      : (await findStored(store, { ...filter, withLines: false }, namesakesMax)).map(({ id }) => id);
+  if (rowIds === undefined) {
     for (const id of ids) yield* marksOfNamesakes(parts, [id]);
     return;
   }
-  const all = new Set([...ids, ...[rows, ...marks].flatMap((found) => found.map(({ id }) => id))]);
+  const all = new Set([...ids, ...rowIds, ...marks.flat().map(({ id }) => id)]);
   const byName = Map.groupBy(
     all.values().filter((id) => rights.mayRead(id)),
     chatNameOf,

@@ -59,7 +59,7 @@ export async function findStored(
   limit: number = Infinity,
 ): Promise<StoredRow[]> {
   const found: StoredRow[] = [];
-  if ([filter.ids, filter.keys, filter.ranges].some((list) => list?.length === 0)) return found;
+  if (selectsNothing(filter)) return found;
   const pages = pagesOf((after) =>
     store.rows({ ...filter, order: "id", after, limit: Math.min(pageRows, limit - found.length) }),
   );
@@ -68,6 +68,28 @@ export async function findStored(
     if (found.length >= limit) break;
   }
   return found;
+}
+
+/** Returns the ids of the rows; undefined if their bodies have more than `bytesMax` together. */
+export async function findIds(
+  store: CatalogStore,
+  filter: RowFilter,
+  bytesMax: number,
+): Promise<string[] | undefined> {
+  const ids: string[] = [];
+  if (selectsNothing(filter)) return ids;
+  let bytes = 0;
+  const query = { ...filter, withLines: false, order: "id", limit: pageRows } as const;
+  for await (const { rows } of pagesOf((after) => store.rows({ ...query, after })))
+    for (const { id, body } of rows) {
+      if ((bytes += body.length) > bytesMax) return undefined;
+      ids.push(id);
+    }
+  return ids;
+}
+
+function selectsNothing({ ids, keys, ranges }: RowFilter): boolean {
+  return [ids, keys, ranges].some((list) => list?.length === 0);
 }
 
 export async function findRows(store: CatalogStore, filter: RowFilter, limit?: number): Promise<ListedRow[]> {

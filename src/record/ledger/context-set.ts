@@ -9,10 +9,12 @@
 
 import { encodeResumeToken } from "../../core/cursor.ts";
 import { entryOf } from "../../core/erasure.ts";
+import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { shares } from "../../core/memory-shares.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import type { Holder } from "../../core/shared-pool.ts";
+import { SerialQueue } from "../../system/tasks/serial.ts";
 import { fitting, totalAnswerBytes } from "./answer-pages.ts";
 import { type ContextInfo, getDefaults, type GetRequest, type LedgerApi } from "./ledger-api.ts";
 import type { GetResult } from "./reader.ts";
@@ -45,9 +47,11 @@ export class ContextSet implements ContextReader {
   readonly #described = new Map<string, Promise<ContextInfo>>();
   /** The contexts whose entries were asked for once. They are not held a second time. */
   readonly #fetched = new Set<string>();
+  /** The answer of each context to a read after its last entry; undefined if it was not asked, or has failed. */
+  readonly #ends = new Map<string, Promise<GetResult | undefined> | undefined>();
   /** The oldest first. */
   readonly #held = new Map<string, Held>();
-  #fetching: Promise<unknown> = Promise.resolve();
+  readonly #fetches = new SerialQueue();
 
   constructor(ledger: ContextReader, holder: Holder | undefined, signal: AbortSignal) {
     this.#ledger = ledger;
@@ -67,7 +71,8 @@ export class ContextSet implements ContextReader {
   /** Leaves further calls about these contexts to the ledger, until they are expected again. */
   forget(contextIds: Iterable<string>): void {
     for (const contextId of contextIds)
-      for (const known of [this.#places, this.#described, this.#fetched, this.#held]) known.delete(contextId);
+      for (const known of [this.#places, this.#described, this.#fetched, this.#ends, this.#held])
+        known.delete(contextId);
   }
 
   describe(contextId: string): Promise<ContextInfo> {
@@ -76,11 +81,25 @@ export class ContextSet implements ContextReader {
   }
 
   async get(request: GetRequest, signal?: AbortSignal): Promise<GetResult> {
+    const isKnown = this.#places.has(request.contextId);
+    const needsOnlyEnd = isEndCheck(request) && !this.#held.has(request.contextId);
+    const answer = isKnown
+      ? await (needsOnlyEnd ? this.#fromEnd(request) : this.#fromEntries(request))
+      : undefined;
+    return answer ?? (await this.#ledger.get(request, signal));
+  }
+
+  async #fromEntries(request: GetRequest): Promise<GetResult | undefined> {
     const { contextId } = request;
-    if (this.#places.has(contextId) && !this.#fetched.has(contextId))
-      await (this.#fetching = this.#fetching.then(() => this.#fetchFrom(contextId)));
+    if (!this.#fetched.has(contextId)) await this.#fetches.run(() => this.#fetchEntries(contextId));
     const entries = await this.#held.get(contextId)?.entries;
-    return (entries && answerFrom(entries, request)) ?? (await this.#ledger.get(request, signal));
+    return entries && answerFrom(entries, request);
+  }
+
+  async #fromEnd({ contextId, resumeToken }: GetRequest): Promise<GetResult | undefined> {
+    if (!this.#ends.has(contextId)) await this.#fetches.run(() => this.#fetchEnds(contextId));
+    const end = await this.#ends.get(contextId);
+    return end && sameBytes(end.resumeToken, resumeToken) ? end : undefined;
   }
 
   #setFrom(contextId: string): string[] {
@@ -94,28 +113,49 @@ export class ContextSet implements ContextReader {
   #describeAll(contextIds: readonly string[]): void {
     for (const contextId of contextIds.filter((each) => !this.#described.has(each))) {
       const described = this.#ledger.describe(contextId);
-      // A failure counts only for the caller that asks for this context.
-      described.catch(() => {});
+      // A later call must not meet a failure that has passed.
+      described.catch((error: unknown) => {
+        if (!(error instanceof LedgerError && error.code === "NOT_FOUND")) this.forget([contextId]);
+      });
       this.#described.set(contextId, described);
     }
   }
 
-  async #fetchFrom(first: string): Promise<void> {
-    if (this.#fetched.has(first)) return;
-    const contextIds = this.#setFrom(first).filter((each) => !this.#fetched.has(each));
+  /** Returns the next contexts that are not `done` and fit into one set, each with its bytes. These are undefined for a large one. */
+  async #nextSet(
+    first: string,
+    done: { has(contextId: string): boolean },
+  ): Promise<Map<string, number | undefined>> {
+    const contextIds = done.has(first) ? [] : this.#setFrom(first).filter((each) => !done.has(each));
     this.#describeAll(contextIds);
     const sizes = await Promise.all(
       contextIds.map((each) => this.describe(each).then(bytesOf, () => Infinity)),
     );
+    const set = new Map<string, number | undefined>();
     let room = this.#bytesMax / 2;
     for (const [at, contextId] of contextIds.entries()) {
       const bytes = sizes[at] ?? Infinity;
       const isSmall = bytes <= Math.min(contextBytesMax, this.#bytesMax / 2);
       if (isSmall && (room -= bytes) < 0) break;
+      set.set(contextId, isSmall ? bytes : undefined);
+    }
+    return set;
+  }
+
+  async #fetchEntries(first: string): Promise<void> {
+    for (const [contextId, bytes] of await this.#nextSet(first, this.#fetched)) {
       this.#fetched.add(contextId);
-      if (isSmall) this.#held.set(contextId, { bytes, entries: this.#entriesOf(contextId) });
+      if (bytes !== undefined) this.#held.set(contextId, { bytes, entries: this.#entriesOf(contextId) });
     }
     this.#dropOldest();
+  }
+
+  async #fetchEnds(first: string): Promise<void> {
+    const afterAll = { ...getDefaults, afterSequence: BigInt(Number.MAX_SAFE_INTEGER), holder: this.#holder };
+    const endOf = (contextId: string): Promise<GetResult | undefined> =>
+      this.#ledger.get({ ...afterAll, contextId }, this.#signal).catch(() => undefined);
+    for (const [contextId, bytes] of await this.#nextSet(first, this.#ends))
+      this.#ends.set(contextId, bytes === undefined ? undefined : endOf(contextId));
   }
 
   #dropOldest(): void {
@@ -137,6 +177,17 @@ export class ContextSet implements ContextReader {
       ? page.entries
       : undefined;
   }
+}
+
+/** True for a read of no entries, which only confirms its resume token. */
+function isEndCheck({ isCheck, beforeSequence, resumeToken, minSequence, newestFirst }: GetRequest): boolean {
+  return (
+    isCheck === true &&
+    beforeSequence === 1n &&
+    resumeToken.length > 0 &&
+    minSequence === 0n &&
+    newestFirst !== true
+  );
 }
 
 function bytesOf({ head }: ContextInfo): number {

@@ -46,7 +46,7 @@ interface Round extends RoundOptions, Omit<Planning, "ledger"> {
 }
 
 const bucketsPerAge = 256;
-/** Each takes a place among the scans while it reads. A gap fails all that run beside it. */
+/** Each takes a place among the scans while it reads. */
 const judgeLanes = 8;
 /**
  * An old context of another server's share stays due, in case that server dies. In each so many rounds it is read all the same, or one
@@ -168,9 +168,12 @@ export class TraceRetention {
     step: (item: Item) => Promise<void>,
   ): Promise<void> {
     for (let first = 0; first < items.length; first += judgeLanes) {
-      await inLanes(items.slice(first, first + judgeLanes), judgeLanes, (item) =>
-        this.#attempt(round, item.contextId, () => step(item)),
-      );
+      const some = items.slice(first, first + judgeLanes);
+      round.port.gaps.clear();
+      const ends = await Promise.allSettled(some.map(step));
+      // A gap fails all that run beside it.
+      for (const item of some.filter((_, at) => ends[at]?.status === "rejected"))
+        await this.#attempt(round, item.contextId, () => step(item));
       await round.giveWay();
     }
   }

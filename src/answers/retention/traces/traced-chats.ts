@@ -45,7 +45,9 @@ export class TracedChats {
 
   /** Takes contexts for which `of` will be called, so that they share their reads. Each of these calls meets a failure again. */
   async expect(contextIds: readonly string[]): Promise<void> {
-    const unknown = [...new Set(contextIds)].filter((contextId) => !this.#known.has(contextId));
+    const unknown = [...new Set(contextIds)]
+      .filter((contextId) => !this.#known.has(contextId))
+      .slice(0, contextsPerSet);
     if (unknown.length < 2) return;
     this.#port.contexts.expect(unknown);
     await Promise.allSettled([
