@@ -8,16 +8,20 @@
 import { ok, strictEqual } from "node:assert";
 import { createLedgerClient } from "../../../../src/client/index.ts";
 import { post } from "../../../../test/adapters/otel/requests.ts";
+import { until } from "../../../../test/support/until.ts";
 import type { Line } from "../../line.ts";
 import { compare } from "../../measure/alternate.ts";
-import { waitForCatalog } from "../../measure/catalog-lag.ts";
-import { waitForIndex } from "../../measure/search-index.ts";
 import { threadCpuMs } from "../../measure/thread-cpu.ts";
 import { type Ledger, startDefaultLedger } from "../../peers/ledger.ts";
 import { postgresProgram, startDatabase, storeFlags } from "../../peers/postgres.ts";
 import type { Bench, Row } from "../../run/bench.ts";
+import { hasCaughtUp } from "../catalog/filled-month.ts";
 import { exportedBatchesOf, shortChats } from "./load.ts";
 import { protobufRequestOf } from "./protobuf.ts";
+
+/** Each look at the metrics costs a server several statements. */
+const pollMs = 3000;
+const catchUpMsMax = 600_000;
 
 export const postgresCeiling: Row = {
   name: "postgres-ceiling",
@@ -68,8 +72,9 @@ async function takeIn(servers: readonly Ledger[], chatsBefore: number): Promise<
       }
     }),
   );
-  // An earlier question would do the work of the catalog's jobs. This one reads the few chats that they let rest.
-  for (const server of servers) await Promise.all([waitForCatalog(server), waitForIndex(server)]);
+  // A question would do the work of the catalog's jobs. A busy server may report an old lag, so each is asked.
+  for (const server of servers.toReversed())
+    await until("the index and the catalog have caught up", () => hasCaughtUp(server), catchUpMsMax, pollMs);
   const client = createLedgerClient({ url: servers.at(-1)?.url ?? "" });
   strictEqual((await client.countConversations({})).all?.count, chatsBefore + shortChats.chats);
   return batches.flat().length;
