@@ -3,9 +3,12 @@ import fc from "fast-check";
 import { idempotentId, randomKeyPrefix } from "../../src/core/entry-id.ts";
 import { contentHash } from "../../src/core/entry.ts";
 import { erasureIn, erasureKey, erasureRecord, tombstone } from "../../src/core/erasure.ts";
-import { parseRetention, retentionOf } from "../../src/core/retention.ts";
+import { parseRetention, retentionOf, type RetentionRule } from "../../src/core/retention.ts";
 import { judgeRows } from "../../src/record/damage/verification-rows.ts";
+import { LocalErasures } from "../../src/record/erasure/local-erasures.ts";
+import { Recorder } from "../../src/record/erasure/recorder.ts";
 import type { Ledger } from "../../src/record/ledger/ledger.ts";
+import { SequenceWaits } from "../../src/record/ledger/sequence-waits.ts";
 import { OpenErasures } from "../../src/record/snapshots/format/open-erasures.ts";
 import { SnapshotWriter } from "../../src/record/snapshots/format/snapshot-writer.ts";
 import { RecordingSink } from "../support/ledger-sink.ts";
@@ -444,6 +447,28 @@ describe("retention", () => {
       by: "retention",
       reason: "older than 10s",
     });
+  });
+
+  test("of two servers at once leaves no context listed", async () => {
+    const { ledger, clock } = ledgerWorld();
+    const [rule] = rules as [RetentionRule];
+    const other = new LocalErasures({
+      ...ledger["inside"],
+      ledger,
+      waits: new SequenceWaits(clock),
+      others: undefined,
+    });
+    for (const id of ["t/a", "t/older"]) await appendMany(ledger, id, 1);
+    clock.wallNs += 20_000_000_000n;
+    // A server of 0.5.0 appends its record whatever has come first.
+    const record = { from: 1, to: 1, lastAtNs: 0n, isWhole: true, by: "retention", reason: "older than 10s" };
+    for (const _ of [1, 2]) await new Recorder(ledger["inside"]).append("t/older", record);
+    for (const _ of [1, 2, 3]) {
+      await Promise.all([ledger.erasures, other].map((each) => each.expire(rule, [rule], each, never)));
+      await ledger.erasures.finishPending();
+    }
+    expect([await shape(ledger, "t/a"), await shape(ledger, "t/older")]).toEqual(["- R", "- R R R"]);
+    expect(await listed(ledger)).toEqual([]);
   });
 
   test.each(["", "=1d", "a", "a=1", "a=0d", "a=1.5d", "a=1M", "a=6mo", "a/=1d", "*a=1d", "a**=1d", "a=1d\n"])(

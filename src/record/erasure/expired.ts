@@ -70,6 +70,12 @@ export async function expired(
     after = rows.at(-1)?.sequence ?? latest;
     await clock.yield();
   }
+  if (!isDue && from > 1 && to === latest) {
+    // Only records are left. If two servers have recorded the same erasure, the context is still listed.
+    const [pending] = await store.pendingErasures({ log, sequence: 0 }, 1);
+    if (pending?.log === log) return found(nextRound);
+    isDue = ((await store.erased([log])).get(log)?.hiddenAt ?? 0) < latest;
+  }
   // Damaged entries at the end may be repaired, which is no change of the context.
   return found(Math.max(to, from - 1) < latest ? nextRound : "never");
 }

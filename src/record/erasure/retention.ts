@@ -169,6 +169,9 @@ export class Retention {
     if (erasure === undefined) return due;
     return () =>
       this.#record(round, contextId, async () => {
+        // Another server may have recorded the same, and a second record would put the context back on the lists.
+        if (erasure.isWhole)
+          return (await recorder.appendIfUnchanged(contextId, head, erasure)) ? "handled" : nextRound;
         await recorder.append(contextId, erasure);
         return "handled";
       });
