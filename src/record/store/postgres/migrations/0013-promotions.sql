@@ -4,6 +4,8 @@ WITH moved AS (DELETE FROM ledger.migration WHERE step = 13 RETURNING *) INSERT 
 -- Derived data is in the same WAL as the entries, so a promoted standby never has it ahead of them. While `former_order` is set, a
 -- manifest of that commit order holds for `heir_order`. `written_on` is the start of the PostgreSQL server that took the manifest.
 SET LOCAL lock_timeout = '2s';
+-- Later steps of the same transaction lock `entry` and `process`. This lock comes first, as in a commit.
+LOCK TABLE ledger.process;
 ALTER TABLE ledger.catalog_state
   ADD written_on timestamptz NOT NULL DEFAULT pg_postmaster_start_time(), ADD former_order bytea, ADD heir_order bytea;
 ALTER TABLE ledger.index_state
