@@ -40,9 +40,10 @@ async function lockEntries(url: string): Promise<AsyncDisposable> {
   return client;
 }
 
+/** Pages of one moment would share a statement, unless only their lengths are read. */
 function read(store: PostgresStore, log: number): Promise<unknown> {
   return store
-    .read({ log, after: 0, through: 1, entriesMax: 1, bytesMax: 1 })
+    .read({ log, after: 0, through: 1, entriesMax: 1, bytesMax: 1, lengthsOnly: true })
     .catch((error: Error) => error.message);
 }
 

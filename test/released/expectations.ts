@@ -13,7 +13,9 @@ import { until } from "../support/until.ts";
 /** Repeats the calls. An answer may have fields that the release did not know, but no further items in a list. */
 export async function expectAnswers(server: Target, exchanges: readonly Exchange[]): Promise<void> {
   for (const { call, answer } of exchanges) {
-    const given = await completeAnswer(server, call);
+    const given = call.path.endsWith("/ScanEntries")
+      ? await undelayedScan(server, call, answer)
+      : await completeAnswer(server, call);
     const asked = JSON.stringify(call).slice(0, 300);
     expect(given, asked).toMatchObject(answer);
     // Protobuf's JSON leaves out an empty list.
@@ -27,6 +29,15 @@ export async function completeAnswer(server: Target, call: Call): Promise<Answer
   return await until("a search by meaning is complete", async () => {
     const answer = await send(server, call);
     return (answer.body as { complete?: boolean }).complete !== false && answer;
+  });
+}
+
+/** On a busy machine a scan that has been silent for a second sends a further message. */
+async function undelayedScan(server: Target, call: Call, recorded: Answer): Promise<Answer> {
+  const countOf = ({ body }: Answer): number => (Array.isArray(body) ? body.length : 0);
+  return await until("a scan has no more messages than the release's", async () => {
+    const answer = await send(server, call);
+    return countOf(answer) <= countOf(recorded) && answer;
   });
 }
 

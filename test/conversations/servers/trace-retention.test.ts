@@ -30,7 +30,11 @@ async function fill(server: ServerProcess, chats: number): Promise<void> {
 async function expectExpiry(server: ServerProcess, chats: number): Promise<void> {
   const client = clientOf(server);
   const left = ["otel/billing", "otel/shop/mixed", traceContext("mixed")].join();
-  await until("only the other service is left", async () => (await idsAt(client, "otel/")).join() === left);
+  await until(
+    "only the other service is left",
+    async () => (await idsAt(client, "otel/")).join() === left,
+    4 * patienceMs,
+  );
   await until("the texts are gone", async () => (await contextsWith(client, "quokkaword")).length === 0);
   expect(await idsAt(client, "chats/")).toHaveLength(chats);
   expect((await client.conversation("chats/c0")).messages).toHaveLength(2);

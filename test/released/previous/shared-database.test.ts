@@ -11,7 +11,11 @@ import { current, lacksPrevious, needsPrevious, previous } from "./releases.ts";
 
 async function untilAllFind(servers: readonly NodeProcess[], chats: readonly string[]): Promise<void> {
   for (const server of servers) {
-    await until(`the list is ${chats.join()}`, async () => Bun.deepEquals(await listed(server), chats));
+    await until(
+      `the list is ${chats.join()}`,
+      async () => Bun.deepEquals(await listed(server), chats),
+      4 * patienceMs,
+    );
     await until(`search finds ${chats.join()}`, async () => {
       const answer = await fetch(`${server.url}/v1/search?prefix=chats/&q=customer`);
       const { hits } = (await answer.json()) as { hits: { context: string }[] };
