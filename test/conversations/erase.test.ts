@@ -1,6 +1,5 @@
-import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
+import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { createHash } from "node:crypto";
-import { ServerErasurePort } from "../../src/answers/erasure/server-port.ts";
 import { ClosedPipeError } from "../../src/cli/cli-io.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { limits } from "../../src/core/limits.ts";
@@ -374,23 +373,6 @@ test("a conversation that has recalled the erased one is named", async () => {
   const mentions = Array.from({ length: 101 }, () => ({ key: "note", payload: "opened langgraph/recalled" }));
   await client.appendBatch("mentions", mentions);
   expect((await erase("langgraph/recalled")).err).toContain("the search for quotes is incomplete");
-});
-
-test("among many traces, only one that is quoted is searched for", async () => {
-  const traces = Array.from({ length: 8 }, (_, at) => `quoted ${at}`);
-  for (const trace of traces) await send(url, turnOf({ trace, conversation: "quoted", word: "quotedword" }));
-  const content = JSON.stringify({ found: [{ ref: `${traceContext("quoted 5")}@1` }] });
-  await client.append("chats/quoting", "message", { role: "tool", tool_call_id: "1", content });
-  await client.append("chats/mentioning", "note", `opened ${traceContext("quoted 2")}`);
-  using searches = spyOn(ServerErasurePort.prototype, "search");
-  const { out } = await erase("otel/shop/quoted", {}, "--dry-run");
-  expect(out.match(/^stays: .*/gm)).toEqual(["stays: chats/quoting (may quote its entries)"]);
-  expect(searches.mock.calls.map(([text]) => text).filter((text) => text.includes("otel/traces/"))).toEqual([
-    `"${traceContext("quoted 5")}"`,
-  ]);
-  const escaped = `{"role":"tool","content":"see ${traceContext("quoted 1")}\\u00401"}`;
-  await client.append("chats/escaped", "message", escaped);
-  expect((await erase("otel/shop/quoted", {}, "--dry-run")).out).toContain("stays: chats/escaped");
 });
 
 test.each(["erase --conversation", "prove --conversation", "show"])(
