@@ -71,7 +71,7 @@ const narrowFolders: Readonly<Record<string, readonly string[]>> = {
   "record/store": [
     "core",
     "hash/tree-hasher.ts",
-    "system/{file-access,libc,replace-file,tasks/serial}.ts",
+    "system/{file-access,libc,replace-file,tasks/same-turn,tasks/serial,tasks/share}.ts",
     "record/{consumers/consumer-table,groups/journal-port,ledger/store-port}.ts",
   ],
   // Tools reach the ledger through its client alone.
