@@ -8,6 +8,8 @@ import { describe, expect, test } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../src/client/index.ts";
 import { erase } from "../../src/record/store/postgres/erasure.ts";
 import { caughtUp } from "../derived/stored-words.ts";
+import { completeHits } from "../search/meaning/meaning-checks.ts";
+import { startMockEndpoint } from "../search/meaning/mock-endpoint.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { lacksPostgres, type PostgresServer, startPostgres } from "../support/postgres-server.ts";
 import { startServerProcess } from "../support/server-process.ts";
@@ -96,6 +98,27 @@ describe.skipIf(lacksPostgres)("a promotion (needs postgresql)", () => {
     });
     expect(await standby.sql(keptRowsSql, url)).toEqual(rowsBefore);
     expect(server.stderr()).not.toContain("built again");
+  });
+
+  test("keeps the embeddings, so that no entry is paid for again", async () => {
+    using folder = temporaryDirectory();
+    using mock = startMockEndpoint();
+    await using pair = await startPair();
+    const embed = ["--embed", "notes/*", "--embed-url", mock.url, "--embed-model", "mock"];
+    await using server = await startServerProcess({
+      flags: ["--store", pair.url, "--key-file", `${folder.path}/key`, ...embed],
+    });
+    const client = createLedgerClient({ url: server.url });
+    await client.append("notes/a", "note", "the puppy sleeps");
+    expect(await completeHits(client, { text: "dog" })).toEqual(["notes/a@1"]);
+    await untilReplicated(pair);
+    await pair.primary.stop("fast");
+    await pair.standby.promote();
+    await until("a generation begins", () => server.stderr().includes("a new signing generation"));
+    mock.inputs.length = 0;
+    await client.append("notes/b", "note", "a pet barks");
+    expect((await completeHits(client, { text: "dog" })).toSorted()).toEqual(["notes/a@1", "notes/b@1"]);
+    expect(mock.inputs.filter((text) => text.includes("puppy"))).toEqual([]);
   });
 
   test("refuses writes that were planned before it, and hands on nothing that was written after it", async () => {
