@@ -186,6 +186,15 @@ test("a turn that comes after the catalog's answer saves all traces", async () =
   expect(await entriesWith(world.client, "wombatword")).toBe(before);
 });
 
+test("a server erases the chats whose names are in its share, in every folder", async () => {
+  await using world = await startWorld();
+  for (const id of ["chats/a/own", "chats/b/own", "chats/a/other"])
+    await world.client.append(id, "message", message);
+  const share = { isMine: (name: string) => name === "own" };
+  expect(await world.roundAfter(31, ["chats/*=30d"], { share })).toEqual([]);
+  expect(await world.contexts()).toEqual(["chats/a/other"]);
+});
+
 describe("a batch of chats", () => {
   const names = Array.from({ length: 12 }, (_, at) => `chat-${at}`);
 
