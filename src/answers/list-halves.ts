@@ -13,9 +13,9 @@ import {
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { ConversationCall } from "./conversation-call.ts";
 import type { Half } from "./erasure/port.ts";
-import { ScanReader, unansweredGaps } from "./scan-reader.ts";
+import { halvesIn, ScanReader, unansweredGaps } from "./scan-reader.ts";
 import { weightOf } from "../readers/twins/likeness.ts";
-import { orderedHalves, tracedCopies } from "../readers/twins/step-pairs.ts";
+import { tracedCopies } from "../readers/twins/step-pairs.ts";
 
 /** Rejects with LedgerError. */
 export async function listHalves(call: ConversationCall, contextId: string): Promise<ListHalvesResponse> {
@@ -30,9 +30,7 @@ export async function listHalves(call: ConversationCall, contextId: string): Pro
 
 /** Returns the same halves for a main context whose namesakes are at hand. */
 export function halvesAmong(namesakes: readonly Row[], id: string): Half[] {
-  const { twins = [] } = namesakes.find((row) => row.id === id) ?? {};
-  const halves = [id, ...twins].flatMap((each) => namesakes.find((row) => row.id === each) ?? []);
-  return halves.length > 1 ? withMatchingTraces(orderedHalves(halves)) : [];
+  return withMatchingTraces(halvesIn((each) => namesakes.find((row) => row.id === each), id));
 }
 
 function withMatchingTraces(halves: readonly Row[]): Half[] {

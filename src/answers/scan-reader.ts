@@ -63,14 +63,19 @@ export class ScanReader extends LedgerPort {
 
   async #halvesOf(id: string): Promise<Row[]> {
     const rows = await this.#related.of(tracePrefixOf(id) === undefined ? [id] : []);
-    const halves = [id, ...(rows.get(id)?.twins ?? [])].flatMap((each) => rows.get(each) ?? []);
-    return halves.length > 1 ? orderedHalves(halves) : [];
+    return halvesIn((each) => rows.get(each), id);
   }
 
   override [Symbol.dispose](): void {
     this.slot[Symbol.dispose]();
     this.release();
   }
+}
+
+/** Returns the halves of a chat in their order, or none if the conversation has no twin. */
+export function halvesIn(rowOf: (id: string) => Row | undefined, id: string): Row[] {
+  const halves = [id, ...(rowOf(id)?.twins ?? [])].flatMap((each) => rowOf(each) ?? []);
+  return halves.length > 1 ? orderedHalves(halves) : [];
 }
 
 export function unansweredGaps({ unanswered }: ScanReader): string[] {

@@ -8,6 +8,7 @@ import { entryOf } from "../../core/erasure.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import type { IndexAnswer, IndexConditions } from "../../indexes/search/index-port.ts";
 import { parseQueryText } from "../../indexes/search/text/query-text.ts";
+import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
 import { getDefaults, type LedgerApi } from "../../record/ledger/ledger-api.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 
@@ -28,8 +29,9 @@ const asciiEscape = /\\u00[2-7]/;
 /** Returns those of the contexts that an entry of another context may quote; all, where that is not known. Rejects with LedgerError. */
 export async function quotableAmong(lookUp: QuoteLookUp, erased: ReadonlySet<string>): Promise<string[]> {
   const unquoted = new Set<string>();
-  const plain = erased.values().filter((id) => plainName.test(nameOf(id)));
-  for (const siblings of Map.groupBy(plain, (id) => id.slice(0, -nameOf(id).length)).values())
+  const plain = erased.values().filter((id) => plainName.test(conversationSegmentOf(id)));
+  const byFolder = Map.groupBy(plain, (id) => id.slice(0, -conversationSegmentOf(id).length));
+  for (const siblings of byFolder.values())
     while (siblings.length > 1)
       for (const id of await unquotedAmong(lookUp, siblings.splice(0, idsPerQuestion), erased))
         unquoted.add(id);
@@ -52,7 +54,7 @@ async function unquotedAmong(
     const payload = stored && entryOf(stored)?.payload;
     const text = payload && decodeUtf8(payload);
     if (text === undefined || asciiEscape.test(text)) unquoted.clear();
-    else for (const id of unquoted) if (text.includes(`${nameOf(id)}@`)) unquoted.delete(id);
+    else for (const id of unquoted) if (text.includes(`${conversationSegmentOf(id)}@`)) unquoted.delete(id);
   });
   return [...unquoted];
 }
@@ -65,8 +67,4 @@ function wordGroupsOf(ids: readonly string[]): string[][] | undefined {
     [...own.difference(shared)].toSorted((a, b) => b.length - a.length).slice(0, 1),
   );
   return longest.length < ids.length ? undefined : [...Array.from(shared, (word) => [word]), longest];
-}
-
-function nameOf(id: string): string {
-  return id.slice(id.lastIndexOf("/") + 1);
 }

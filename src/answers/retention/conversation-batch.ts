@@ -7,8 +7,9 @@
 import { asError, LedgerError } from "../../core/errors.ts";
 import { halvesContextId } from "../../core/own-contexts.ts";
 import type { RetentionRule } from "../../core/retention.ts";
-import { feedbackContextOf, feedbackContextsOf } from "../../readers/feedback/contexts.ts";
+import { feedbackContextsOf } from "../../readers/feedback/contexts.ts";
 import type { ListedRow } from "../../readers/rows/row.ts";
+import { inLanes } from "../../system/in-lanes.ts";
 import { type Chat, chatOfId } from "../erasure/chats.ts";
 import { noteChats, releaseNotes } from "../erasure/halves/keep-links.ts";
 import { isTraced } from "../erasure/halves/note.ts";
@@ -78,13 +79,10 @@ export class ConversationBatch {
       ),
     );
     const led = this.#candidates.filter((_, at) => areLed[at] === true);
-    for (const { id, members, source } of led)
-      this.#port.contexts.expect([
-        id,
-        ...members,
-        ...feedbackContextsOf(id, source === "otel", []),
-        ...(source === "otel" ? members.map(feedbackContextOf) : []),
-      ]);
+    for (const { id, members, source } of led) {
+      const feedback = feedbackContextsOf(id, source === "otel", source === "otel" ? members : []);
+      this.#port.contexts.expect([id, ...members, ...feedback]);
+    }
     if (led.length > 1) await this.#port.links.readTogether(led.map(({ id }) => id));
     return led;
   }
@@ -182,16 +180,16 @@ export class ConversationBatch {
       const { id } = member.chat;
       if ((await this.#attempt(id, () => hasNewNamesakes(id))) === false) confirmed.push(member);
     }
-    const ends = await Promise.allSettled(
-      confirmed.map(({ chat, records }) =>
+    try {
+      await inLanes(confirmed, confirmed.length, ({ chat, records }) =>
         this.#attempt(chat.id, async () => {
           if (await records.append()) this.#erased.push(chat);
           this.#round.failuresInRow = 0;
         }),
-      ),
-    );
-    this.#port.contexts.forget(members.flatMap(({ chat }) => contextIdsOf(chat)));
-    for (const end of ends) if (end.status === "rejected") throw end.reason;
+      );
+    } finally {
+      this.#port.contexts.forget(members.flatMap(({ chat }) => contextIdsOf(chat)));
+    }
   }
 
   async #releaseNotes(): Promise<void> {

@@ -10,6 +10,7 @@ import type { Line } from "../../line.ts";
 import { waitForCatalog } from "../../measure/catalog-lag.ts";
 import { cpuDuring } from "../../measure/cpu-during.ts";
 import { waitForIndex } from "../../measure/search-index.ts";
+import { median } from "../../measure/statistics.ts";
 import { type Ledger, startDefaultLedger } from "../../peers/ledger.ts";
 import { type Database, postgresProgram, startDatabase, storeFlags } from "../../peers/postgres.ts";
 import { type Bench, type Row, scratchDirectory } from "../../run/bench.ts";
@@ -53,7 +54,7 @@ async function chatErasure(bench: Bench): Promise<Line> {
     await Bun.sleep(idleMs);
     counts.push(await statementsOf(database, async () => ok((await client.eraseConversation(id)).complete)));
   }
-  const ours = { value: counts.toSorted((a, b) => a - b)[1] ?? NaN, unit: "" } as const;
+  const ours = { value: median(counts), unit: "" } as const;
   return {
     what: `statements to erase ${erasedTurns} traced turns`,
     ours,

@@ -23,7 +23,7 @@ export const tracesRule: Rule = { flag: "--retain-traces", listings: 2 };
 const retentionMsMax = 1_800_000;
 const pollMs = 250;
 
-export async function sendSpans({ url }: Ledger, { requests }: Exported): Promise<void> {
+export async function sendSpans({ url }: Ledger, { requests }: Pick<Exported, "requests">): Promise<void> {
   for (const body of requests) {
     const answer = await post(`${url}/v1/traces`, body, { "content-type": "application/x-protobuf" });
     ok(answer.ok, await answer.text());

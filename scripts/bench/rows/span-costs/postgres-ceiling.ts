@@ -5,9 +5,8 @@
  * @module
  */
 
-import { ok, strictEqual } from "node:assert";
+import { strictEqual } from "node:assert";
 import { createLedgerClient } from "../../../../src/client/index.ts";
-import { post } from "../../../../test/adapters/otel/requests.ts";
 import { until } from "../../../../test/support/until.ts";
 import type { Line } from "../../line.ts";
 import { compare } from "../../measure/alternate.ts";
@@ -16,6 +15,7 @@ import { type Ledger, startDefaultLedger } from "../../peers/ledger.ts";
 import { postgresProgram, startDatabase, storeFlags } from "../../peers/postgres.ts";
 import type { Bench, Row } from "../../run/bench.ts";
 import { hasCaughtUp } from "../catalog/filled-month.ts";
+import { sendSpans } from "./expiry.ts";
 import { exportedBatchesOf, shortChats } from "./load.ts";
 import { protobufRequestOf } from "./protobuf.ts";
 
@@ -63,14 +63,10 @@ async function ceilingOf(bench: Bench, count: number): Promise<number> {
 async function takeIn(servers: readonly Ledger[], chatsBefore: number): Promise<number> {
   const batches = [...exportedBatchesOf({ ...shortChats, firstChat: shortChats.firstChat + chatsBefore })];
   const requests = batches.map(protobufRequestOf);
-  const headers = { "content-type": "application/x-protobuf" };
   await Promise.all(
-    servers.map(async ({ url }, at) => {
-      for (const request of requests.filter((_, index) => index % servers.length === at)) {
-        const answer = await post(`${url}/v1/traces`, request, headers);
-        ok(answer.ok, await answer.text());
-      }
-    }),
+    servers.map((server, at) =>
+      sendSpans(server, { requests: requests.filter((_, index) => index % servers.length === at) }),
+    ),
   );
   // A question would do the work of the catalog's jobs. A busy server may report an old lag, so each is asked.
   for (const server of servers.toReversed())
