@@ -45,6 +45,11 @@ export interface Message {
   readonly isSideCall?: boolean | undefined;
   /** True for an answer that stands for no recorded call of a model: the application's own, or one that only a history has. */
   readonly hasNoCall?: boolean | undefined;
+  /**
+   * Set if no span of its own has the message, but only the input of a later call. `turn`: it stands there as a part of the chat, such
+   * as a turn from before tracing began, with its tool calls and their results. `example`: the application has made it up.
+   */
+  readonly fromHistory?: "turn" | "example" | undefined;
   /** True for an interrupt that the run has left behind, with or without an answer. */
   readonly isPassed?: boolean | undefined;
   /** Set if the framework's history no longer has the message: it was removed, or is on an abandoned branch. */

@@ -154,7 +154,8 @@ export class Inputs {
   }
 
   #addUntraced(message: Message, place: Place): void {
-    this.#chat.add(message, message.role === "assistant" ? { ...place, hasNoCall: true } : place);
+    const hasNoCall = message.role === "assistant";
+    this.#chat.add(message, { ...place, fromHistory: "turn", ...(hasNoCall && { hasNoCall }) });
   }
 
   #addContext(message: Message, input: Input): void {
@@ -215,7 +216,7 @@ export class Inputs {
         part.callId !== "" &&
         !transcript.knows([callKeyOf(part.callId)]) &&
         history.find((each) => each === message || hasPart(each, "call")) === message;
-      if (isAlone) transcript.add({ role: "tool", parts: [part] }, place);
+      if (isAlone) transcript.add({ role: "tool", parts: [part] }, { ...place, fromHistory: "turn" });
     }
     transcript.remember(message);
     return withoutResults(message);

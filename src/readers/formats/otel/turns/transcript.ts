@@ -78,12 +78,13 @@ export class Transcript {
 
   addResultOfSpan(request: Request, result: ToolResult, place: Place, details: readonly Part[] = []): void {
     const { id: callId, name } = request.call;
-    const { dropped } = this.#messages[request.askedAt] ?? {};
+    const { dropped, fromHistory } = this.#messages[request.askedAt] ?? {};
     request.resultAt ??= this.#messages.length;
     this.#messages[request.resultAt] = {
       ...place,
       ...this.speaker,
       dropped,
+      ...(fromHistory && { fromHistory }),
       role: "tool",
       parts: [{ ...result, callId, name }, ...details],
     };
