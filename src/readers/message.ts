@@ -26,6 +26,8 @@ export interface Message {
   readonly alsoIn?: readonly bigint[] | undefined;
   readonly timeNs?: bigint | undefined;
   readonly tokens?: Tokens | undefined;
+  /** Why the model's call has ended, if the source tells it. */
+  readonly finish?: Finish | undefined;
   /** The provider's id of a model's answer. */
   readonly responseId?: string | undefined;
   /** Of the model's call, the retrieval, or the tool whose result the message has. Only if the source tells both ends. */
@@ -61,6 +63,9 @@ export interface Message {
   readonly earlier?: readonly StoredMessage[] | undefined;
 }
 
+/** `length`: cut at a limit of tokens. `filtered`: stopped by the provider's filter. `refused`: declined by the model. */
+export type Finish = "stop" | "tool_calls" | "length" | "filtered" | "refused" | "error" | "other";
+
 export interface StoredMessage extends Message {
   readonly sequence: bigint;
 }
@@ -86,9 +91,13 @@ export interface Tokens {
   readonly extras?: ExtraCounts | undefined;
   /** The service that bills them, such as `aws` or `ollama`. Missing if the source tells no more than the model's name does. */
   readonly provider?: string | undefined;
+  /** The tier or mode that has served the call, such as `priority`, `flex`, `batch` or `fast`; two are joined by `+`. Missing if standard. */
+  readonly tier?: string | undefined;
+  /** Set if the call's cost is the bill of its provider or gateway. It wins over the cost that a copy of the call has from a library. */
+  readonly isBilled?: true | undefined;
 }
 
-export type TokenKind = Exclude<keyof Tokens, "extras" | "provider">;
+export type TokenKind = Exclude<keyof Tokens, "extras" | "provider" | "tier" | "isBilled">;
 
 /** The rarer counts that have prices of their own. */
 export interface ExtraCounts {
@@ -99,6 +108,18 @@ export interface ExtraCounts {
   readonly audioCached: number;
   readonly audioOutput: number;
   readonly webSearches: number;
+  /** Missing if all are 0. */
+  readonly visual?: VisualCounts | undefined;
+}
+
+/** Parts of `input`, `cached` and `output`. */
+export interface VisualCounts {
+  readonly imageInput: number;
+  readonly imageCached: number;
+  readonly imageOutput: number;
+  readonly videoInput: number;
+  readonly videoCached: number;
+  readonly videoOutput: number;
 }
 
 export type Part = Prose | ToolCall | ToolResult | Attachment | Data | Notice;

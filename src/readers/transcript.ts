@@ -160,6 +160,8 @@ export function wireMessage(turn: Turn): ConversationMessage {
     cacheWriteTokens: unsigned(message.tokens?.cacheWritten),
     reasoningTokens: unsigned(message.tokens?.reasoning),
     durationMs: message.durationMs,
+    finish: message.finish ?? "",
+    tier: message.tokens?.tier ?? "",
     sideCall: message.isSideCall === true,
     earlier: earlierWordingsOf(turn).map(({ contextId, sequence, parts }) => ({
       contextId,

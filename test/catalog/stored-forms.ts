@@ -26,7 +26,16 @@ export interface StoredForm {
 export const storedFormsPath: string = `${import.meta.dir}/stored-forms.json`;
 
 const trace = `otel/traces/${"0f".repeat(16)}`;
-const extras = { writtenForAnHour: 1, audioInput: 2, audioCached: 3, audioOutput: 4, webSearches: 5 };
+const visual = {
+  imageInput: 6,
+  imageCached: 7,
+  imageOutput: 8,
+  videoInput: 9,
+  videoCached: 10,
+  videoOutput: 11,
+};
+const terms = { provider: "cloud", tier: "flex", isBilled: true } as const;
+const extras = { writtenForAnHour: 1, audioInput: 2, audioCached: 3, audioOutput: 4, webSearches: 5, visual };
 /** The types demand a value for each new field. */
 const fullStep: Required<StepRow> = {
   contextId: trace,
@@ -42,7 +51,7 @@ const fullStep: Required<StepRow> = {
   agent: "support",
   user: "user-2",
   error: "timed out",
-  tokens: { input: 100, output: 20, cached: 30, cacheWritten: 40, reasoning: 5, provider: "cloud", extras },
+  tokens: { input: 100, output: 20, cached: 30, cacheWritten: 40, reasoning: 5, extras, ...terms },
   cost: 0.25,
   isCostInTotal: true,
   durationMs: Math.PI,

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { ExtraCounts, Tokens } from "../../readers/message.ts";
+import type { ExtraCounts, Tokens, VisualCounts } from "../../readers/message.ts";
 import { type StepCursor, stepKinds, type StepRow } from "../../readers/rows/step-rows.ts";
 import { type Packer, Unpacker } from "./packing.ts";
 
@@ -42,6 +42,9 @@ const hasProvider = 1 << 20;
 const hasExtras = 1 << 21;
 const isCostInTotal = 1 << 22;
 const hasUser = 1 << 23;
+const hasTier = 1 << 24;
+const hasVisual = 1 << 25;
+const isBilled = 1 << 26;
 
 /** `contexts` has the context of every step. */
 export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: readonly string[]): void {
@@ -72,6 +75,7 @@ export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: r
     if (step.origin !== undefined) packer.double(step.origin);
     if (tokens?.provider !== undefined) packName(tokens.provider);
     if (tokens?.extras !== undefined) packExtras(packer, tokens.extras);
+    if (tokens?.tier !== undefined) packName(tokens.tier);
     previous = step;
   }
 }
@@ -95,6 +99,9 @@ function bitsOf(step: StepRow): number {
     bitFor(step.tokens?.reasoning, hasReasoning) |
     bitFor(step.tokens?.provider, hasProvider) |
     bitFor(step.tokens?.extras, hasExtras) |
+    bitFor(step.tokens?.extras?.visual, hasVisual) |
+    bitFor(step.tokens?.tier, hasTier) |
+    bitFor(step.tokens?.isBilled, isBilled) |
     bitFor(step.cost, hasCost) |
     bitFor(step.isCostInTotal, isCostInTotal) |
     bitFor(step.durationMs, hasDuration) |
@@ -235,7 +242,9 @@ class PackedStep implements StepRow {
     this.origin = bits & hasOrigin ? unpacker.double() : undefined;
     if (this.tokens === undefined) return;
     this.tokens.provider = bits & hasProvider ? names.read(unpacker) : undefined;
-    this.tokens.extras = bits & hasExtras ? unpackExtras(unpacker) : undefined;
+    this.tokens.extras = bits & hasExtras ? unpackExtras(unpacker, bits) : undefined;
+    this.tokens.tier = bits & hasTier ? names.read(unpacker) : undefined;
+    this.tokens.isBilled = bits & isBilled ? true : undefined;
   }
 
   get contextId(): string {
@@ -260,6 +269,8 @@ function emptyTokens(): WritableTokens {
     reasoning: undefined,
     provider: undefined,
     extras: undefined,
+    tier: undefined,
+    isBilled: undefined,
   };
 }
 
@@ -276,15 +287,31 @@ function packExtras(packer: Packer, extras: ExtraCounts): void {
   const { writtenForAnHour, audioInput, audioCached, audioOutput, webSearches } = extras;
   for (const count of [writtenForAnHour, audioInput, audioCached, audioOutput, webSearches])
     packer.number(count);
+  if (extras.visual === undefined) return;
+  const { imageInput, imageCached, imageOutput, videoInput, videoCached, videoOutput } = extras.visual;
+  for (const count of [imageInput, imageCached, imageOutput, videoInput, videoCached, videoOutput])
+    packer.number(count);
 }
 
-function unpackExtras(unpacker: Unpacker): ExtraCounts {
+function unpackExtras(unpacker: Unpacker, bits: number): ExtraCounts {
   return {
     writtenForAnHour: unpacker.number(),
     audioInput: unpacker.number(),
     audioCached: unpacker.number(),
     audioOutput: unpacker.number(),
     webSearches: unpacker.number(),
+    visual: bits & hasVisual ? unpackVisual(unpacker) : undefined,
+  };
+}
+
+function unpackVisual(unpacker: Unpacker): VisualCounts {
+  return {
+    imageInput: unpacker.number(),
+    imageCached: unpacker.number(),
+    imageOutput: unpacker.number(),
+    videoInput: unpacker.number(),
+    videoCached: unpacker.number(),
+    videoOutput: unpacker.number(),
   };
 }
 

@@ -8,8 +8,7 @@ import { digitsOf } from "../../core/exact-json.ts";
 import { asList, asObject, firstText, type JsonObject } from "../../core/json-values.ts";
 import type { Message, Part } from "../message.ts";
 import { callOf, partsOf, resultParts } from "./parts.ts";
-import { withProvider } from "./providers.ts";
-import { tokensOf } from "./usage.ts";
+import { type CallFacts, callFactsOf } from "./response/response.ts";
 import { timeNsOf } from "./values.ts";
 
 export const roles: ReadonlyMap<string, string> = new Map([
@@ -46,33 +45,14 @@ export function messageOf(value: unknown): Message | undefined {
 }
 
 /** Returns the facts of a model's call, from its response or from a message that keeps them. */
-export function answerFactsOf(fields: JsonObject): Pick<Message, "tokens" | "cost" | "model" | "responseId"> {
+export function answerFactsOf(fields: JsonObject): CallFacts & Pick<Message, "model" | "responseId"> {
   const response = asObject(fields["response_metadata"] ?? fields["provider_data"] ?? fields["providerData"]);
-  const rawUsage = fields["usage"] ?? response["token_usage"] ?? response["usage"];
-  const tokens = tokensOf(fields["usage_metadata"] ?? fields["usageMetadata"] ?? rawUsage);
   const model = firstText(fields["model"], response["model_name"], response["model"]);
   const id = firstText(fields["id"]) ?? "";
   // Anthropic's responses and OpenAI's items both begin with `msg_`.
   const own = providerId.test(id) || (id.startsWith("msg_") && model !== undefined) ? id : undefined;
   const responseId = firstText(response["response_id"], response["id"], own);
-  const provider = { name: response["model_provider"], model };
-  return {
-    tokens: withProvider(tokens, provider),
-    cost: costOf(rawUsage, response, fields),
-    model,
-    responseId,
-  };
-}
-
-/** Returns the first cost that one of the objects reports. */
-export function costOf(...holders: unknown[]): number | undefined {
-  for (const holder of holders) {
-    const { cost, costUSD } = asObject(holder);
-    const reported = cost ?? costUSD;
-    const amount = typeof reported === "string" && reported !== "" ? Number(reported) : reported;
-    if (typeof amount === "number" && amount >= 0 && amount < Infinity) return amount;
-  }
-  return undefined;
+  return { ...callFactsOf(fields, { name: response["model_provider"], model }), model, responseId };
 }
 
 /** Returns the first id of a person that one of the objects has. */

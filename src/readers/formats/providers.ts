@@ -4,8 +4,6 @@
  * @module
  */
 
-import type { Tokens } from "../message.ts";
-
 export interface ProviderHints {
   readonly name?: unknown;
   /** The URL or the `host:port` that was called. */
@@ -48,11 +46,6 @@ export function providerOf({ name, address, model = "" }: ProviderHints): string
   // The AI SDK appends the kind of API, as in `groq.chat`.
   const [id, firstWord = ""] = /([a-z\d]+)[\w-]*/.exec(text) ?? [];
   return silentNames.has(firstWord) ? undefined : id;
-}
-
-export function withProvider(tokens: Tokens | undefined, hints: ProviderHints): Tokens | undefined {
-  const provider = tokens && providerOf(hints);
-  return tokens === undefined || provider === undefined ? tokens : { ...tokens, provider };
 }
 
 function serviceAt(address: string): string | undefined {

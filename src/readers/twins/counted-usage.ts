@@ -4,6 +4,7 @@
  * @module
  */
 
+import { withDetailsOf } from "../formats/usage.ts";
 import type { Message } from "../message.ts";
 import type { Step as WholeStep } from "../steps.ts";
 
@@ -18,7 +19,7 @@ export function tellsMore(step: EndedStep, copy: EndedStep): boolean {
   return hasOutcome || (step.tokens?.input ?? 0) > 0 || (copy.status === "pending" && step.status === "ok");
 }
 
-/** Takes the result of `standIns`. Returns for each stand-in that lacks the cost or the output tokens of its copy the same step with them. */
+/** Takes the result of `standIns`. Returns for each stand-in that lacks the cost, the bill, the output tokens or the rarer facts of its copy the same step with them. */
 export function withCopiedUsage<Step extends CostedStep>(standIns: ReadonlyMap<Step, Step>): Map<Step, Step> {
   const completed = new Map<Step, Step>();
   let hasTotals = false;
@@ -34,7 +35,21 @@ export function withCopiedUsage<Step extends CostedStep>(standIns: ReadonlyMap<S
   for (const [copy, standIn] of standIns)
     if (lacksOutput(standIn, copy))
       completed.set(standIn, changed(completed.get(standIn) ?? standIn, { tokens: copy.tokens }));
+  for (const [copy, standIn] of standIns) {
+    const step = completed.get(standIn) ?? standIn;
+    const billing = billingOf(copy, step);
+    if (billing !== undefined) completed.set(standIn, changed(step, billing));
+  }
   return completed;
+}
+
+/** Returns the changes that give a step the bill, the tier and the kinds of tokens that only its copy tells. */
+function billingOf({ tokens: told, cost }: CostedStep, step: CostedStep): CostedStep | undefined {
+  if (told === undefined || step.tokens === undefined) return undefined;
+  if (told.isBilled === true && step.tokens.isBilled !== true && step.isCostInTotal !== true)
+    return { cost, tokens: { ...withDetailsOf(step.tokens, told), isBilled: true } };
+  const lacksDetails = (told.tier && !step.tokens.tier) || (told.extras && !step.tokens.extras);
+  return lacksDetails ? { tokens: withDetailsOf(step.tokens, told) } : undefined;
 }
 
 /** A span at its limit of attributes may keep the count of its input, and lose that of its output. */

@@ -7,13 +7,13 @@
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { dataPart, type Message, type Part } from "../../message.ts";
 import { partsOf, prose } from "../parts.ts";
-import { tokensOf } from "../usage.ts";
+import { callFactsOf } from "../response/response.ts";
 import { timeNsOf } from "../values.ts";
 import { objectsIn } from "../words.ts";
 
 /** Its `agent` is the author, unless that is the user. It has no parts if the event only changes the state. */
 export function eventMessage(event: JsonObject): Message {
-  const { id, timestamp, actions, usage_metadata, model_version } = event;
+  const { id, timestamp, actions, usage_metadata, finish_reason, model_version } = event;
   const summary = partsOf(asObject(asObject(asObject(actions)["compaction"])["compacted_content"])["parts"]);
   const parts = [...eventParts(event), ...summary];
   const author = firstText(event["author"]) ?? "user";
@@ -23,7 +23,7 @@ export function eventMessage(event: JsonObject): Message {
     role: summary.length > 0 ? "summary" : roleOf(event, parts, isUser),
     parts,
     timeNs,
-    tokens: tokensOf(usage_metadata),
+    ...callFactsOf({ usage_metadata, finish_reason }),
     model: firstText(model_version),
     agent: isUser ? undefined : author,
     originId: typeof id === "string" && id !== "" ? `${id} ${timeNs}` : undefined,

@@ -5,13 +5,13 @@
  */
 
 import { defined } from "../../../core/defined.ts";
-import type { Message, Part, Source, StoredMessage } from "../../message.ts";
+import type { Finish, Message, Part, Source, StoredMessage } from "../../message.ts";
 import type { Abridger } from "../abridger.ts";
 import { marked } from "../history-order.ts";
 import { bytesOf } from "../history/timeline.ts";
 import type { Reply } from "./questions.ts";
 
-type Facts = Pick<Message, "tokens" | "cost" | "costSinceNs" | "model" | "responseId">;
+type Facts = Pick<Message, "tokens" | "cost" | "finish" | "costSinceNs" | "model" | "responseId">;
 
 export class Draft {
   readonly #role: string;
@@ -77,6 +77,12 @@ export class Draft {
   addFacts(facts: Facts, source: Source): void {
     this.#facts = { ...this.#facts, ...defined(facts) };
     this.#change(source);
+  }
+
+  /** The entry that ends a stream is no part of the message's text. */
+  addFinish(finish: Finish): void {
+    this.#facts = { ...this.#facts, finish };
+    this.#message = undefined;
   }
 
   message(): StoredMessage {

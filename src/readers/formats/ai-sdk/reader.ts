@@ -12,9 +12,10 @@ import { approvalAnswer, approvalRequest } from "../approvals.ts";
 import { EntryUsers } from "../entry-users.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
-import { costOf, userIn } from "../message-of.ts";
+import { userIn } from "../message-of.ts";
 import { callOf, outcomeParts, partsOf } from "../parts.ts";
-import { tokensOf } from "../usage.ts";
+import { finishNamed } from "../response/finish.ts";
+import { callFactsOf } from "../response/response.ts";
 import { parseJson } from "../values.ts";
 import { objectsIn } from "../words.ts";
 import { Draft } from "./draft.ts";
@@ -176,22 +177,27 @@ class AiSdkReader implements FormatReader {
   }
 
   /** The SDK sends tokens and the model only if the application puts them into the metadata of the message. */
-  #addFacts(stream: Stream, { type, messageId, messageMetadata }: JsonObject, value: StoredValue): void {
+  #addFacts(stream: Stream, chunk: JsonObject, value: StoredValue): void {
+    const { type, messageId, messageMetadata, finishReason } = chunk;
     if (typeof messageId === "string") this.#messageIds.add(messageId);
+    const finish = finishNamed(finishReason);
+    if (finish !== undefined) stream.step?.addFinish(finish);
     if (!isJsonObject(messageMetadata)) return;
     const { totalUsage, usage, model, modelId, responseId } = messageMetadata;
     const step = stepOf(stream, value);
     const countsSteps = stream.hasEarlierTokens === true;
     // The end of a stream has its totals, under whatever name.
     const ofStep = countsSteps && type === "finish" ? step.facts : {};
-    const tokens =
-      ofStep.tokens ?? tokensOf((countsSteps ? undefined : totalUsage) ?? usage ?? messageMetadata);
+    const counts = (countsSteps ? undefined : totalUsage) ?? usage ?? messageMetadata;
+    const told = callFactsOf({ ...messageMetadata, usage: counts });
+    const tokens = ofStep.tokens ?? told.tokens;
     this.#users.add(userIn(messageMetadata), value);
-    const cost = ofStep.cost ?? costOf(messageMetadata);
+    const cost = ofStep.cost ?? told.cost;
     step.addFacts(
       {
         tokens,
         cost,
+        finish: finish ?? told.finish,
         costSinceNs: type === "finish" && cost !== undefined ? stream.firstStepNs : undefined,
         responseId: firstText(responseId),
         model: firstText(model, modelId),

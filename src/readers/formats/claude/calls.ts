@@ -8,7 +8,7 @@ import { asObject, type JsonObject } from "../../../core/json-values.ts";
 import type { Caveat } from "../../caveat.ts";
 import type { Message, StoredMessage } from "../../message.ts";
 import { millisecondsBetween } from "../coding-agents.ts";
-import { costOf } from "../message-of.ts";
+import { amountOf } from "../response/cost.ts";
 import { timeNsOf } from "../values.ts";
 import { isCopy } from "./messages.ts";
 
@@ -66,17 +66,19 @@ export class Calls {
 
   /** Claude reports the cost since `startTime`, with that of subagents. The latest answer gets the increase. */
   #addCost({ totalCostUSD, startTime }: JsonObject): void {
-    const total = costOf({ cost: totalCostUSD }) ?? 0;
+    const total = amountOf(totalCostUSD) ?? 0;
     const answer = this.#lastAnswer;
     if (total <= this.#cost || answer === undefined) return;
     const includesOriginal = this.#copiedAtNs !== undefined && (timeNsOf(startTime) ?? 0n) < this.#copiedAtNs;
     const {
       cost = 0,
+      tokens,
       timeNs = 0n,
       costSinceNs = this.#afterCostNs ?? timeNsOf(startTime) ?? 0n,
     } = answer.messages[0] ?? {};
     if (includesOriginal) this.caveats.add(inheritedCost);
-    else amend(answer, { cost: cost + total - this.#cost, costSinceNs });
+    // Claude's total is its own estimate.
+    else if (tokens?.isBilled !== true) amend(answer, { cost: cost + total - this.#cost, costSinceNs });
     this.#afterCostNs = timeNs + 1n;
     this.#cost = total;
     this.#copiedAtNs = undefined;

@@ -119,10 +119,10 @@ function answerOf(fields: JsonObject, line: JsonObject): Message {
   const parts = partsOf(fields["content"]);
   if (line["isApiErrorMessage"] === true && parts[0]?.kind === "text") return noticeOf(parts[0].text, true);
   if (fields["model"] === "<synthetic>") return { role: "notice", parts };
-  const { tokens, model } = answerFactsOf(fields);
+  const facts = answerFactsOf(fields);
   // A fork sets the usage of the answers that a compaction has kept to zero.
-  const hasNoCall = (tokens === undefined && isCopy(line)) || undefined;
-  return { role: "assistant", parts, tokens, model, hasNoCall, responseId: firstText(fields["id"]) };
+  const hasNoCall = (facts.tokens === undefined && isCopy(line)) || undefined;
+  return { role: "assistant", parts, ...facts, hasNoCall, responseId: firstText(fields["id"]) };
 }
 
 function systemMessages({ subtype, content }: JsonObject): Message[] {

@@ -13,7 +13,7 @@ import type { FormatReader, History, Outcome, StoredValue } from "../format-read
 import type { FrameworkFormat } from "../format.ts";
 import { marked } from "../history-order.ts";
 import { bytesOfAll } from "../history/timeline.ts";
-import { costOf } from "../message-of.ts";
+import { estimateIn } from "../response/cost.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { Calls, type LineMessages } from "./calls.ts";
 import { Edits } from "./edits.ts";
@@ -131,7 +131,7 @@ class ClaudeReader implements FormatReader {
     const messages = said.map((message) => ({
       ...abridged(message, this.#abridger),
       agent,
-      cost: message.role === "assistant" ? costOf(json) : undefined,
+      cost: message.role === "assistant" ? (message.cost ?? estimateIn(json)) : undefined,
       durationMs: this.#calls.durationOf(message, json, timeNs),
       originId: originOf(message, json),
       sequence,

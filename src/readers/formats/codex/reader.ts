@@ -13,8 +13,7 @@ import { bookkeepingBytes, caveatsOf, compaction, textMessage } from "../coding-
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat } from "../format.ts";
 import { bytesOf } from "../history/timeline.ts";
-import { withProvider } from "../providers.ts";
-import { tokensOf } from "../usage.ts";
+import { callFactsOf } from "../response/response.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { isEncrypted, messagesOf } from "./messages.ts";
 import { Patches } from "./patches.ts";
@@ -197,7 +196,7 @@ class CodexReader implements FormatReader {
 
   /** Returns a message for the tokens if the answer has none. */
   #count(usage: unknown, responseId: string | undefined): Message[] {
-    const tokens = withProvider(tokensOf(usage), { name: this.#provider });
+    const { tokens } = callFactsOf({ usage }, { name: this.#provider });
     if (tokens === undefined) return [];
     const last = this.#uncounted.pop();
     if (last === undefined) return [{ role: "assistant", parts: [], tokens, responseId }];

@@ -167,10 +167,11 @@ export function rewritten(wordings: readonly StoredMessage[]): StoredMessage {
   const { parts, sequence, alsoIn } = newest;
   // An answer that is saved while it grows has its whole usage at its end.
   const complete = earlier[0] ?? newest;
-  const { tokens, cost = first.cost, model = first.model } = complete;
+  const { tokens, cost = first.cost, model = first.model, finish = first.finish } = complete;
   return {
     ...first,
     ...(tokens && { tokens, cost, model }),
+    ...(finish && { finish }),
     parts,
     sequence,
     alsoIn,

@@ -35,7 +35,24 @@ interface Dialect {
   readonly audioInputTokens?: Names;
   readonly audioCachedTokens?: Names;
   readonly audioOutputTokens?: Names;
+  readonly imageInputTokens?: Names;
+  readonly imageCachedTokens?: Names;
+  readonly imageOutputTokens?: Names;
+  readonly videoInputTokens?: Names;
+  readonly videoCachedTokens?: Names;
+  readonly videoOutputTokens?: Names;
   readonly webSearches?: Names;
+  /** The tier that has served the call, and the one that was asked for. */
+  readonly tier?: Names;
+  readonly requestedTier?: Names;
+  /** `fast` for a call in fast mode. */
+  readonly speed?: Names;
+  /** The provider's reason for the end of the call, or a list of them. */
+  readonly finish?: Names;
+  /** A JSON object with the settings of the request. */
+  readonly parameters?: Names;
+  /** A JSON object with the further fields of the response, by provider. */
+  readonly providerMetadata?: Names;
   /** An object with all counts of tokens. */
   readonly usage?: Names;
   readonly cost?: Names;
@@ -99,6 +116,31 @@ const dialects: Readonly<Record<string, Dialect>> = {
       "gen_ai.usage.cache_write_input_tokens",
     ],
     reasoningTokens: ["gen_ai.usage.reasoning.output_tokens", "gen_ai.usage.reasoning_tokens"],
+    audioInputTokens: ["gen_ai.usage.audio.input_tokens"],
+    audioCachedTokens: ["gen_ai.usage.audio.cache_read.input_tokens"],
+    audioOutputTokens: ["gen_ai.usage.audio.output_tokens"],
+    imageInputTokens: ["gen_ai.usage.image.input_tokens"],
+    imageCachedTokens: ["gen_ai.usage.image.cache_read.input_tokens"],
+    imageOutputTokens: ["gen_ai.usage.image.output_tokens"],
+    tier: [
+      "openai.response.service_tier",
+      "gen_ai.openai.response.service_tier",
+      "gen_ai.response.service_tier",
+      "gen_ai.usage.service_tier",
+      "anthropic.usage.service_tier",
+    ],
+    requestedTier: [
+      "openai.request.service_tier",
+      "gen_ai.openai.request.service_tier",
+      "gen_ai.request.service_tier",
+    ],
+    speed: ["anthropic.usage.speed"],
+    finish: [
+      "anthropic.message.stop_reason",
+      "gen_ai.response.finish_reasons",
+      "gen_ai.response.finish_reason",
+      "gen_ai.response.stop_reason",
+    ],
     cost: ["gen_ai.usage.cost"],
     instructions: ["gen_ai.system_instructions"],
     inputMessages: ["gen_ai.input.messages"],
@@ -124,6 +166,8 @@ const dialects: Readonly<Record<string, Dialect>> = {
     cachedTokens: ["ai.usage.inputTokenDetails.cacheReadTokens", "ai.usage.cachedInputTokens"],
     cacheWrittenTokens: ["ai.usage.inputTokenDetails.cacheWriteTokens"],
     reasoningTokens: ["ai.usage.outputTokenDetails.reasoningTokens", "ai.usage.reasoningTokens"],
+    finish: ["ai.response.finishReason"],
+    providerMetadata: ["ai.response.providerMetadata"],
     inputMessages: ["ai.prompt.messages"],
     input: ["ai.toolCall.args", "ai.toolCall.input", "ai.prompt", "ai.values", "ai.value"],
     output: ["ai.toolCall.result", "ai.toolCall.output"],
@@ -142,9 +186,21 @@ const dialects: Readonly<Record<string, Dialect>> = {
     ],
     reasoningTokens: ["gen_ai.usage.details.reasoning_tokens", "gen_ai.usage.details.thoughts_tokens"],
     hourCacheTokens: ["gen_ai.usage.details.ephemeral_1h_input_tokens"],
-    audioInputTokens: ["gen_ai.usage.details.input_audio_tokens"],
-    audioCachedTokens: ["gen_ai.usage.details.cache_audio_read_tokens"],
-    audioOutputTokens: ["gen_ai.usage.details.output_audio_tokens"],
+    audioInputTokens: ["gen_ai.usage.details.input_audio_tokens", "gen_ai.usage.details.audio_prompt_tokens"],
+    audioCachedTokens: [
+      "gen_ai.usage.details.cache_audio_read_tokens",
+      "gen_ai.usage.details.audio_cache_tokens",
+    ],
+    audioOutputTokens: [
+      "gen_ai.usage.details.output_audio_tokens",
+      "gen_ai.usage.details.audio_candidates_tokens",
+    ],
+    imageInputTokens: ["gen_ai.usage.details.image_prompt_tokens"],
+    imageCachedTokens: ["gen_ai.usage.details.image_cache_tokens"],
+    imageOutputTokens: ["gen_ai.usage.details.image_candidates_tokens"],
+    videoInputTokens: ["gen_ai.usage.details.video_prompt_tokens"],
+    videoCachedTokens: ["gen_ai.usage.details.video_cache_tokens"],
+    videoOutputTokens: ["gen_ai.usage.details.video_candidates_tokens"],
     webSearches: ["gen_ai.usage.details.web_search_requests"],
     cost: ["operation.cost"],
     history: ["pydantic_ai.all_messages", "all_messages_events"],
@@ -168,6 +224,8 @@ const dialects: Readonly<Record<string, Dialect>> = {
     reasoningTokens: ["llm.token_count.completion_details.reasoning"],
     audioInputTokens: ["llm.token_count.prompt_details.audio"],
     audioOutputTokens: ["llm.token_count.completion_details.audio"],
+    finish: ["llm.finish_reason"],
+    parameters: ["llm.invocation_parameters"],
     cost: ["llm.cost.total"],
     inputCost: ["llm.cost.prompt"],
     outputCost: ["llm.cost.completion"],
@@ -186,6 +244,7 @@ const dialects: Readonly<Record<string, Dialect>> = {
     toolCallId: ["traceloop.association.properties.lc_tool_call_id"],
     totalTokens: ["llm.usage.total_tokens"],
     reasoningTokens: ["llm.usage.reasoning_tokens"],
+    finish: ["gen_ai.completion.0.finish_reason", "llm.response.finish_reason"],
     inputMessages: ["gen_ai.prompt"],
     outputMessages: ["gen_ai.completion"],
     input: ["traceloop.entity.input"],
@@ -208,10 +267,11 @@ const dialects: Readonly<Record<string, Dialect>> = {
     ],
     runMetadata: ["langfuse.observation.metadata", "langfuse.trace.metadata"],
     usage: ["langsmith.metadata.usage_metadata", "langfuse.observation.usage_details"],
+    parameters: ["langfuse.observation.model.parameters"],
     input: ["langfuse.observation.input", "langfuse.trace.input"],
     output: ["langfuse.observation.output", "langfuse.trace.output"],
   },
-  LiteLLM: { cost: ["litellm.cost.total"] },
+  LiteLLM: { cost: ["litellm.cost.total", "gen_ai.cost.total_cost"] },
   Mastra: {
     user: ["mastra.metadata.userId", "mastra.metadata.resourceId"],
     input: mastraSpanTypes.map((type) => `mastra.${type}.input`),

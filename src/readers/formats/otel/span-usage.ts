@@ -1,14 +1,18 @@
 /**
- * The tokens and the cost that a span reports.
+ * The tokens, tier, cost and finish that a span reports: in its attributes, or in the response that it has.
  *
  * @module
  */
 
-import { asObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
-import type { ExtraCounts, TokenKind, Tokens } from "../../message.ts";
+import { asList, asObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
+import { lastResult } from "../../../core/last-result.ts";
+import type { ExtraCounts, Finish, TokenKind, Tokens } from "../../message.ts";
 import { providerOf } from "../providers.ts";
-import { extrasOf, tokensOf } from "../usage.ts";
-import { factText, factValue } from "./attributes.ts";
+import { finishNamed } from "../response/finish.ts";
+import { billedTokens, readResponse, type ResponseFacts } from "../response/response.ts";
+import { tierIn } from "../response/tier.ts";
+import { extrasOf, joinedExtras } from "../usage.ts";
+import { factName, factText, factValue } from "./attributes.ts";
 import { type Fact, namesOf } from "./dialects.ts";
 import { langfuseSum } from "./langfuse-usage.ts";
 import { parsedRepr } from "./python-repr.ts";
@@ -24,13 +28,9 @@ export const enclosingKinds: ReadonlySet<string> = new Set(["agent", "chain", "t
 /** OpenLLMetry passes on Bedrock's count of the input, and its total does not show that. */
 const scopeWithCacheApart = "opentelemetry.instrumentation.bedrock";
 
-/** The members in which frameworks keep a provider's response, or its usage. */
-const responseWrappers = "llm_output raw response replies message meta metadata response_metadata".split(" ");
-const responseDepthMax = 5;
-
 /** Some senders leave the cache out of the input, or reasoning out of the output. The result includes them. */
 export function usageOf(span: TelemetryRecord): Usage {
-  return wholeUsageOf(span, toldTokensOf(span));
+  return wholeUsageOf(span, responseOf(span).tokens);
 }
 
 function wholeUsageOf(span: TelemetryRecord, told: Tokens | undefined): Usage {
@@ -52,15 +52,48 @@ function wholeUsageOf(span: TelemetryRecord, told: Tokens | undefined): Usage {
 }
 
 export function tokensOfSpan(span: TelemetryRecord): Tokens | undefined {
-  const told = toldTokensOf(span);
-  const { input, output, cached, cacheWritten, reasoning } = wholeUsageOf(span, told);
+  const told = responseOf(span);
+  const { input, output, cached, cacheWritten, reasoning } = wholeUsageOf(span, told.tokens);
   if (input === undefined && output === undefined) return undefined;
-  const extras = extrasOfSpan(span) ?? told?.extras;
-  const provider = providerOfSpan(span);
-  return { input: input ?? 0, output: output ?? 0, cached, cacheWritten, reasoning, extras, provider };
+  const extras = joinedExtras(extrasOfSpan(span), told.tokens?.extras);
+  const counts = { input: input ?? 0, output: output ?? 0, cached, cacheWritten, reasoning, extras };
+  return billedTokens(counts, { tier: tierOfSpan(span), bill: told.bill }, providerOfSpan(span));
 }
 
-export function costOfSpan({ attributes }: TelemetryRecord): number | undefined {
+/** The bill in a response wins over an attribute, which an instrumentation has calculated. */
+export function costOfSpan(span: TelemetryRecord): number | undefined {
+  const { bill, estimate } = responseOf(span);
+  // The response of a run is that of its last call.
+  const isCall = !enclosingKinds.has(spanKindOf(span));
+  return isCall ? (bill ?? calculatedCostOf(span) ?? estimate) : calculatedCostOf(span);
+}
+
+export function finishOfSpan(span: TelemetryRecord): Finish | undefined {
+  if (spanKindOf(span) !== "llm") return undefined;
+  const { attributes } = span;
+  return (
+    responseOf(span).finish ??
+    finishNamed(factValue(attributes, "finish")) ??
+    finishNamed(asObject(asList(factValue(attributes, "outputMessages"))[0])["finish_reason"])
+  );
+}
+
+/** A provider may serve a call at another tier than the requested one, so the request counts only if nothing else tells it. */
+function tierOfSpan(span: TelemetryRecord): string | undefined {
+  const { attributes } = span;
+  const served = { service_tier: factText(attributes, "tier"), speed: factText(attributes, "speed") };
+  return responseOf(span).tier ?? tierIn([served]) ?? requestedTierOf(attributes);
+}
+
+function requestedTierOf(attributes: JsonObject): string | undefined {
+  const parameters = attributes[factName(attributes, "parameters") ?? ""];
+  // Most spans are spared the parsing.
+  const mayNameTier = typeof parameters === "string" && /service_?tier|speed/i.test(parameters);
+  const requested = mayNameTier ? asObject(factValue(attributes, "parameters")) : {};
+  return tierIn([{ service_tier: factText(attributes, "requestedTier") }, requested]);
+}
+
+function calculatedCostOf({ attributes }: TelemetryRecord): number | undefined {
   const input = amountOf(attributes, "inputCost") ?? langfuseSum(attributes, "cost", "input");
   const output = amountOf(attributes, "outputCost") ?? langfuseSum(attributes, "cost", "output");
   const total = amountOf(attributes, "cost") ?? langfuseSum(attributes, "cost", "total");
@@ -73,6 +106,12 @@ function extrasOfSpan({ attributes }: TelemetryRecord): ExtraCounts | undefined 
     audioInput: countOf(attributes, "audioInputTokens"),
     audioCached: countOf(attributes, "audioCachedTokens"),
     audioOutput: countOf(attributes, "audioOutputTokens"),
+    imageInput: countOf(attributes, "imageInputTokens"),
+    imageCached: countOf(attributes, "imageCachedTokens"),
+    imageOutput: countOf(attributes, "imageOutputTokens"),
+    videoInput: countOf(attributes, "videoInputTokens"),
+    videoCached: countOf(attributes, "videoCachedTokens"),
+    videoOutput: countOf(attributes, "videoOutputTokens"),
     webSearches: countOf(attributes, "webSearches"),
   });
 }
@@ -87,10 +126,13 @@ function providerOfSpan({ attributes }: TelemetryRecord): string | undefined {
   return provider;
 }
 
-/** Returns the counts of a usage object or a response that the span has. */
-function toldTokensOf(span: TelemetryRecord): Tokens | undefined {
-  return tokensOf(factValue(span.attributes, "usage")) ?? responseTokensOf(span);
-}
+const responseOf = lastResult((span: TelemetryRecord): ResponseFacts => {
+  const { attributes } = span;
+  const usage = factValue(attributes, "usage");
+  if (spanKindOf(span) !== "llm") return readResponse({ usage });
+  const providerMetadata = factValue(attributes, "providerMetadata");
+  return readResponse({ usage, response: factValue(attributes, "output"), providerMetadata }, parsedRepr);
+});
 
 function reportedUsageOf({ attributes }: TelemetryRecord, told: Tokens | undefined): Usage {
   const count = (part: keyof Usage, fact: Fact): number | undefined =>
@@ -103,23 +145,6 @@ function reportedUsageOf({ attributes }: TelemetryRecord, told: Tokens | undefin
     cacheWritten: count("cacheWritten", "cacheWrittenTokens") ?? told?.cacheWritten,
     reasoning: count("reasoning", "reasoningTokens") ?? told?.reasoning,
   };
-}
-
-function responseTokensOf(span: TelemetryRecord): Tokens | undefined {
-  return spanKindOf(span) === "llm" ? tokensWithin(factValue(span.attributes, "output"), 0) : undefined;
-}
-
-/** Each of several choices has the usage of the whole call. */
-function tokensWithin(value: unknown, depth: number): Tokens | undefined {
-  const response = parsedRepr(value);
-  if (typeof response !== "object" || depth === responseDepthMax) return undefined;
-  if (Array.isArray(response)) return tokensWithin(response[0], depth + 1);
-  const members = asObject(response);
-  const { usage, usage_metadata, usageMetadata, token_usage } = members;
-  // A framework's own count has fewer details than the provider's response.
-  let tokens = tokensOf(parsedRepr(usage ?? usage_metadata ?? usageMetadata));
-  for (const name of responseWrappers) tokens ??= tokensWithin(members[name], depth + 1);
-  return tokens ?? tokensOf(token_usage);
 }
 
 function countOf(attributes: JsonObject, fact: Fact): number | undefined {

@@ -5,7 +5,7 @@
  */
 
 import { asObject, firstText, type JsonObject, objectAt } from "../../../core/json-values.ts";
-import type { Tokens } from "../../message.ts";
+import type { Finish, Tokens } from "../../message.ts";
 import { idText } from "../message-of.ts";
 import { tokensOf } from "../usage.ts";
 import { decodedAttribute, factText, factValue } from "./attributes.ts";
@@ -14,7 +14,7 @@ import { resultIn, toolResultIn } from "./run-contents.ts";
 import { toolOf } from "./span-fields.ts";
 import { modelOf, spanKindOf } from "./span-kind.ts";
 import { hasFailed, isWaiting } from "./span-status.ts";
-import { costOfSpan, enclosingKinds, tokensOfSpan } from "./span-usage.ts";
+import { costOfSpan, enclosingKinds, finishOfSpan, tokensOfSpan } from "./span-usage.ts";
 import { asksForApproval, isRefusal } from "./stock-texts.ts";
 import { nanosecondsOf, type TelemetryRecord } from "./telemetry-record.ts";
 import { guessOf, isUnknownModelCall } from "./unknown-dialect.ts";
@@ -41,6 +41,7 @@ export interface SpanFacts {
   /** The usage that the span of an agent or chain reports. It includes that of the calls below it, if they are traced. */
   readonly ownUsage: Tokens | undefined;
   readonly cost: number | undefined;
+  readonly finish: Finish | undefined;
   /** The agent that the span itself names. */
   readonly agentName: string | undefined;
   /** The name by which OpenInference tells applications apart, in place of the service. */
@@ -76,6 +77,7 @@ export function factsOf(span: TelemetryRecord, timeNs: bigint): SpanFacts {
     tokens: enclosingKinds.has(kind) ? undefined : tokens,
     ownUsage: kind === "agent" || kind === "chain" ? tokens : undefined,
     cost: costOfSpan(span),
+    finish: finishOfSpan(span),
     agentName: factText(attributes, "agent"),
     project: firstText(span.resourceAttributes["openinference.project.name"]),
     callId: callIdOf(kind, attributes),

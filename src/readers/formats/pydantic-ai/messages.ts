@@ -7,11 +7,9 @@
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
 import { dataPart, type Message, noticeOf, type Part } from "../../message.ts";
 import { withSummaryRole } from "../history/summaries.ts";
-import { costOf } from "../message-of.ts";
 import { asRejected, callOf, fileOf, prose, resultParts } from "../parts.ts";
-import { withProvider } from "../providers.ts";
+import { callFactsOf } from "../response/response.ts";
 import { unknownItem } from "../unknown-items.ts";
-import { tokensOf } from "../usage.ts";
 import { timeNsOf } from "../values.ts";
 import { objectsIn } from "../words.ts";
 
@@ -43,7 +41,7 @@ export function messagesOf(fields: JsonObject): Message[] {
 }
 
 function responseMessages(response: JsonObject, parts: readonly JsonObject[]): Message[] {
-  const facts = callFactsOf(response);
+  const facts = factsOf(response);
   const attempts = objectsIn(response["failed_attempts"]).map(attemptMessage);
   const summary = parts.filter(isCompaction).flatMap(partsOf);
   const answer = parts.filter((part) => !isCompaction(part)).flatMap(partsOf);
@@ -64,18 +62,17 @@ function isCompaction({ part_kind }: JsonObject): boolean {
 function attemptMessage(attempt: JsonObject): Message {
   const error = firstText(attempt["error"]);
   const notice = noticeOf(error ?? "The application has discarded this answer.", error !== undefined);
-  return { ...notice, role: "assistant", ...callFactsOf(attempt) };
+  return { ...notice, role: "assistant", ...factsOf(attempt) };
 }
 
-function callFactsOf(call: JsonObject): Omit<Message, "role" | "parts"> {
-  const { timestamp, usage, model_name, provider_details, provider_response_id, duration } = call;
+function factsOf(call: JsonObject): Omit<Message, "role" | "parts"> {
+  const { timestamp, model_name, provider_response_id, duration } = call;
   const model = firstText(model_name);
   const name = firstText(call["pricing_provider"], call["provider_name"]);
   return {
     timeNs: timeNsOf(timestamp),
-    tokens: withProvider(tokensOf(usage), { name, address: call["provider_url"], model }),
+    ...callFactsOf(call, { name, address: call["provider_url"], model }),
     model,
-    cost: costOf(usage, provider_details),
     responseId: firstText(provider_response_id),
     durationMs: millisecondsOf(duration),
   };

@@ -108,6 +108,8 @@ export function tokensOf({ span: { tokens }, layers }: Operation): Tokens | unde
       reasoning: detail("reasoning"),
       extras: detail("extras"),
       provider: detail("provider"),
+      tier: detail("tier"),
+      isBilled: detail("isBilled"),
     }
   );
 }

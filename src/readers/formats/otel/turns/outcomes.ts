@@ -45,7 +45,8 @@ export function modelFactsOf(operation: Operation): Place {
     ...placeOf(layers),
     ...endOf(span),
     tokens: tokensOf(operation),
-    cost: firstOf(layers, ({ cost }) => cost),
+    cost: layers.find(({ tokens }) => tokens?.isBilled)?.cost ?? firstOf(layers, ({ cost }) => cost),
+    finish: firstOf(layers, ({ finish }) => finish),
     model: firstOf(layers, ({ model }) => model),
     responseId: idOf(layers),
   };
