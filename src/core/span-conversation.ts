@@ -4,6 +4,7 @@
  * @module
  */
 
+import { codexThreadOf, subagentsSessionOf } from "./telemetry-program.ts";
 import { unlessThrown } from "./unless-thrown.ts";
 
 type Attributes = Readonly<Record<string, unknown>>;
@@ -41,7 +42,11 @@ export function conversationOf(
   record: Attributes | undefined,
   resource: Attributes | undefined,
 ): string | undefined {
-  return releasedConversationOf(record, resource) ?? firstName(tracerAttributes, [record, resource]);
+  return (
+    releasedConversationOf(record, resource) ??
+    firstName(tracerAttributes, [record, resource]) ??
+    nameOf(codexThreadOf(record))
+  );
 }
 
 /** Reads only the attributes that every release has written pointers for. */
@@ -50,7 +55,11 @@ export function releasedConversationOf(
   resource: Attributes | undefined,
 ): string | undefined {
   const sources = [record, resource];
-  return firstName([genAiConversationAttribute], sources) ?? firstName(otherAttributes, sources);
+  return (
+    nameOf(subagentsSessionOf(record)) ??
+    firstName([genAiConversationAttribute], sources) ??
+    firstName(otherAttributes, sources)
+  );
 }
 
 function firstName(
@@ -59,10 +68,14 @@ function firstName(
 ): string | undefined {
   for (const attributes of sources)
     for (const name of names) {
-      const value = attributeValue(attributes, name);
-      if (typeof value === "number" || (typeof value === "string" && value !== "")) return String(value);
+      const found = nameOf(attributeValue(attributes, name));
+      if (found !== undefined) return found;
     }
   return undefined;
+}
+
+function nameOf(value: unknown): string | undefined {
+  return typeof value === "number" || (typeof value === "string" && value !== "") ? String(value) : undefined;
 }
 
 /** Langfuse writes the values of metadata as JSON. */

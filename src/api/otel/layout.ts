@@ -8,6 +8,7 @@ import { createHash } from "node:crypto";
 import { userOf } from "../../readers/formats/otel/span.ts";
 import { quote } from "../../core/errors.ts";
 import { conversationOf, genAiConversationAttribute } from "../../core/span-conversation.ts";
+import { programOf } from "../../core/telemetry-program.ts";
 import { hashMark, segmentStartOf, serviceSegmentOf } from "../../core/trace-contexts.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import { evaluationsIn } from "../../readers/feedback/evaluations.ts";
@@ -47,6 +48,8 @@ export interface Destination {
 }
 
 interface Decoded {
+  readonly name?: unknown;
+  readonly body?: unknown;
   readonly traceId?: string;
   readonly spanId?: string;
   readonly parentSpanId?: string;
@@ -97,7 +100,7 @@ export function* layOut(
     destinations.set(contextId, destination);
     const parentId = signal.key === "span" ? record.parentSpanId : record.spanId;
     const user = userOf({
-      record: {},
+      record: { name: record.name, body: record.body },
       attributes: record.attributes ?? {},
       resourceAttributes: source.attributes ?? {},
     });
@@ -164,9 +167,13 @@ function* recordsOf(request: Message, { lists }: Signal): Generator<[Decoded, So
 /**
  * A log record without a trace is stored in the context of its conversation, and its retry must reach the same context at servers
  * of every version. So only `gen_ai.conversation.id` counts for such a record.
+ *
+ * The events of a coding agent are its conversation, so they go there by any name. Servers up to 0.5.0 store them with the service,
+ * where no reader counts them, so a retry across an upgrade does not count twice either.
  */
 function conversationSegment(record: Decoded, source: Source, traceId: string): string | undefined {
-  if (traceId !== "") return segmentOf(conversationOf(record.attributes, source.attributes));
+  if (traceId !== "" || programOf(record, record.attributes) !== undefined)
+    return segmentOf(conversationOf(record.attributes, source.attributes));
   return (
     segmentOf(record.attributes?.[genAiConversationAttribute]) ??
     segmentOf(source.attributes?.[genAiConversationAttribute])
