@@ -5,6 +5,14 @@
  */
 
 import type { TrueModelCall } from "../../test/recordings/truth.ts";
+import {
+  eventStream,
+  type Item,
+  messageEvents,
+  responseEvents,
+  type WholeMessage,
+  type WholeResponse,
+} from "./model-streams.ts";
 
 export interface Reply {
   readonly id: string;
@@ -28,18 +36,23 @@ export function apiOf(request: Request): ModelApi {
   return pathname.includes(":generateContent") ? "gemini" : "completions";
 }
 
-/** Only `completions` can be streamed. */
+/** Gemini's replies cannot be streamed. */
 export function replyResponse(
   api: Exclude<ModelApi, "embeddings">,
   reply: Reply,
   isStream = false,
 ): Response {
   if (!isStream) return Response.json({ completions, responses, anthropic, gemini }[api](reply));
-  if (api !== "completions") throw new Error(`the stand-in for ${api} has no streams`);
-  const events = [...completionChunks(reply).map((chunk) => JSON.stringify(chunk)), "[DONE]"];
-  return new Response(events.map((data) => `data: ${data}\n\n`).join(""), {
-    headers: { "content-type": "text/event-stream" },
-  });
+  if (api === "gemini") throw new Error("the stand-in for Gemini has no streams");
+  const events =
+    api === "completions"
+      ? [...completionChunks(reply).map((chunk) => JSON.stringify(chunk)), "[DONE]"].map(
+          (data) => `data: ${data}`,
+        )
+      : (api === "responses" ? responseEvents(responses(reply)) : messageEvents(anthropic(reply))).map(
+          (event) => `event: ${event.type}\ndata: ${JSON.stringify(event)}`,
+        );
+  return eventStream(events);
 }
 
 export function embeddingResponse(model: string, tokens: number): Response {
@@ -100,9 +113,9 @@ function completionUsage({ input, output, cached = 0, reasoning }: TrueModelCall
   };
 }
 
-function responses({ id, model, instructions, text, calls, usage }: Reply): object {
+function responses({ id, model, instructions, text, calls, usage }: Reply): WholeResponse {
   const { input, output, cached = 0, cacheWritten = 0, reasoning = 0 } = usage;
-  const items: object[] = calls.map((call) => ({
+  const items: Item[] = calls.map((call) => ({
     type: "function_call",
     call_id: call.id,
     name: call.name,
@@ -136,7 +149,7 @@ function responses({ id, model, instructions, text, calls, usage }: Reply): obje
 }
 
 /** Anthropic's input excludes the tokens of the cache. */
-function anthropic({ id, model, text, calls, usage }: Reply): object {
+function anthropic({ id, model, text, calls, usage }: Reply): WholeMessage {
   const { input, output, cached = 0, cacheWritten = 0 } = usage;
   return {
     id,

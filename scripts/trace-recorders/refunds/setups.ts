@@ -16,9 +16,19 @@ export interface Setup extends Pick<Truth, "library" | "shapes" | "untold"> {
 
 const untracedSummary = "The call that summarises the history has no span.";
 const noReasoning = "The spans of model calls have no reasoning tokens.";
+const untracedTools = "Tools have no spans, and a request does not mark the result of a failed one.";
 
 const allShapes = ["subagent", "side call", "parallel tools", "failure", "shortened history", "retrieval"];
 const usualShapes = shapesWithout("retrieval");
+const sdkShapes = shapesWithout("subagent", "retrieval");
+const streamShapes = [...sdkShapes, "streaming"];
+
+const anthropicContent = { ANTHROPIC_OPEN_TELEMETRY_TRACES_CONTENT_MODE: "content" };
+/** Logfire would name the machine. */
+const logfire = {
+  OTEL_RESOURCE_ATTRIBUTES: "host.name=shop,host.id=0,os.version=0,process.runtime.description=CPython",
+};
+const langsmith = { LANGSMITH_TRACING: "true", LANGSMITH_TRACING_MODE: "otel" };
 
 function shapesWithout(...missing: string[]): string[] {
   return allShapes.filter((shape) => !missing.includes(shape));
@@ -98,7 +108,7 @@ export const setups: Readonly<Record<string, Setup>> = {
     library: "LangChain with LangSmith",
     packages: ["langchain", "langsmith"],
     shapes: allShapes,
-    env: { LANGSMITH_TRACING: "true", LANGSMITH_TRACING_MODE: "otel" },
+    env: langsmith,
   },
   "openai-agents+openinference": {
     library: "OpenAI Agents with OpenInference",
@@ -132,6 +142,44 @@ export const setups: Readonly<Record<string, Setup>> = {
     packages: ["anthropic", "traceloop-sdk"],
     shapes: shapesWithout("subagent", "retrieval"),
     env: { TRACELOOP_TELEMETRY: "false", TRACELOOP_METRICS_ENABLED: "false" },
+  },
+  "anthropic-sdk": {
+    library: "Anthropic's SDK",
+    untold: { toolFailures: "Only the tool runner traces tools and their failures." },
+    packages: ["anthropic"],
+    shapes: sdkShapes,
+    env: anthropicContent,
+  },
+  "anthropic-sdk+runner+stream": {
+    library: "Anthropic's SDK",
+    packages: ["anthropic"],
+    shapes: [...streamShapes, "tool runner"],
+    env: anthropicContent,
+  },
+  "anthropic-sdk+langsmith": {
+    library: "Anthropic's SDK with LangSmith",
+    packages: ["anthropic", "langsmith"],
+    shapes: sdkShapes,
+    env: langsmith,
+  },
+  "anthropic-sdk+openinference": {
+    library: "Anthropic's SDK with OpenInference",
+    packages: ["anthropic", "openinference-instrumentation-anthropic"],
+    shapes: sdkShapes,
+  },
+  "anthropic-sdk+logfire": {
+    library: "Anthropic's SDK with Logfire",
+    untold: { toolFailures: untracedTools },
+    packages: ["anthropic", "logfire"],
+    shapes: sdkShapes,
+    env: logfire,
+  },
+  "anthropic-sdk+logfire+stream": {
+    library: "Anthropic's SDK with Logfire",
+    untold: { toolFailures: untracedTools },
+    packages: ["anthropic", "logfire"],
+    shapes: streamShapes,
+    env: logfire,
   },
   "haystack+openinference": {
     library: "Haystack with OpenInference",

@@ -25,6 +25,8 @@ interface ModelRequest {
   readonly instructions?: string;
   readonly stream?: boolean;
   readonly tools?: readonly Tool[];
+  /** A request that continues a thread of Anthropic has only its new messages. */
+  readonly thread?: { readonly previous_message_id?: string };
 }
 
 interface Schema {
@@ -45,6 +47,7 @@ export class StandIn {
   readonly log: RunLog = { turns: [], modelCalls: [], toolCalls: [], failedRuns: 0 };
   #script = new TurnScript(0);
   #hasFailedInTurn = false;
+  readonly #toolsByResponse = new Map<string | undefined, OfferedTools>();
   readonly #untoldSummary: string | undefined;
 
   /** `untoldSummary` becomes the `untold` of each call that writes a summary. */
@@ -89,12 +92,8 @@ export class StandIn {
       modelCalls.push({ input: number, output: 0 });
       return embeddingResponse(model, number);
     }
-    const {
-      text,
-      calls = [],
-      error,
-      isSummary,
-    } = this.#script.next(JSON.stringify(request), offeredTools(request));
+    const tools = this.#toolsByResponse.get(request.thread?.previous_message_id) ?? offeredTools(request);
+    const { text, calls = [], error, isSummary } = this.#script.next(JSON.stringify(request), tools);
     if (error !== undefined) {
       this.#hasFailedInTurn = true;
       modelCalls.push({ input: 0, output: 0, failed: true });
@@ -105,9 +104,15 @@ export class StandIn {
     modelCalls.push(untold === undefined ? usage : { ...usage, untold });
     toolCalls.push(...calls.map(({ name }) => ({ name, status: "ok" })));
     const withIds = calls.map((call, index) => ({ id: `call_${number}_${index}`, ...call }));
-    const reply = { id: `reply-${number}`, model, instructions, text, calls: withIds, usage };
+    const reply = { id: responseIdOf(api), model, instructions, text, calls: withIds, usage };
+    this.#toolsByResponse.set(reply.id, tools);
     return replyResponse(api, reply, stream);
   }
+}
+
+function responseIdOf(api: Exclude<ModelApi, "embeddings">): string {
+  const prefix = { completions: "chatcmpl-", responses: "resp_", anthropic: "msg_", gemini: "" }[api];
+  return prefix + crypto.getRandomValues(new Uint8Array(12)).toHex();
 }
 
 /** No two calls have the same usage. */

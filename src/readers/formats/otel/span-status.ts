@@ -29,7 +29,8 @@ const handOverException = /^[\w.]{0,80}\bParentCommand\b/;
 export function hasFailed(span: TelemetryRecord): boolean {
   const isMarked =
     objectAt(span.record, "status")["code"] === errorStatusCode ||
-    errorMarks.some(([name, value]) => span.attributes[name] === value);
+    errorMarks.some(([name, value]) => span.attributes[name] === value) ||
+    hasEndedByException(span);
   return isMarked && !isWaiting(span) && !endsWith(span, handOverException);
 }
 
@@ -49,6 +50,19 @@ export function failuresOf(span: TelemetryRecord, events: readonly SpanEvent[]):
 
 export function isException({ name }: SpanEvent): boolean {
   return exceptionEvents.has(name);
+}
+
+/**
+ * An exception event alone may be of one that was handled. LangSmith records only those that end a run, but gives a run the status OK
+ * if it exports the start before the end, and OpenTelemetry's SDK never replaces that status.
+ */
+function hasEndedByException(span: TelemetryRecord): boolean {
+  const recordsOnlyCrashes = "langsmith.span.kind" in span.attributes;
+  return eventsOf(span).some(
+    (event) =>
+      isException(event) &&
+      (recordsOnlyCrashes || /^true$/i.test(scalarText(event.attributes["exception.escaped"]) ?? "")),
+  );
 }
 
 function endsWith(span: TelemetryRecord, exception: RegExp): boolean {

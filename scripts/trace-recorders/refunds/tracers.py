@@ -1,0 +1,101 @@
+"""Traces an application that uses a model's SDK directly, as each tracer's quick start does. An option names the tracer."""
+
+import atexit
+import os
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+from shop import CHAT, OPTIONS, USER, export_traces
+
+Decorator = Callable[[Any], Any]
+IDS = {"session.id": CHAT, "user.id": USER}
+
+
+def unchanged(value: Any) -> Any:
+    return value
+
+
+@dataclass
+class Tracer:
+    turn: Decorator
+    tool: Decorator = unchanged
+    client: Decorator = unchanged
+
+
+def start_tracer(sdk: str) -> Tracer:
+    """`sdk` is `anthropic` or `openai`."""
+    starts = (langsmith, logfire, mlflow, openinference, openllmetry)
+    return next((start for start in starts if start.__name__ in OPTIONS), plain)(sdk)
+
+
+def plain(sdk: str) -> Tracer:
+    return Tracer(export_traces().get_tracer("shop").start_as_current_span("turn", attributes=IDS))
+
+
+def langsmith(sdk: str) -> Tracer:
+    from langsmith import Client, traceable, wrappers
+
+    client = Client()
+    atexit.register(client.flush)
+    return Tracer(
+        traceable(client=client, metadata={"session_id": CHAT, "user_id": USER}),
+        traceable(client=client, run_type="tool"),
+        getattr(wrappers, f"wrap_{sdk}"),
+    )
+
+
+def logfire(sdk: str) -> Tracer:
+    import logfire
+
+    # By default Logfire scrubs the value of any attribute with "session" in its name.
+    ids = {"gen_ai.conversation.id": CHAT, "user.id": USER}
+    logfire.configure(send_to_logfire=False, console=False, metrics=False)
+    getattr(logfire, f"instrument_{sdk}")()
+
+    def turn(function: Callable[[str], str]) -> Callable[[str], str]:
+        def traced(question: str) -> str:
+            with logfire.span("turn", question=question, **ids):
+                return function(question)
+
+        return traced
+
+    return Tracer(turn)
+
+
+def mlflow(sdk: str) -> Tracer:
+    os.environ["OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"] = f"{os.environ['OTEL_EXPORTER_OTLP_ENDPOINT']}/v1/traces"
+    import mlflow
+
+    getattr(mlflow, sdk).autolog()
+
+    def turn(function: Callable[[str], str]) -> Callable[[str], str]:
+        @mlflow.trace(name="turn")
+        def traced(question: str) -> str:
+            mlflow.update_current_trace(metadata={"mlflow.trace.session": CHAT, "mlflow.trace.user": USER})
+            return function(question)
+
+        return traced
+
+    return Tracer(turn, mlflow.trace(span_type="TOOL"))
+
+
+def openinference(sdk: str) -> Tracer:
+    from openinference.instrumentation import OITracer, TraceConfig, using_attributes
+    from openinference.instrumentation.anthropic import AnthropicInstrumentor
+
+    provider = export_traces()
+    AnthropicInstrumentor().instrument(tracer_provider=provider)
+    tracer = OITracer(provider.get_tracer("shop"), TraceConfig())
+    using_attributes(session_id=CHAT, user_id=USER).__enter__()
+    return Tracer(tracer.chain, tracer.tool)
+
+
+def openllmetry(sdk: str) -> Tracer:
+    from traceloop.sdk import Traceloop
+    from traceloop.sdk.decorators import tool, workflow
+    from traceloop.sdk.instruments import Instruments
+
+    Traceloop.init("shop", api_endpoint=os.environ["OTEL_EXPORTER_OTLP_ENDPOINT"], instruments={Instruments(sdk)})
+    Traceloop.set_association_properties({"session_id": CHAT, "user_id": USER})
+    return Tracer(workflow(), tool())
