@@ -52,8 +52,9 @@ export function stepsOf({ source, messages }: Pick<Conversation, "source" | "mes
   const positions = new Map<ToolCall | undefined, number>();
   const answers = new Map<string, number>();
   let previousAnswer: number | undefined;
-  for (const message of messages) {
-    const own = ownStepOf(message);
+  const firstTurnAt = firstTurnIn(messages);
+  for (const [at, message] of messages.entries()) {
+    const own = at < firstTurnAt && message.role === "user" ? undefined : ownStepOf(message);
     if (own?.kind === "model") {
       const key = own.id === undefined ? undefined : `${message.agent} ${own.id}`;
       const begun = key === undefined ? (splitsAnswers ? previousAnswer : undefined) : answers.get(key);
@@ -76,6 +77,12 @@ export function stepsOf({ source, messages }: Pick<Conversation, "source" | "mes
     }
   }
   return messages.some(({ costSinceNs }) => costSinceNs !== undefined) ? withCostsInTotals(steps) : steps;
+}
+
+/** The questions with which a history begins may be examples, so they are no turns. If only a history has questions, the last counts. */
+function firstTurnIn(messages: readonly PlacedMessage[]): number {
+  const at = messages.findIndex(({ role, fromHistory }) => role === "user" && fromHistory === undefined);
+  return at < 0 ? messages.findLastIndex(({ role }) => role === "user") : at;
 }
 
 /** Times decide which calls a total includes, because those of subagents are in other contexts. */

@@ -4,92 +4,27 @@ import { describe, expect, test } from "bun:test";
 import type { Conversation } from "../../src/readers/conversation.ts";
 import { isSaid } from "../../src/readers/summary.ts";
 import { stepsOf } from "../../src/readers/steps.ts";
-import { conversationIn, storedSpans, type WrittenSpan } from "./written-traces.ts";
-
-interface Node {
-  readonly attributes?: Record<string, unknown>;
-  readonly error?: string;
-  readonly delayMs?: number;
-  readonly children?: readonly Node[];
-}
-
-const [bike, dog, cat] = ["Can I take my bike?", "And what about a dog?", "May my cat come too?"];
-const [forBike, forDog, forCat] = ["Bikes cost three euros.", "Dogs travel for free.", "Cats need a basket."];
-const turns = [
-  [bike, forBike],
-  [dog, forDog],
-  [cat, forCat],
-] as const;
-const rules = "You sell tickets.";
-
-const said = (role: string, content: string) => ({ role, parts: [{ type: "text", content }] });
-
-/** The texts of `history` are the user's and the model's in turn. */
-function model(instructions: string, history: readonly (string | string[])[], answer?: string): Node {
-  const input = history.flatMap((texts, at) =>
-    [texts].flat().map((text) => said(at % 2 === 0 ? "user" : "assistant", text)),
-  );
-  const attributes = {
-    "gen_ai.operation.name": "chat",
-    "gen_ai.input.messages": JSON.stringify([
-      ...(instructions ? [said("system", instructions)] : []),
-      ...input,
-    ]),
-    "gen_ai.output.messages": answer && JSON.stringify([said("assistant", answer)]),
-  };
-  return { attributes };
-}
-
-function run(input: string, output: string | undefined, ...children: Node[]): Node {
-  return {
-    attributes: { "openinference.span.kind": "CHAIN", "input.value": input, "output.value": output },
-    children,
-  };
-}
-
-const request = (...children: Node[]): Node => ({ children });
-const failed = (node: Node, error: string): Node => ({ ...node, error });
-const ofKind = (kind: string, attributes: object, ...children: Node[]): Node => ({
-  attributes: { "openinference.span.kind": kind, ...attributes },
-  children,
-});
-
-/** Each root is a trace. */
-async function read(...roots: Node[]): Promise<Conversation> {
-  const spans: WrittenSpan[] = [];
-  let clock = 0;
-  const add = (
-    { children = [], delayMs = 0, attributes, ...rest }: Node,
-    trace: number,
-    parent?: number,
-  ): void => {
-    const id = (clock += 1 + delayMs);
-    for (const child of children) add(child, trace, id);
-    spans.push({
-      ...rest,
-      trace,
-      id,
-      ...(parent && { parent }),
-      end: (clock += 1),
-      attributes: { "session.id": "chat", ...attributes },
-    });
-  };
-  for (const [at, root] of roots.entries()) add(root, at + 1);
-  return await conversationIn(await storedSpans(spans), "otel/shop/chat");
-}
-
-/** Returns the texts of the user and of the answers. Those on abandoned branches are in brackets. */
-function chatOf({ messages }: Conversation): string[] {
-  return messages
-    .filter(({ role, agent }) => agent === undefined && (role === "user" || role === "assistant"))
-    .flatMap(({ parts, dropped }) =>
-      parts.flatMap((part) => (part.kind !== "text" ? [] : dropped ? `(${part.text})` : part.text)),
-    );
-}
-
-const rolesOf = ({ messages }: Conversation): string => messages.map(({ role }) => role).join(" ");
-const modelCallsOf = (conversation: Conversation): number =>
-  stepsOf(conversation).filter(({ kind }) => kind === "model").length;
+import {
+  bike,
+  cat,
+  chatOf,
+  dog,
+  failed,
+  forBike,
+  forCat,
+  forDog,
+  model,
+  modelCallsOf,
+  type Node,
+  ofKind,
+  read,
+  request,
+  rolesOf,
+  rules,
+  run,
+  said,
+  turns,
+} from "./span-trees.ts";
 
 describe("side calls", () => {
   type Program = (past: string[], question: string, answer: string) => Node[];

@@ -45,10 +45,12 @@ const files: readonly RecordingFile[] = [...new Bun.Glob(`*/*${extension}`).scan
   })
   .toSorted((one, other) => (`${one.scenario} ${one.name}` < `${other.scenario} ${other.name}` ? -1 : 1));
 
-/** Without a scenario, it returns the recordings of one conversation and source: all but those of `twins` and `layouts`. */
+/** Without a scenario, it returns the recordings of one conversation and source: all but those of `twins`, `layouts` and `handlers`. */
 export function recordingFiles(scenario?: string): RecordingFile[] {
   return files.filter((file) =>
-    scenario === undefined ? !["twins", "layouts"].includes(file.scenario) : file.scenario === scenario,
+    scenario === undefined
+      ? !["twins", "layouts", "handlers"].includes(file.scenario)
+      : file.scenario === scenario,
   );
 }
 

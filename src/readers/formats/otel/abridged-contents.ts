@@ -28,11 +28,17 @@ export class ContentsAbridger {
     const { input, output, otherChoices, history, failures } = contents;
     return {
       ...contents,
-      input: { ...input, messages: this.#messages(input.messages), value: this.#input(input.value, facts) },
+      input: {
+        ...input,
+        messages: this.#messages(input.messages),
+        value: this.#input(input.value, facts),
+        texts: input.texts?.map((text) => this.#abridger.message(text)),
+      },
       output: {
         ...output,
         messages: this.#messages(output.messages),
         value: this.#output(output.value, facts),
+        texts: output.texts?.map((text) => this.#abridger.message(text)),
       },
       otherChoices: this.#messages(otherChoices),
       history: this.#messages(history),

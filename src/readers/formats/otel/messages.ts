@@ -22,6 +22,12 @@ const guessedChat: Caveat = {
   affectsSums: false,
 };
 
+const guessedQuestion: Caveat = {
+  kind: "missing",
+  text: "the spans do not say which words of a prompt are the user's, so the question is a guess: record it alone as the input of a span around each turn",
+  affectsSums: false,
+};
+
 const untracedSummary: Caveat = {
   kind: "missing",
   text: "the history has a summary whose model call is not traced: trace the model's SDK too",
@@ -81,6 +87,7 @@ export function* tellSpans(
   if (!caveats.some(({ affectsSums }) => affectsSums) && lacksTokens(outline)) caveats.push(unrecordedTokens);
   if (narrator.lacksResults) caveats.push(unrecordedResult);
   if (outline.isGuess) caveats.push(guessedChat);
+  else if (outline.hasGuessedQuestion) caveats.push(guessedQuestion);
   if (narrator.hasUntracedSummary) caveats.push(hasDroppedAnswer(outline) ? droppedSummary : untracedSummary);
   const { messages } = narrator;
   return {

@@ -9,6 +9,8 @@ import { unlessThrown } from "../../../core/unless-thrown.ts";
 
 const depthMax = 32;
 const objectStart = /^\[?[A-Z][\w.]*\(\s*\w+=/;
+const collectionStart = /^[[({]{1,2}(?:['"]|[A-Z]\w*\()/;
+const fieldsStart = /^\w+=/;
 const fieldName = /\w+=/y;
 const word = /[\w.+-]+/y;
 /** Such as `<function find at 0x7f>` and `<Role.USER: 'user'>`. */
@@ -29,6 +31,15 @@ export function isRepr(value: unknown): value is string {
 /** Returns the fields of `Name(field=…)`, or a list of such objects; any other value as it is. */
 export function parsedRepr(value: unknown): unknown {
   return isRepr(value) ? (unlessThrown(() => new ReprParser(value).parse()) ?? value) : value;
+}
+
+/** Like {@link parsedRepr}, also for a dict, a tuple or a list of texts, and for the `field=… field=…` of a Pydantic model. */
+export function printedValueOf(value: unknown): unknown {
+  if (typeof value !== "string") return value;
+  if (fieldsStart.test(value)) return unlessThrown(() => new ReprParser(value).parseFields()) ?? value;
+  return collectionStart.test(value)
+    ? (unlessThrown(() => new ReprParser(value).parse()) ?? value)
+    : parsedRepr(value);
 }
 
 export function unescaped(text: string): string {
@@ -52,6 +63,12 @@ class ReprParser {
     const value = this.#value();
     if (this.#peek() !== undefined) throw new SyntaxError("text after the value");
     return value;
+  }
+
+  parseFields(): JsonObject {
+    const fields: [string, unknown][] = [];
+    while (this.#peek() !== undefined) fields.push([this.#expect(fieldName).slice(0, -1), this.#value()]);
+    return Object.fromEntries(fields);
   }
 
   #value(): unknown {

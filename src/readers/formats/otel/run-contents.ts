@@ -14,7 +14,7 @@ import type { Direction } from "./span-events.ts";
 import { isMessage, withoutTextBlocks } from "./span-messages.ts";
 import { isPrintedObject, isRedaction } from "./stock-texts.ts";
 
-/** The usual names of the member that has the question or the answer, the most telling first. */
+/** The usual names of the member that has the question or the answer, the most telling first. `turns/` weighs them against contents. */
 const spokenMembers: Readonly<Record<Direction, readonly string[]>> = {
   input:
     `question user_message userMessage user_msg user_input userInput user_query new_message message messages input
@@ -75,6 +75,6 @@ export function spokenIn(value: unknown, direction: Direction, depth = 0): reado
   return others.length === 0 ? only : [];
 }
 
-function isPlainText(text: string): boolean {
+export function isPlainText(text: string): boolean {
   return text.trim() !== "" && !isPrintedObject(text) && !isRedaction(text) && !isCutJson(text);
 }

@@ -7,6 +7,7 @@
 import type { Message } from "../../message.ts";
 import type { Abridger } from "../abridger.ts";
 import { ContentsAbridger } from "./abridged-contents.ts";
+import type { MemberText } from "./member-texts.ts";
 import { copyOfData, hashOfData, isSameData, sizeOfData } from "./plain-data.ts";
 import { RepeatedItems } from "./repeated-items.ts";
 import { type Chunks, messagesIn, SharedMessages } from "./shared-messages.ts";
@@ -15,6 +16,8 @@ import type { RecordHead } from "./trace-reader.ts";
 
 /** May build the lists of messages anew with each call, so the results for all spans must not be kept. */
 export type ReadContents = () => SpanContents;
+
+type ListName = "input" | "output" | "history" | "inputTexts" | "outputTexts";
 
 /** The first records stay as they are parsed. That is faster for a short conversation, which needs the contents of few. */
 export const unpackedLimit = { bytes: 384 * 1024 };
@@ -54,14 +57,16 @@ export class SharedContents {
     const { input, output, history } = contents;
     const rest = {
       ...contents,
-      input: { ...input, messages: [] },
-      output: { ...output, messages: [] },
+      input: { ...input, messages: [], texts: undefined },
+      output: { ...output, messages: [], texts: undefined },
       history: [],
     };
     return unpacking(this.#sharedRest(rest), {
       input: this.messages.chunksOf(input.messages),
       output: this.messages.chunksOf(output.messages),
       history: this.messages.chunksOf(history),
+      inputTexts: this.messages.chunksOf(input.texts ?? []),
+      outputTexts: this.messages.chunksOf(output.texts ?? []),
     });
   }
 
@@ -84,10 +89,11 @@ export class SharedContents {
 }
 
 /** A function of its own, so that the closure has nothing of the parsed record. */
-function unpacking(rest: SpanContents, lists: Record<"input" | "output" | "history", Chunks>): ReadContents {
+function unpacking(rest: SpanContents, lists: Record<ListName, Chunks>): ReadContents {
   // Most uses need no history, and joining a long one for each would take a tenth of a reading.
   const input = {
     ...rest.input,
+    texts: textsIn(lists.inputTexts),
     get messages() {
       return messagesIn(lists.input);
     },
@@ -95,7 +101,12 @@ function unpacking(rest: SpanContents, lists: Record<"input" | "output" | "histo
   return () => ({
     ...rest,
     input,
-    output: { ...rest.output, messages: messagesIn(lists.output) },
+    output: { ...rest.output, messages: messagesIn(lists.output), texts: textsIn(lists.outputTexts) },
     history: messagesIn(lists.history),
   });
+}
+
+/** A shared message keeps all its members. */
+function textsIn(chunks: Chunks): readonly MemberText[] | undefined {
+  return chunks.length === 0 ? undefined : (messagesIn(chunks) as readonly MemberText[]);
 }

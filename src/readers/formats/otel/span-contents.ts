@@ -17,6 +17,7 @@ import type { Message } from "../../message.ts";
 import { parseJson } from "../values.ts";
 import { decoded, factList, factValue } from "./attributes.ts";
 import { isCutJson } from "./cut-json.ts";
+import { type MemberText, memberTextsIn } from "./member-texts.ts";
 import { listOf, type MessageList, noMessages, withInstructions } from "./message-lists.ts";
 import { listedMessagesOf, modelMessagesOf } from "./recorded-messages.ts";
 import { argumentsIn, resultIn, spokenIn, toolResultIn } from "./run-contents.ts";
@@ -42,6 +43,8 @@ export interface Side {
   readonly value: unknown;
   /** The sender has cut the list, so its last message may not be the newest. */
   readonly isCut?: boolean;
+  /** The texts within the arguments or the result of a run, unless that is one text or a whole history. */
+  readonly texts?: readonly MemberText[] | undefined;
 }
 
 export interface SpanContents {
@@ -62,6 +65,7 @@ export interface SpanContents {
 
 interface ReadSide extends MessageList {
   readonly value?: unknown;
+  readonly texts?: Side["texts"];
 }
 
 type SideReader = (span: TelemetryRecord, events: readonly SpanEvent[], direction: Direction) => ReadSide;
@@ -108,8 +112,8 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
   };
 }
 
-function sideOf({ messages, value, caveat }: ReadSide): Side {
-  return { messages, value, isCut: caveat?.kind === "cut" };
+function sideOf({ messages, value, caveat, texts = [] }: ReadSide): Side {
+  return { messages, value, isCut: caveat?.kind === "cut", ...(texts.length > 0 && { texts }) };
 }
 
 function plainSideOf(
@@ -129,9 +133,11 @@ function runSideOf(span: TelemetryRecord, events: readonly SpanEvent[], directio
   // OpenInference lists only the first message of a graph's state, so the value comes first.
   const { value } = plainSideOf(span, events, direction);
   const messages = spokenIn(value, direction);
-  if (messages.length > 0) return { messages };
+  const isHistory = messages.length > 1 && (direction === "output" || messages.at(-1)?.role !== "assistant");
+  const texts = isHistory ? [] : memberTextsIn(value, direction).filter(({ path }) => path !== "");
+  if (messages.length > 0) return { messages, texts };
   if (direction === "input" && isCutJson(value)) return { messages: [], value, caveat: cutValue };
-  return { ...listedMessagesOf(span.attributes, events, direction), value };
+  return { ...listedMessagesOf(span.attributes, events, direction), value, texts };
 }
 
 function searchSideOf(span: TelemetryRecord, events: readonly SpanEvent[], direction: Direction): ReadSide {

@@ -10,12 +10,21 @@ import type { Span } from "../trace.ts";
 import { markAbandoned } from "./branches.ts";
 import { instructionsOf } from "./exchanges.ts";
 import type { MainLine } from "./main-line.ts";
-import { asLineEnd, type Frame, framed, frameOf, labelledQuestionIn } from "./templates.ts";
+import {
+  asLineEnd,
+  type Frame,
+  framed,
+  frameOf,
+  hasContextHeading,
+  labelledQuestionIn,
+} from "./templates.ts";
 import { copies, firstWordOf, hasSameWords, isRequest, textOf, wordsOf } from "./wording.ts";
 
 export interface Question {
   readonly message: Message;
   readonly layers: Call<Span>;
+  /** True if only the look of a prompt tells that a template has made it. */
+  readonly isGuess?: boolean;
 }
 
 export interface Turn extends MainLine {
@@ -34,7 +43,11 @@ interface Prompting {
   reminder?: Message | undefined;
   /** True if all prompts are made from one template that has a label before the question. */
   readonly isLabelled: boolean;
+  /** True if different prompts have the same long beginning or end. */
+  readonly hasTemplate: boolean;
 }
+
+const templateLengthMin = 16;
 
 /** `queries` has, by trace, the texts for which documents were retrieved. */
 export function turnsOf(
@@ -42,13 +55,13 @@ export function turnsOf(
   queries: ReadonlyMap<string, string>,
   hasCrashed: (line: MainLine) => boolean,
 ): Turn[] {
-  const prompting: Prompting = { isLabelled: areLabelled(lines) };
+  const prompting: Prompting = promptingOf(lines);
   let addsContext = false;
   const turns = lines.map((line, at): Turn => {
     const { first } = line.opening;
     if (isHandedOn(line, lines[at - 1])) return { ...line, question: undefined, preface: new Set() };
     const question = questionOf(line, prompting, queries.get(first.span.traceId));
-    if (question !== undefined && first.request !== undefined) {
+    if (question !== undefined && question.isGuess !== true && first.request !== undefined) {
       prompting.frame = frameOf(textOf(first.request), textOf(question.message)) ?? prompting.frame;
       if (first.otherRequests.includes(question.message)) prompting.reminder = first.request;
     }
@@ -66,13 +79,21 @@ export function turnsOf(
   return turns;
 }
 
-function areLabelled(lines: readonly MainLine[]): boolean {
+function promptingOf(lines: readonly MainLine[]): Prompting {
   const requests = lines.flatMap(({ opening }) => opening.first.request ?? []);
-  return (
-    requests.length > 1 &&
-    requests.every((request) => labelledQuestionIn(textOf(request)) !== undefined) &&
-    new Set(requests.map(firstWordOf)).size === 1
-  );
+  if (requests.length < 2) return { isLabelled: false, hasTemplate: false };
+  const isEqualInAll = (pieceOf: (request: Message) => string | undefined): boolean => {
+    const pieces = new Set(requests.map(pieceOf));
+    return pieces.size === 1 && !pieces.has(undefined);
+  };
+  const isLabelled =
+    isEqualInAll(firstWordOf) && isEqualInAll((request) => labelledQuestionIn(textOf(request))?.rest);
+  const hasTemplate =
+    !isEqualInAll(wordsOf) &&
+    requests.every((request) => textOf(request).trim().includes("\n")) &&
+    (isEqualInAll((request) => wordsOf(request).slice(0, templateLengthMin)) ||
+      isEqualInAll((request) => wordsOf(request).slice(-templateLengthMin)));
+  return { isLabelled, hasTemplate };
 }
 
 /** In a team, an agent gets the answer of another in the user's role. */
@@ -91,7 +112,7 @@ function confirmedWordsOf({ run, closing }: MainLine): Set<string> | undefined {
 /** A program adds documents to a question when it is asked, and keeps it in the history without them. */
 function questionOf(
   { run, opening }: MainLine,
-  { frame, reminder, isLabelled }: Prompting,
+  { frame, reminder, isLabelled, hasTemplate }: Prompting,
   query: string | undefined,
 ): Question | undefined {
   const { request, otherRequests, layers } = opening.first;
@@ -105,15 +126,22 @@ function questionOf(
   if (isDropped && beforeContext !== undefined) return { message: beforeContext, layers };
   const prompt = textOf(request);
   const kept = opening.keptRequest && textOf(opening.keptRequest);
-  const labelled = isLabelled && run.question === undefined ? labelledQuestionIn(prompt) : undefined;
+  const labelled = run.question === undefined ? labelledQuestionIn(prompt)?.question : undefined;
+  const isPiece = (words: string | undefined): words is string =>
+    words !== undefined && words !== "" && words.trim() !== prompt.trim() && prompt.includes(words);
   const text = [
     kept,
     asLineEnd(prompt, query),
-    labelled,
+    isLabelled ? labelled : undefined,
     kept === undefined ? framed(prompt, frame) : undefined,
-  ].find((words) => words && words.trim() !== prompt.trim() && prompt.includes(words));
-  return {
-    message: text === undefined ? request : { role: "user", parts: [{ kind: "text", text }] },
-    layers,
-  };
+  ].find(isPiece);
+  if (text !== undefined) return { message: userMessageOf(text), layers };
+  // A person may paste such a text too.
+  const hasContext = run.question === undefined && hasContextHeading(prompt);
+  const message = hasContext && isPiece(labelled) ? userMessageOf(labelled) : request;
+  return { message, layers, isGuess: hasContext || (hasTemplate && run.question === undefined) };
+}
+
+function userMessageOf(text: string): Message {
+  return { role: "user", parts: [{ kind: "text", text }] };
 }

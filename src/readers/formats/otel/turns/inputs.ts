@@ -87,11 +87,12 @@ export class Inputs {
       // Between the last answer and the question, a program puts its context.
       const isContext = !isSpoken(message) || (at > lastAnswer && call.request !== undefined && !isPreface);
       if ((isContext && !isImmediate) || helpers.some(({ answer }) => quotes(message, answer))) continue;
-      if (isContext || this.#isSummary(message, history) || this.#isExample(message))
-        this.#addContext(message, input);
+      if (isContext || this.#isSummary(message, history)) this.#addContext(message, input);
+      else if (this.#isExample(message)) this.#addPrompt(message, input, "example");
+      else if (isPreface && at > lastAnswer && isNewByPlace(message, at)) this.#chat.add(message, place);
       else if (isNewByPlace(message, at)) this.#addUntraced(message, place);
       else if (!isInUntracedTurn && this.#isVariant(message)) this.#chat.remember(message);
-      else if (hasTemplate) this.#addPrompt(message, input);
+      else if (hasTemplate) this.#addPrompt(message, input, "turn");
       else {
         const goesOn = at < lastAnswer && !this.#isKnown(history[at + 1], this.#chat);
         const isUntraced: boolean =
@@ -223,12 +224,12 @@ export class Inputs {
   }
 
   /** The tool calls in a prompt were not made in this conversation. */
-  #addPrompt(message: Message, { transcript, place }: Input): void {
+  #addPrompt(message: Message, { transcript, place }: Input, fromHistory?: Message["fromHistory"]): void {
     const parts = message.parts.map((part) =>
       part.kind === "call" ? ({ kind: "data", label: part.name, value: part.arguments } as const) : part,
     );
     transcript.remember(message);
-    transcript.add({ ...message, parts }, place, "prompt");
+    transcript.add({ ...message, parts }, { ...place, ...(fromHistory && { fromHistory }) }, "prompt");
   }
 
   /** Subagents and side calls may get the history of the chat. */
@@ -276,20 +277,4 @@ export function withoutResults(message: Message): Message {
   return hasPart(message, "result")
     ? { ...message, parts: message.parts.filter(({ kind }) => kind !== "result") }
     : message;
-}
-
-/** Returns the keys of examples: turns in a prompt after which the next turn's prompt does not go on. Takes the first call of each turn. */
-export function examplesOf([first, second]: readonly ModelCall[]): Set<string> {
-  const pastOf = (call: ModelCall | undefined): string[] => {
-    const history = call?.readInput() ?? [];
-    const past = history.slice(0, history.findLastIndex(({ role }) => role === "assistant") + 1);
-    return past.filter(({ role }) => role !== "system").flatMap(keysOf);
-  };
-  const [one, other] = [pastOf(first), pastOf(second)];
-  const isFixed =
-    first?.error === undefined &&
-    !hasSameWords(first?.request, second?.request) &&
-    one.length === other.length &&
-    one.every((key, at) => key === other[at]);
-  return new Set(isFixed ? one : []);
 }

@@ -7,8 +7,9 @@
 import type { PlacedMessage } from "../../../conversation.ts";
 import { type Message, noticeOf } from "../../../message.ts";
 import type { Turn } from "./chat.ts";
+import { examplesOf } from "./examples.ts";
 import type { Exchange } from "./exchanges.ts";
-import { examplesOf, Inputs, withoutResults } from "./inputs.ts";
+import { Inputs, withoutResults } from "./inputs.ts";
 import { neighboursMax } from "./model-calls.ts";
 import type { Request } from "./open-calls.ts";
 import { endOf, errorOf, type Operation, type Place, placeOf } from "./operations.ts";
@@ -51,7 +52,7 @@ export class Narrator {
   readonly #runResults = new RunResults();
 
   constructor({ turns, purposes }: Outline) {
-    this.#inputs = new Inputs(this.#chat, examplesOf(turns.map(({ opening }) => opening.first)));
+    this.#inputs = new Inputs(this.#chat, examplesOf(turns));
     this.#toolsWithModel = new Set(purposes.map(({ call }) => call.tool));
     this.#hasTracedModel = purposes.some(({ call }) => !call.isWholeRun);
   }

@@ -24,6 +24,7 @@ import { queryOf } from "./outcomes.ts";
 import { mayBeSession, runsBySpan, runsOf, wholeRunCalls } from "./runs.ts";
 import { sideRunsOf } from "./side-runs.ts";
 import type { Speaker } from "./transcript.ts";
+import { hasSameWords } from "./wording.ts";
 
 export interface Purpose {
   readonly call: ModelCall;
@@ -43,6 +44,8 @@ export interface Outline {
   readonly crashes: readonly Span[];
   /** True if the spans do not show which calls are the chat. */
   readonly isGuess: boolean;
+  /** True if the spans do not show which words of a prompt are the user's. */
+  readonly hasGuessedQuestion: boolean;
 }
 
 /** Yields after each piece of work that grows with the history. */
@@ -55,7 +58,8 @@ export function* outlineOf(spans: readonly Span[]): Generator<void, Outline> {
   }
   const below = callsBelowSpans(tree, traced);
   completeFromAncestors(tree, below);
-  const runs = runsBySpan(tree, below);
+  const queries = queriesOf(tree.operations);
+  const { runs, guessedTraces } = runsBySpan(tree, below, queries);
   const exchanges = yield* exchangesOf([...traced, ...wholeRunCalls(tree, runs, traced)].toSorted(byStart));
 
   const candidates = exchanges.filter(
@@ -69,7 +73,7 @@ export function* outlineOf(spans: readonly Span[]): Generator<void, Outline> {
     last.error !== undefined || run.span?.isError === true || crashedTraces.has(last.span.traceId);
   const chat = turnsOf(
     lines.filter((line) => !side.lines.has(line)),
-    queriesOf(tree.operations),
+    queries,
     hasCrashed,
   );
 
@@ -87,6 +91,13 @@ export function* outlineOf(spans: readonly Span[]): Generator<void, Outline> {
     delegations: delegationsOf(exchanges, tree),
     crashes,
     isGuess: side.isGuess || chat.some(({ run }) => mayBeSession(run)),
+    hasGuessedQuestion: chat.some(
+      ({ question, run, opening }) =>
+        question?.isGuess === true ||
+        (guessedTraces.has(opening.first.span.traceId) &&
+          (run.question !== undefined || question?.message === opening.first.request) &&
+          !hasSameWords(question?.message, opening.keptRequest)),
+    ),
   };
 }
 

@@ -7,10 +7,13 @@
 
 import type { Message } from "../../../message.ts";
 import type { Span } from "../trace.ts";
+import { foundAnswerOf } from "./answers.ts";
 import { type Exchange, instructionsOf } from "./exchanges.ts";
-import { answerOf, type CallsBelow, type ModelCall, modelCallOf } from "./model-calls.ts";
+import { type CallsBelow, type ModelCall, modelCallOf } from "./model-calls.ts";
 import { firstOf, type SpanTree } from "./operations.ts";
-import { contains, hasPart, hasSameWords, openRequestOf, startOf, textOf, wordsOf } from "./wording.ts";
+import { Peers } from "./peers.ts";
+import { Questions } from "./questions.ts";
+import { endsSentence, hasPart, startOf, wordsOf } from "./wording.ts";
 
 /** A message with the span that has it. */
 export interface Stated {
@@ -29,9 +32,22 @@ export interface Run {
 const runKinds: ReadonlySet<string> = new Set(["agent", "chain", "other"]);
 const personsPauseNs = 3_000_000_000n;
 
-/** Returns the run of each span that is within one. */
-export function runsBySpan(tree: SpanTree, below: ReadonlyMap<Span, CallsBelow>): Map<Span, Run> {
+/** Returns the run of each span that is within one, and the traces in which the arguments leave the question open. */
+export function runsBySpan(
+  tree: SpanTree,
+  below: ReadonlyMap<Span, CallsBelow>,
+  queries: ReadonlyMap<string, string>,
+): { runs: Map<Span, Run>; guessedTraces: Set<string> } {
   const runs = new Map<Span, Run>();
+  const guessedTraces = new Set<string>();
+  const peers = new Peers(tree.spans);
+  const questions = new Questions(below, queries, peers);
+  const questionOf = (span: Span): Stated | undefined => {
+    const { message, isGuess } = questions.of(span);
+    if (isGuess) guessedTraces.add(span.traceId);
+    else if (message !== undefined) guessedTraces.delete(span.traceId);
+    return message && { message, span };
+  };
   for (const span of tree.spans) {
     const outer = span.parent && runs.get(span.parent);
     if (outer !== undefined) runs.set(span, outer);
@@ -41,32 +57,15 @@ export function runsBySpan(tree: SpanTree, below: ReadonlyMap<Span, CallsBelow>)
     // Of nested spans around the same calls, often only one has the messages.
     if (outer?.span !== undefined && (calls === undefined || calls.count !== below.get(outer.span)?.count))
       continue;
-    const question =
-      outer?.question ?? questionOf(span, calls?.sample ?? []) ?? guardedQuestionOf(calls?.sample ?? []);
+    const question = outer?.question ?? questionOf(span) ?? guardedQuestionOf(calls?.sample ?? []);
     if (outer === undefined && question === undefined && span.kind !== "agent") continue;
     const run = outer ?? { span, exchanges: [] };
-    const answer = answerOf(span);
+    const answer = run.answer ? undefined : foundAnswerOf(span, question?.message, below, peers);
     run.question = question;
-    if (answer !== undefined && wordsOf(answer) !== "") run.answer ??= { message: answer, span };
+    if (answer !== undefined && wordsOf(answer) !== "") run.answer = { message: answer, span };
     runs.set(span, run);
   }
-  return runs;
-}
-
-/** The argument of a function may also be an id or a path, and some tracers record only the first message of a history. */
-function questionOf(span: Span, calls: readonly ModelCall[]): Stated | undefined {
-  const message = openRequestOf(span.contents.input.messages);
-  if (message === undefined || message.parts.length === 0) return undefined;
-  const recorded = calls.filter(({ lastInput }) => lastInput !== undefined && lastInput.parts.length > 0);
-  if (recorded.length === 0 || recorded.some(({ request }) => contains(request, message)))
-    return { message, span };
-  const isOld = recorded.some((call) => {
-    const history = call.readInput();
-    const lastAnswer = history.findLastIndex(({ role }) => role === "assistant");
-    return lastAnswer > 0 && history.some((each, at) => at < lastAnswer && hasSameWords(each, message));
-  });
-  const isIdentifier = /^[\w./:@#-]*\w$/.test(textOf(message));
-  return isOld || isIdentifier ? undefined : { message, span };
+  return { runs, guessedTraces };
 }
 
 /** If a run ends before its model has recorded any input, only the guardrail has seen the question. */
@@ -158,7 +157,7 @@ export function mayBeSession(run: Run): boolean {
 function followsOwnWords({ first, previous }: Exchange): boolean {
   if (previous === undefined || instructionsOf(first) !== instructionsOf(previous.last)) return false;
   const { answer } = previous.last;
-  return !hasPart(answer, "call") && /[.!?。！？]/.test(wordsOf(answer).slice(-1));
+  return !hasPart(answer, "call") && endsSentence(answer);
 }
 
 function followUpsIn({ exchanges }: Run): Exchange[] {

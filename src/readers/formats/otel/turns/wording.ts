@@ -13,6 +13,9 @@ export const notRecorded = "(not recorded)";
 /** Shorter words occur in other texts by chance. */
 const quoteLengthMin = 8;
 const startLength = 12;
+/** Three words, not all with capitals as in a name; or some characters of a script without spaces. */
+const speech = /^(?=.*\s[\p{Ll}\p{Lo}])\S+\s+\S+\s+\S|[\p{sc=Han}\p{sc=Hiragana}\p{sc=Thai}]{5}/su;
+const speechLength = 200;
 const asideRoles: ReadonlySet<string> = new Set(["system", "developer", "summary", "notice"]);
 const keptWords = new WeakMap<Message, string>();
 const keptKeys = new WeakMap<Message, readonly string[]>();
@@ -57,6 +60,19 @@ export function quotes(whole: Message | undefined, piece: Message | undefined): 
 /** Like {@link hasSameWords}, for messages that nothing else connects. */
 export function copies(copy: Message | undefined, original: Message | undefined): boolean {
   return wordsOf(original).length >= quoteLengthMin && hasSameWords(copy, original);
+}
+
+export function isQuestionText(message: Message): boolean {
+  return /[?？؟]/.test(wordsOf(message).slice(-1));
+}
+
+export function endsSentence(message: Message | undefined): boolean {
+  return /[.!?。！？؟।]/.test(wordsOf(message).slice(-1));
+}
+
+/** Tells speech from an id, a code or a name. */
+export function isSentence(message: Message): boolean {
+  return endsSentence(message) || speech.test(textOf(message).slice(0, speechLength).trim());
 }
 
 export function hasPart(message: Message | undefined, kind: Part["kind"]): boolean {
