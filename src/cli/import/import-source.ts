@@ -196,12 +196,17 @@ function plainRecordsOf(
   source: Source,
   bytes: AsyncIterable<Uint8Array>,
 ): AsyncIterable<SourceRecord> {
-  return readRecords(bytes, source.path, run.options, () =>
-    tell(
-      run,
-      "encoding",
-      `${source.label} is not UTF-8 and is read as Windows-1252; --encoding names another`,
-    ),
+  return readRecords(
+    bytes,
+    source.path,
+    run.options,
+    () =>
+      tell(
+        run,
+        "encoding",
+        `${source.label} is not UTF-8 and is read as Windows-1252; --encoding names another`,
+      ),
+    ({ name, message }) => tell(run, name, `${source.label}, ${message}`),
   );
 }
 

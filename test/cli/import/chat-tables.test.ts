@@ -229,6 +229,62 @@ test.each([
   expect(await desk.import(table)).toContain("0 entries added");
 });
 
+test.each([
+  [
+    `${header} / 7,u1,Customer,Hi, where is it? / 7,u1,Agent,Yes`,
+    ["line 2: the row has 5 cells, but the header names 4 columns, so a text may be cut"],
+  ],
+  [
+    `${header}, / 7,u1,Customer,Hi,there / 7,u1,Agent,Yes, / 7,u1,Customer,So,so`,
+    ["line 2: the row has 5 cells", "lines 2, 4: 2 rows have more cells than the header"],
+  ],
+  [`${header},Note,Tag / 7,u1,Customer,Hi,there,, / 7,u1,Agent,Yes,,`, ["line 2: the row has 7 cells"]],
+  [`${header} / 7,u1,Customer,Hi / there / 7,u1,Agent,Yes`, ["line 3: the row has 1 cell, but"]],
+  [`${header},Body / 7,u1,Customer,Hi,a / 7,u1,Agent,Yes,b`, ['line 1: the header repeats "Body"']],
+])("the irregular table %s is named", async (table, notices) => {
+  for (const flags of [["--dry-run"], [], ["--shape", "records", "--context", crypto.randomUUID()]]) {
+    const said = await new Desk().import(table, ...flags);
+    for (const notice of notices) expect(said.split(notice)).toHaveLength(2);
+  }
+});
+
+const callTable = (columns: string, ofQuestion: string, ofAnswer: string): string =>
+  `${header},${columns} / 7,u1,Customer,Hi,${ofQuestion} / 7,u1,Agent,Yes,${ofAnswer}`;
+
+test.each([
+  ["Tokens", "", "120", 'line 3: cells of "Tokens" are stored but not used, so sums of tokens'],
+  ["Tokens (input),totalTokens", ",", "90,120", 'cells of "Tokens (input)", "totalTokens" are'],
+  ["Input tokens,Cached tokens", ",", "90,60", 'cells of "Cached tokens" are'],
+  ["Input tokens,Output tokens,Total tokens", ",,", "90,10,150", 'cells of "Total tokens" are'],
+  ["Input tokens,Output tokens", "90,", ",10", 'line 2: cells of "Input tokens" are'],
+  ["Input tokens,Output tokens", ",", "1.2k,10", 'cells of "Input tokens" are'],
+  ["Input tokens,usage", ",", "90,private", 'cells of "Input tokens" are'],
+  ["usage", "", cell({ prompt_tokens: 90 }), 'cells of "usage" are'],
+  ["Cost", "", "0.01", 'cells of "Cost" are stored but not used, so sums of costs'],
+  ["Input tokens,Cost (EUR)", ",", "90,0.01", 'cells of "Cost (EUR)" are'],
+  ["Input tokens,total_cost", ",", "90,$0.01", 'cells of "total_cost" are'],
+  ["Input tokens,Engine", ",", "90,m1", 'cells of "Engine" are stored but not used, so these answers'],
+  [
+    "Bot Response",
+    "Soon",
+    "",
+    'line 2: cells of "Bot Response" are stored but not used, and are no messages',
+  ],
+])("unused cells of %s are named", async (columns, ofQuestion, ofAnswer, notice) => {
+  expect(await new Desk().import(callTable(columns, ofQuestion, ofAnswer))).toContain(notice);
+});
+
+test.each([
+  callTable("Model,Input tokens,Output tokens,Total tokens,Cost", ",,,,", 'm1,"1,200",10,1210,$0.01'),
+  callTable("Input tokens,Cached tokens,Max tokens", "n/a,-,", "90,0,4096"),
+  callTable("Session token,Cost center,Model", "a81f3c9d2e,4711,Kettle", "a81f3c9d2e,4711,Kettle"),
+  callTable("Plain body", "Hi", "Yes"),
+  `${header} / 7,u1,Customer,Hi, / 7,u1,Agent,Yes,`,
+  `${header},, / ${rows}`,
+])("the table %s gets no notice", async (table) => {
+  expect(await new Desk().import(table)).toMatch(/^1 conversation, 1 user\n2 entries added.*\n$/);
+});
+
 const embeddedRows = (answer: object): string =>
   `session_id,message,Input tokens / 7,${cell({ type: "human", content: "Hi" })}, / 7,${cell({ type: "ai", content: "Yes", ...answer })}`;
 

@@ -9,8 +9,9 @@ import type { ImportOptions } from "../../commands/import.ts";
 import { chatHeaderBelowTitle, checkSecondRow, joinedHeader } from "./csv-header.ts";
 import { DecimalCheck, withDecimalPoint } from "./csv-numbers.ts";
 import { type CsvRow, readCsvRows } from "./csv-rows.ts";
+import { repeatedNameNotice, WidthCheck, widthOf } from "./csv-widths.ts";
 import { peek, type Peeked } from "./peek.ts";
-import { countLineBreaks, LineError, type SourceRecord } from "./record.ts";
+import { countLineBreaks, LineError, type Notice, type SourceRecord } from "./record.ts";
 
 /** Of two that fit equally well, the earlier is less likely to be part of a cell. */
 const delimiters = ["\t", ";", ",", "|"];
@@ -19,10 +20,14 @@ const sampleLines = 20;
 const decimalRowsMax = 1000;
 const sampleLengthMax = 1024 * 1024;
 
+/** Gets a text that begins with its lines. */
+export type OnIrregular = (notice: Notice) => Promise<void>;
+
 /** Throws {@link LineError}. */
 export async function* readCsvRecords(
   source: AsyncIterable<string>,
   options: ImportOptions,
+  onIrregular: OnIrregular | undefined,
 ): AsyncGenerator<SourceRecord, void> {
   const { headerLine } = options;
   let sample = "";
@@ -42,7 +47,7 @@ export async function* readCsvRecords(
   const sampled = linesOf(sample, firstLine);
   const delimiter = options.delimiter ?? declared ?? guessDelimiter(sampled);
   const rows = readCsvRows(all, delimiter, firstLine, isSpaced(sampled, delimiter));
-  yield* recordsOf(rows, delimiter, options, skipsTitle ? undefined : titled?.line);
+  yield* recordsOf(rows, delimiter, options, skipsTitle ? undefined : titled?.line, onIrregular);
 }
 
 async function* recordsOf(
@@ -50,31 +55,40 @@ async function* recordsOf(
   delimiter: string,
   { headerLine, headerRows, decimal }: ImportOptions,
   likelyHeaderLine: number | undefined,
+  onIrregular: OnIrregular | undefined,
 ): AsyncGenerator<SourceRecord, void> {
   const headerSize = headerLine === 0 ? 0 : (headerRows ?? 1);
   const decimals = decimal === undefined ? new DecimalCheck(delimiter) : undefined;
   const { head, all } = await peekRows(rows, headerSize, decimals);
   const header = head.slice(0, headerSize);
-  const columns = new Columns(joinedHeader(header));
+  const names = joinedHeader(header);
+  const columns = new Columns(names);
   const formerColumns = new Columns(
     joinedHeader(header.map(({ line, cells, untrimmed = cells }) => ({ line, cells: untrimmed }))),
   );
   const [first] = header;
-  const mayBeTitle = first !== undefined && widthOf(first) === 1 && (headerLine ?? headerRows) === undefined;
+  const mayBeTitle =
+    first !== undefined && widthOf(first.cells) === 1 && (headerLine ?? headerRows) === undefined;
   let doubt: string | undefined;
   if (likelyHeaderLine !== undefined)
     doubt = `line ${likelyHeaderLine} looks like the header of a chat table, below a title; give --header-line ${likelyHeaderLine}`;
   else if (headerSize === 1 && headerRows === undefined && !mayBeTitle)
     doubt = checkSecondRow(head.slice(0, sampleLines));
+  // Below a doubtful header, its notice tells the cause.
+  const widths = new WidthCheck(doubt === undefined ? names : [], head.slice(headerSize), delimiter);
+  const repeated = doubt === undefined ? repeatedNameNotice(names, first?.line ?? 0) : undefined;
+  if (repeated !== undefined) await onIrregular?.(repeated);
   for await (const row of all) {
     if (header.includes(row)) continue;
     const { line, cells, untrimmed } = row;
-    if (mayBeTitle && widthOf(row) > 1)
+    if (mayBeTitle && widthOf(cells) > 1)
       throw new LineError(
         line,
-        `the row has ${widthOf(row)} cells, but line ${first.line} names one column; if that is a title, give the line of the header with --header-line`,
+        `the row has ${widthOf(cells)} cells, but line ${first.line} names one column; if that is a title, give the line of the header with --header-line`,
       );
     decimals?.see(row);
+    const irregular = widths.see(row);
+    if (irregular !== undefined) await onIrregular?.(irregular);
     const json = columns.objectOf(decimal === "comma" ? cells.map(withDecimalPoint) : cells);
     const formerJson =
       untrimmed === undefined && decimal !== "comma" ? json : formerColumns.objectOf(untrimmed ?? cells);
@@ -84,6 +98,7 @@ async function* recordsOf(
         : (decimals?.noticeAt(line) ?? totalNotice(row));
     yield { line, json, isRow: true, ...(formerJson !== json && { formerJson }), ...(notice && { notice }) };
   }
+  for (const total of widths.totals()) await onIrregular?.(total);
 }
 
 /** Reads the header and the first records. Throws {@link LineError} if their numbers are ambiguous. */
@@ -107,10 +122,6 @@ function totalNotice({ cells }: CsvRow): SourceRecord["notice"] {
   if (!/^(?:(?:grand |sub)?totals?|sum|summe|gesamt):?$/i.test(label)) return undefined;
   const message = `the row ${quote(label)} is stored like the others; if it adds them up, erase it, or sums count them twice`;
   return { name: "total", message };
-}
-
-function widthOf({ cells }: CsvRow): number {
-  return cells.findLastIndex((cell) => cell.trim() !== "") + 1;
 }
 
 /** Returns the first lines that are not blank, with `x` in the place of each quoted cell. */

@@ -9,7 +9,7 @@ import { quoteNonFinite } from "../../../core/python-json.ts";
 import { isJsonText } from "../../../core/readable-payload.ts";
 import { asUtf8 } from "../../../system/lines.ts";
 import type { ImportOptions } from "../../commands/import.ts";
-import { readCsvRecords } from "./csv-records.ts";
+import { type OnIrregular, readCsvRecords } from "./csv-records.ts";
 import { decodeText, transcode } from "./decode-text.ts";
 import { readJsonRecords } from "./json-records.ts";
 import { peek } from "./peek.ts";
@@ -25,6 +25,7 @@ export async function* readRecords(
   path: string,
   options: ImportOptions,
   onWindows1252: () => Promise<void>,
+  onIrregular?: OnIrregular,
 ): AsyncGenerator<SourceRecord, void> {
   const { encoding } = options;
   let head = "";
@@ -37,7 +38,7 @@ export async function* readRecords(
   );
   checkIsText(head);
   const format = options.format ?? formatOf(head, path, options);
-  if (format === "csv") yield* readCsvRecords(decodeText(all, onWindows1252), options);
+  if (format === "csv") yield* readCsvRecords(decodeText(all, onWindows1252), options, onIrregular);
   else yield* readJsonRecords(decodeText(all), format === "json" && head.startsWith("["));
 }
 

@@ -9,7 +9,12 @@ export interface SourceRecord {
   /** True for a row of CSV. */
   readonly isRow?: boolean;
   /** What the user should know about the record. */
-  readonly notice?: { readonly name: string; readonly message: string };
+  readonly notice?: Notice;
+}
+
+export interface Notice {
+  readonly name: string;
+  readonly message: string;
 }
 
 /** In characters. A record is held whole, so this bounds the memory of an import. */

@@ -60,13 +60,13 @@ function totalsAmong(columns: readonly string[]): readonly string[] {
 }
 
 /** A count has no fraction, so `1.200` is 1200. */
-function countOf(cell: string): number | undefined {
+export function countOf(cell: string): number | undefined {
   const count = Number(groupedDigits.test(cell) ? cell.replaceAll(/\D/g, "") : cell);
   return Number.isSafeInteger(count) && count >= 0 ? count : undefined;
 }
 
 /** No call costs thousands of dollars, so a comma is a decimal one. */
-function dollarsOf(cell: string): number | undefined {
+export function dollarsOf(cell: string): number | undefined {
   const amount = Number(cell.replace("$", "").replace(",", "."));
   return /\d/.test(cell) && amount >= 0 ? amount : undefined;
 }

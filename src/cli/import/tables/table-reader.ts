@@ -17,6 +17,7 @@ import { type DateOrder, isDayOrMonthFirst } from "../source-time.ts";
 import type { ChatTable } from "./chat-table.ts";
 import { type RowKeys, RowSorter } from "./row-sorter.ts";
 import { isClock, rowTimeOf, timeTextOf } from "./row-time.ts";
+import { UnusedColumns } from "./unused-columns.ts";
 
 export class TableReader {
   /** What the user should know afterwards, by the name of the notice. Each tells of its first row. */
@@ -25,6 +26,7 @@ export class TableReader {
   hasMovedFirstRow = false;
   readonly #table: ChatTable;
   readonly #options: ImportOptions;
+  readonly #unused: UnusedColumns;
   #kind: RecordKind;
   /** A piped log is meant to continue its conversations. */
   #isLive = false;
@@ -35,6 +37,7 @@ export class TableReader {
   constructor(table: ChatTable, options: ImportOptions) {
     this.#table = table;
     this.#options = options;
+    this.#unused = new UnusedColumns(table);
     this.#dateOrder = options.dateOrder;
     // Without times, only its place tells a message of a log from an equal one in another log.
     this.#kind = table.hasMessages && table.layout.times.length === 0 ? "message" : "table";
@@ -65,6 +68,7 @@ export class TableReader {
         `${this.#ambiguous.message}. Such records are stored without meta.time`,
       );
     }
+    for (const notice of this.#unused.notices()) this.#tell(...notice);
     const isReordered = sorter.sort({
       dateOrder: this.#dateOrder ?? sorter.denserDateOrder(),
       hasPositions: this.#table.layout.position !== undefined,
@@ -95,6 +99,7 @@ export class TableReader {
       yield record;
     }
     if (this.#ambiguous !== undefined) this.#tell("time", this.#ambiguous.line, this.#ambiguous.message);
+    for (const notice of this.#unused.notices()) this.#tell(...notice);
   }
 
   draftsOf(rowJson: string): Draft[] {
@@ -144,6 +149,7 @@ export class TableReader {
         line,
         "the row names no conversation; all such rows become one conversation, whoever wrote them. Fill in their cells, or name another column with --conversation-field",
       );
+    this.#unused.see(row, json, line);
     const speaker = table.unknownSpeakerOf(row);
     const isAsGiven =
       (this.#options.userRole ?? this.#options.assistantRole) !== undefined && role !== speaker;
