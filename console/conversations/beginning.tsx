@@ -5,9 +5,10 @@
  */
 
 import type { JSX } from "preact";
+import { commandLine } from "../../src/core/command-line.ts";
 import { readOverview } from "../home/overview.ts";
 import { Senders } from "../more/senders.tsx";
-import { Command, commandLine, Snippet } from "../shell/copy.tsx";
+import { Command, Snippet } from "../shell/copy.tsx";
 import { useLoaded } from "../shell/loading.ts";
 import type { Parent } from "../shell/parts.tsx";
 import { caller, may, serverUrl } from "../shell/server.ts";

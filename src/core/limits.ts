@@ -190,6 +190,18 @@ export const limits = {
   ownPricesMax: 1000,
   /** A model with a longer name has no price. */
   pricedModelLengthMax: 200,
+  /** Services with own attribute names. A service counts once for each prefix. */
+  namedServicesMax: 256,
+  attributeNameBytesMax: 256,
+  /** Of one conversation's id. */
+  combinedAttributesMax: 4,
+  /** The changes of a service's attributes for conversations since its traces were last regrouped. */
+  groupingsMax: 16,
+  /** The newest traces of a service from which attribute names are proposed and previewed. */
+  attributeSampleTraces: 100,
+  attributeSampleBytes: 2 * 1024 * 1024,
+  /** The senders of one answer that get a proposal. */
+  senderProposalsMax: 16,
   /** Consumers that have series of their own in `/metrics`: those that lag most. */
   consumerSeriesMax: 100,
   heartbeatMsMin: 100,

@@ -21,6 +21,9 @@ export const secretContextId = `${reservedPrefix}secret`;
 /** The operator's own prices of models. */
 export const pricesContextId = `${reservedPrefix}prices`;
 
+/** The operator's own names of attributes. */
+export const attributesContextId = `${reservedPrefix}attributes`;
+
 /** Tells if only the server writes a context, whatever scopes a caller has. */
 export function isOwnContext(contextId: string): boolean {
   return contextId === halvesContextId || contextId === lateContextId || isNeverErased(contextId);
@@ -32,6 +35,7 @@ export function isNeverErased(contextId: string): boolean {
     contextId === `${reservedPrefix}backups` ||
     contextId === progressContextId ||
     contextId === pricesContextId ||
+    contextId === attributesContextId ||
     contextId === secretContextId ||
     contextId.startsWith(usagePrefix) ||
     contextId.startsWith(timestampsPrefix)

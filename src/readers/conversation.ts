@@ -4,6 +4,7 @@
  * @module
  */
 
+import { type NameTable, noNames, type ServiceNames } from "../core/attribute-names.ts";
 import type { StoredFeedback } from "./feedback/record.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import type { Caveat } from "./caveat.ts";
@@ -24,10 +25,18 @@ export interface ConversationPort {
   entries(contextId: string, after: bigint, isProbe?: boolean): AsyncIterable<Entry>;
   /** Yields the ids of the contexts with a prefix, in byte order. */
   contexts(prefix: string): AsyncIterable<string>;
+  /** Returns at least the operator's attribute names for the records in a context. Without it there are none. */
+  attributeNames?(contextId: string): Promise<NameTable>;
+  /** Is told the services of each trace that is read, as parts of a context id. */
+  noteServices?(services: readonly string[]): void;
   /** Is told the contexts that will probably be read next from their start, in order. */
   expect?(contextIds: readonly string[]): void;
   /** Where `sampleOf` may keep its result for a context that begins with split values, which take long to read. */
   readonly splitSamples?: Map<string, Entry[]> | undefined;
+}
+
+export async function attributeNamesOf(port: ConversationPort, contextId: string): Promise<NameTable> {
+  return (await port.attributeNames?.(contextId)) ?? noNames;
 }
 
 export interface PortOptions {
@@ -75,6 +84,8 @@ export interface Conversation {
   /** True if the history refers to earlier messages that are erased. */
   readonly lacksBeginning: boolean;
   readonly caveats: readonly Caveat[];
+  /** The operator's own attribute names for the services of its traces. */
+  readonly attributeNames?: readonly ServiceNames[] | undefined;
   /** The results of evaluations that its traces have. */
   readonly evaluations?: readonly StoredFeedback[];
   /** With the evaluations. Only `withFeedback` reads it. */

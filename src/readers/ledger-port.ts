@@ -5,6 +5,7 @@
  */
 
 import { create } from "@bufbuild/protobuf";
+import { type NameSource, type NameTable, noNames } from "../core/attribute-names.ts";
 import type { Entry as LedgerEntry } from "../core/entry.ts";
 import { entryOf } from "../core/erasure.ts";
 import { limits } from "../core/limits.ts";
@@ -29,6 +30,7 @@ export interface ReadingCall extends HoldingCall, Pick<PortOptions, "onUnanswere
   readonly ledger: Pick<LedgerApi, "get" | "list">;
   /** Awaited before the work on each entry. */
   readonly pause: () => Promise<void> | undefined;
+  readonly attributeNames?: NameSource | undefined;
   /** Without them, each conversation is read from its start. */
   readonly readers?: KeptReaders | undefined;
   /** Without them, its tasks run on its own thread. */
@@ -74,6 +76,7 @@ export class LedgerPort implements ConversationPort, Disposable {
   readonly #firstPages = new Map<string, Page>();
   readonly #ahead = new ReadAhead((contextId) => this.#get({ contextId, limit: sampleEntries }));
   #firstPagesBytes = 0;
+  #attributeNames: Promise<NameTable> | undefined;
   /** As `KeptReaders.erasures`, before the first pages were read. */
   #erasures: number | undefined;
 
@@ -141,6 +144,11 @@ export class LedgerPort implements ConversationPort, Disposable {
   /** Is told of a context that the result depends on, even if none of its entries is read. */
   noteProbe(_contextId: string): void {}
 
+  /** Returns the same names until `release`, so that all traces of a reading have them. */
+  attributeNames(): Promise<NameTable> {
+    return (this.#attributeNames ??= this.#call.attributeNames?.load() ?? Promise.resolve(noNames));
+  }
+
   expect(contextIds: readonly string[]): void {
     if (this.#call.readsAhead === true)
       this.#ahead.expect(contextIds.filter((id) => !this.#firstPages.has(id)));
@@ -189,6 +197,7 @@ export class LedgerPort implements ConversationPort, Disposable {
   }
 
   release(): void {
+    this.#attributeNames = undefined;
     this.splitSamples.clear();
     this.#ahead.expect([]);
     this.#dropFirstPages();

@@ -34,6 +34,8 @@ export interface MemberOptions {
   readonly readOwner?: (contextId: string, pointerIn: PointerIn) => Promise<readonly Candidate[]>;
   /** Returns traces that a context of a traced conversation may lack the pointers to. */
   readonly furtherTraces?: (contextId: string) => Promise<readonly string[]>;
+  /** Gets each trace that a member points to, although it names no such conversation. */
+  readonly onUnconfirmed?: (trace: ReadTrace, ownerId: string) => void;
 }
 
 export interface Identity {
@@ -122,7 +124,7 @@ export async function membersOf(
 export async function membersOfKnown(
   port: ConversationPort,
   { id, source }: Identity,
-  { marksWithheld = false, readOwner, furtherTraces }: MemberOptions,
+  { marksWithheld = false, readOwner, furtherTraces, onUnconfirmed }: MemberOptions,
   onTrace?: (trace: ReadTrace) => void,
 ): Promise<Member[]> {
   const members: Member[] = [{ contextId: id, role: "main", sharedWith: [] }];
@@ -139,7 +141,10 @@ export async function membersOfKnown(
     const trace = await readTrace(port, contextId);
     // An erased trace names no conversation any more, but is a gap in this one.
     const isErased = trace.erased > 0 && (await sampleOf(port, contextId)).length === 0;
-    if (!trace.conversations.includes(ownerId) && !isErased) return [];
+    if (!trace.conversations.includes(ownerId) && !isErased) {
+      onUnconfirmed?.(trace, ownerId);
+      return [];
+    }
     const { own = [], other = [] } = Object.groupBy(trace.conversations, (named) =>
       isSameConversation(named, id) ? "own" : "other",
     );
@@ -215,11 +220,15 @@ async function identityOf(
     if (owner?.source === source) return owner;
   }
   if (isTrace(contextId, sample)) {
-    const { conversations, spans } = await readTrace(port, contextId);
+    const { conversations, spans, logs } = await readTrace(port, contextId);
     const [named] = conversations;
-    const mayLackPointer = spans.find((span) => span.named !== undefined)?.isNamedByTracer === true;
     if (named === undefined) return { id: contextId, source: "otel" };
-    const isListed = !mayLackPointer || (await unlessDenied(lists(port, named, contextId, first)));
+    const isNamedByTracer = spans.find((span) => span.named !== undefined)?.isNamedByTracer === true;
+    const isNamedByOperator = [...spans, ...logs].some((record) => record.isNamedByOperator);
+    const listedFromNs = isNamedByOperator ? 0n : first.appendedAtNs;
+    const isListed =
+      !(isNamedByTracer || isNamedByOperator) ||
+      (await unlessDenied(lists(port, named, contextId, listedFromNs)));
     return { id: (isListed ? await tracedMainOf(port, named) : undefined) ?? contextId, source: "otel" };
   }
   const source = ownSourceOf(contextId, sample);
@@ -227,10 +236,10 @@ async function identityOf(
   return { id: (await tracedMainOf(port, contextId)) ?? contextId, source };
 }
 
-/** A trace that is newer than a pointer came after the upgrade from 0.3.0, so its own pointer need not be looked for. */
-async function lists(port: ConversationPort, id: string, traceId: string, first: Entry): Promise<boolean> {
+/** A pointer before `fromNs` counts as that of the trace: a trace that is newer than a pointer came after the upgrade from 0.3.0. */
+async function lists(port: ConversationPort, id: string, traceId: string, fromNs: bigint): Promise<boolean> {
   for await (const entry of port.entries(id, 0n, true))
-    if (entry.appendedAtNs < first.appendedAtNs || pointedTrace(id, entry) === traceId) return true;
+    if (entry.appendedAtNs < fromNs || pointedTrace(id, entry) === traceId) return true;
   return false;
 }
 

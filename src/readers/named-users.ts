@@ -9,8 +9,9 @@ import { erasesMetadataName } from "../core/erasure.ts";
 import { shares } from "../core/memory-shares.ts";
 import { serviceSegmentOf } from "../core/trace-contexts.ts";
 import { endsStretch } from "./conversation-users.ts";
-import type { ConversationPort, ConversationSource } from "./conversation.ts";
+import { attributeNamesOf, type ConversationPort, type ConversationSource } from "./conversation.ts";
 import { ConversationReader } from "./formats/conversation-reader.ts";
+import { noOwnDialect, type OwnDialect, ownDialectOf } from "./formats/otel/own-dialect.ts";
 import { TraceReader } from "./formats/otel/trace-reader.ts";
 import { readerOf } from "./formats/recognise.ts";
 import { layoutOf } from "./members.ts";
@@ -43,13 +44,15 @@ export async function namedAfter(
     hasErasure: false,
   };
   const layout = layoutOf(source);
+  const dialect =
+    source === "otel" ? ownDialectOf(await attributeNamesOf(port, contextId), contextId) : noOwnDialect;
   let reader: ConversationReader | undefined;
   for await (const entry of port.entries(contextId, after)) {
     named.through = entry.sequence;
     const pointer = layout?.pointerIn(contextId, entry);
     if (pointer !== undefined) named.pointers.add(pointer.contextId);
     if (erasesMetadataName in entry.metadata) named.hasErasure = true;
-    reader ??= newReader(source);
+    reader ??= newReader(source, dialect);
     reader.add(entry);
     if (!endsStretch(reader, entry)) continue;
     if (!(await addStretch(named, reader))) return undefined;
@@ -58,10 +61,10 @@ export async function namedAfter(
   return reader === undefined || (await addStretch(named, reader)) ? named : undefined;
 }
 
-function newReader(source: ConversationSource): ConversationReader {
+function newReader(source: ConversationSource, dialect: OwnDialect): ConversationReader {
   const options = { wholeBytes: shares.wholeValuesBytes };
   if (source !== "otel") return readerOf(source, options);
-  return new ConversationReader(() => new TraceReader(undefined, { isOutline: true }), options);
+  return new ConversationReader(() => new TraceReader(undefined, { isOutline: true, dialect }), options);
 }
 
 /** Returns false if the stretch may name anyone. */

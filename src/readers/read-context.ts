@@ -5,13 +5,19 @@
  */
 
 import { sha256Of } from "../adapters/text.ts";
+import { type NameTable, rowsFor } from "../core/attribute-names.ts";
 import { defined } from "../core/defined.ts";
 import { quote } from "../core/errors.ts";
 import { refused } from "../core/reasons.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { hashMark, segmentStartOf, serviceSegmentOf } from "../core/trace-contexts.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
-import type { ConversationPort, ConversationSource, Told } from "./conversation.ts";
+import {
+  attributeNamesOf,
+  type ConversationPort,
+  type ConversationSource,
+  type Told,
+} from "./conversation.ts";
 import {
   type Conversation as Contents,
   ConversationReader,
@@ -21,9 +27,10 @@ import {
 } from "./formats/conversation-reader.ts";
 import type { FormatReader, HistoryOptions } from "./formats/format-reader.ts";
 import type { Candidate } from "./formats/format.ts";
+import { type OwnDialect, ownDialectOf } from "./formats/otel/own-dialect.ts";
 import { SharedContents } from "./formats/otel/shared-contents.ts";
 import { type ParsedRecord, readNothing, TraceReader } from "./formats/otel/trace-reader.ts";
-import { type PlacedRecord, type Trace, traceOf } from "./formats/otel/trace.ts";
+import { type PlacedRecord, traceOf } from "./formats/otel/trace.ts";
 import { readerOf } from "./formats/recognise.ts";
 import {
   type ContextProgress,
@@ -31,10 +38,11 @@ import {
   type LastEntry,
   OutdatedProgress,
   ReadProgress,
+  type ReadTrace,
   type TraceProgress,
 } from "./read-progress.ts";
 
-export type ReadTrace = Trace & Contents;
+export type { ReadTrace };
 
 export type PointerIn = (entry: Entry) => Candidate | undefined;
 
@@ -156,6 +164,10 @@ export class ContextReads implements ConversationPort {
     return this.#port.contexts(prefix);
   }
 
+  attributeNames(contextId: string): Promise<NameTable> {
+    return attributeNamesOf(this.#port, contextId);
+  }
+
   async context(
     contextId: string,
     source: ConversationSource,
@@ -178,44 +190,52 @@ export class ContextReads implements ConversationPort {
     const known = this.#traces.get(contextId) ?? (other && other.#traces.get(contextId));
     if (known !== undefined) return known;
     if (this.#options.isOutline === true) this.#traces.clear();
-    const trace = (await this.#keptTrace(contextId)) ?? (await this.#decodedTrace(contextId));
+    const names = await this.attributeNames(contextId);
+    const trace = (await this.#keptTrace(contextId, names)) ?? (await this.#decodedTrace(contextId, names));
+    this.#port.noteServices?.(trace.services);
     this.#traces.set(contextId, trace);
     return trace;
   }
 
-  async #keptTrace(contextId: string): Promise<ReadTrace | undefined> {
+  async #keptTrace(contextId: string, names: NameTable): Promise<ReadTrace | undefined> {
     const { isOutline = false, progress, keptTrace } = this.#options;
     const found = progress === undefined && !this.isCut ? await keptTrace?.(contextId) : undefined;
-    if (found === undefined || (found.isAbridged && !isOutline)) return undefined;
+    if (found?.namesVersion !== names.version || (found.isAbridged && !isOutline)) return undefined;
     const { records, contents, kept } = found;
     if (isOutline) {
       const heads = records.map((record) => ({ ...record, readContents: readNothing }));
-      return await this.#traceOf(contextId, heads, contents);
+      return await this.#traceOf(contextId, heads, contents, names);
     }
     await this.#count(kept.entries, contextBytes + kept.bytes);
-    return await this.#traceOf(contextId, records, contents);
+    return await this.#traceOf(contextId, records, contents, names);
   }
 
-  async #decodedTrace(contextId: string): Promise<ReadTrace> {
+  async #decodedTrace(contextId: string, names: NameTable): Promise<ReadTrace> {
     const { isOutline = false, outlineBytes = Infinity, wholeBytes } = this.#options;
     const progress: TraceProgress = this.#progress.traces.get(contextId) ?? {
       reader: newTraceReader(
         isOutline ? new SharedContents() : this.#progress.shared,
-        isOutline,
-        outlineBytes,
+        { isOutline, outlineBytes, dialect: ownDialectOf(names, contextId) },
         wholeBytes,
       ),
       pointers: new Map(),
+      namesVersion: names.version,
     };
+    if (progress.namesVersion !== names.version) throw new OutdatedProgress();
     if (this.#options.progress !== undefined) this.#progress.traces.set(contextId, progress);
     if (this.#options.isUnchanged?.(contextId) !== true) await this.#advance(contextId, progress);
     const { reader } = progress;
     if (progress.trace === undefined || progress.trace.size !== (progress.last?.sequence ?? 0n))
-      progress.trace = await this.#traceOf(contextId, reader.format.records, reader.conversation());
+      progress.trace = await this.#traceOf(contextId, reader.format.records, reader.conversation(), names);
     return progress.trace;
   }
 
-  async #traceOf(contextId: string, parsed: readonly ParsedRecord[], contents: Contents): Promise<ReadTrace> {
+  async #traceOf(
+    contextId: string,
+    parsed: readonly ParsedRecord[],
+    contents: Contents,
+    names: NameTable,
+  ): Promise<ReadTrace> {
     const records: PlacedRecord[] = [];
     const segments = new Map<unknown, string | undefined>();
     for (const record of parsed) {
@@ -225,7 +245,9 @@ export class ContextReads implements ConversationPort {
       const service = serviceSegmentOf(segments.get(record.serviceName));
       records.push({ ...record, contextId, named, service });
     }
-    return { ...contents, ...traceOf(contextId, records, this.#options.apart) };
+    const services = [...new Set(records.map(({ service }) => service))];
+    const attributeNames = services.flatMap((service) => rowsFor(names, service, contextId));
+    return { ...contents, ...traceOf(contextId, records, this.#options.apart), services, attributeNames };
   }
 
   /** Reads again without the entries that an erasure has recorded but not yet removed. */
@@ -331,11 +353,10 @@ export function outlinePort(
 /** A function of its own, so that a kept reader has nothing of the call that has made it. */
 function newTraceReader(
   shared: SharedContents,
-  isOutline: boolean,
-  outlineBytes: number,
+  options: { readonly isOutline: boolean; readonly outlineBytes: number; readonly dialect: OwnDialect },
   wholeBytes: number | undefined,
 ): ConversationReader<TraceReader> {
-  return new ConversationReader(() => new TraceReader(shared, { isOutline, outlineBytes }), { wholeBytes });
+  return new ConversationReader(() => new TraceReader(shared, options), { wholeBytes });
 }
 
 export async function segmentOf(name: unknown): Promise<string | undefined> {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { distinctRows } from "../core/attribute-names.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import { evaluationsOfTrace } from "./feedback/evaluations.ts";
 import { type Caveat, distinctCaveats } from "./caveat.ts";
@@ -118,6 +119,7 @@ export async function toldByTraces(
   return {
     evaluations: traces.flatMap((trace) => evaluationsOfTrace(trace, segment)),
     users,
+    attributeNames: distinctRows(traces.flatMap(({ attributeNames }) => attributeNames)),
     spans: traces.flatMap((trace) => trace.spans),
     messages: told.messages.map(withTrueSpeaker),
     caveats: distinctCaveats([...traces, told].flatMap(({ caveats }) => caveats)),

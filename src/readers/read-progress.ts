@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { ServiceNames } from "../core/attribute-names.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import type { ConversationSource, Told } from "./conversation.ts";
 import type { Abridgers } from "./formats/abridger.ts";
@@ -30,8 +31,17 @@ export interface ContextProgress<Format extends FormatReader = FormatReader> {
   readonly pointers: Map<string, Candidate>;
 }
 
+export interface ReadTrace extends Trace, Contents {
+  /** The operator's own attribute names for its services. */
+  readonly attributeNames: readonly ServiceNames[];
+  /** As parts of a context id. */
+  readonly services: readonly string[];
+}
+
 export interface TraceProgress extends ContextProgress<TraceReader> {
-  trace?: Trace & Contents;
+  /** That of the attribute names with which `reader` reads. */
+  readonly namesVersion: number;
+  trace?: ReadTrace;
 }
 
 /** A trace as kept readers have read it. Their later readings do not change it. */
@@ -42,6 +52,7 @@ export interface KeptTrace {
   readonly readBytes: number;
   readonly kept: ReadLimits;
   readonly isAbridged: boolean;
+  readonly namesVersion: number;
 }
 
 export class ReadProgress {
@@ -83,7 +94,7 @@ export class ReadProgress {
 
   /** Returns none with erased entries, or with log records, which each kind of reading joins in its own way. */
   keptTrace(contextId: string): KeptTrace | undefined {
-    const { reader, last, trace, readBytes = 0 } = this.traces.get(contextId) ?? {};
+    const { reader, last, trace, readBytes = 0, namesVersion = 0 } = this.traces.get(contextId) ?? {};
     if (reader === undefined || last === undefined || trace?.size !== last.sequence) return undefined;
     const records = [...reader.format.records];
     if (trace.erased > 0 || records.some(({ facts }) => facts === undefined)) return undefined;
@@ -94,6 +105,7 @@ export class ReadProgress {
       last,
       readBytes,
       kept,
+      namesVersion,
       // A split value is shortened by the limit of the call that reads it.
       isAbridged: this.abridgers !== undefined || trace.caveats.length > 0,
     };
@@ -109,5 +121,5 @@ export class ReadProgress {
   }
 }
 
-/** Entries that the readers have got in an earlier reading were erased or replaced since. */
+/** Entries that the readers have got in an earlier reading were erased or replaced since, or are read with other names now. */
 export class OutdatedProgress extends Error {}

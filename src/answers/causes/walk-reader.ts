@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { NameSource } from "../../core/attribute-names.ts";
 import type { Pass } from "../../record/access/pass.ts";
 import { onContext } from "../../record/access/scopes.ts";
 import type { LinkNode } from "./link-node.ts";
@@ -30,6 +31,7 @@ export interface WalkReaderParts extends Pick<WalkRequest, "hold" | "effects" | 
   readonly clock: Pick<Clock, "yield" | "monotonicMs">;
   readonly readers?: KeptReaders | undefined;
   readonly threads?: ReadingThreads | undefined;
+  readonly attributeNames?: NameSource | undefined;
   readonly graph: WalkGraph;
   readonly signal: AbortSignal;
 }
@@ -54,12 +56,13 @@ export class WalkReader {
   constructor(parts: WalkReaderParts) {
     this.#parts = parts;
     this.#nextSlice = timeSlices(parts.clock, sliceMs);
-    const { pass, readers, threads, graph, hold, signal, effects, inferred } = parts;
+    const { pass, readers, threads, attributeNames, graph, hold, signal, effects, inferred } = parts;
     const call = {
       ledger: pass.ledger,
       holder: pass.caller,
       readers,
       threads,
+      attributeNames,
       hold,
       signal,
       pause: () => this.pause(),

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { NameSource } from "../../core/attribute-names.ts";
 import type { Pass } from "../../record/access/pass.ts";
 import { readableParts } from "../../record/access/readable-list.ts";
 import { onContext } from "../../record/access/scopes.ts";
@@ -27,6 +28,7 @@ export interface WalkerParts {
   readonly index: EntryIndex;
   readonly readers?: KeptReaders | undefined;
   readonly threads?: ReadingThreads | undefined;
+  readonly attributeNames?: NameSource | undefined;
   readonly clock: Pick<Clock, "yield" | "monotonicMs">;
 }
 
@@ -48,10 +50,19 @@ export class Walker {
     const depth = checkRange("depth", request.depth || limits.walkDepthDefault, limits.walkDepthMax);
     const limit = checkRange("limit", request.limit || limits.walkEntriesDefault, limits.walkEntriesMax);
     return await this.#running.run(pass.caller, signal, async (ended) => {
-      const { index, readers, threads } = this.#parts;
+      const { index, readers, threads, attributeNames } = this.#parts;
       const clock = this.#turns.clockOf(pass.caller);
       const graph = new WalkGraph(depth, limit, request.hold);
-      const reader = new WalkReader({ ...request, pass, readers, threads, clock, graph, signal: ended });
+      const reader = new WalkReader({
+        ...request,
+        pass,
+        readers,
+        threads,
+        attributeNames,
+        clock,
+        graph,
+        signal: ended,
+      });
       const first = await reader.first(request);
       if (request.effects) {
         const scope = { contexts: readableParts(pass, { id: "", isPrefix: true }), holder: pass.caller };

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ConversationPort } from "../../readers/conversation.ts";
+import { attributeNamesOf, type ConversationPort } from "../../readers/conversation.ts";
 import type { Part } from "../erasure/parts.ts";
 import type { ErasurePort, Range } from "../erasure/port.ts";
 import type { StoredValue } from "../../readers/formats/format-reader.ts";
@@ -35,6 +35,7 @@ export function plannedPort(
   planned: ReadonlyMap<string, readonly Range[]>,
 ): ConversationPort {
   return {
+    attributeNames: (contextId) => attributeNamesOf(port, contextId),
     async *contexts(prefix) {
       yield* [...planned.keys()].filter((contextId) => contextId.startsWith(prefix)).sort();
     },

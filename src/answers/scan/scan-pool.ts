@@ -35,7 +35,10 @@ export interface ScanSlot extends Disposable {
   /** The memory that no scan holds. */
   readonly freeBytes: number;
   /** The slot as the readers of conversations and large entries use it. Its `hold` adds to the memory of steps. */
-  readonly reading: Pick<ReadingCall, "holder" | "signal" | "pause" | "hold" | "threads" | "onThreadTime">;
+  readonly reading: Pick<
+    ReadingCall,
+    "holder" | "signal" | "pause" | "hold" | "threads" | "attributeNames" | "onThreadTime"
+  >;
   /** Resolves with the next time slice. Throws why the scan has been ended. */
   pause(): Promise<void>;
   /** Sets the memory that it holds for one use. Throws UNAVAILABLE if the pool has no room. */
@@ -60,6 +63,7 @@ export class ScanPool {
   readonly counts: PageStates;
   /** For the conversations that its scans read. */
   threads: ReadingCall["threads"];
+  attributeNames: ReadingCall["attributeNames"];
   readonly #clock: ScanClock;
   readonly #turns: Turns;
   readonly #places: SharedPool;
@@ -125,6 +129,7 @@ export class ScanPool {
         holder,
         signal: ended.signal,
         threads: this.threads,
+        attributeNames: this.attributeNames,
         onThreadTime: (ms) => {
           workMs += ms;
           // Meanwhile this thread has worked for others.

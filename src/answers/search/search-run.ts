@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { NameSource } from "../../core/attribute-names.ts";
 import type { CallerCatalog } from "../../indexes/catalog/catalog-port.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { limits } from "../../core/limits.ts";
@@ -50,6 +51,7 @@ export interface RunParts {
   /** The caller's. */
   readonly ledger: Pick<LedgerApi, "get" | "list">;
   readonly threads?: ReadingThreads | undefined;
+  readonly attributeNames?: NameSource | undefined;
   readonly catalog?: CallerCatalog | undefined;
   readonly pricer?: Pricer | undefined;
   /** The selection's contexts that the caller may read. */
@@ -96,12 +98,13 @@ export class SearchRun {
 
   constructor(parts: RunParts, request: SearchRequest, signal: AbortSignal) {
     this.#parts = parts;
-    const { ledger, holder, threads, catalog, clock, pricer } = parts;
+    const { ledger, holder, threads, attributeNames, catalog, clock, pricer } = parts;
     const onGap = (text: string): unknown => this.#reader.gaps.add(text);
     const call: ReadingCall = {
       ledger,
       holder,
       threads,
+      attributeNames,
       signal,
       pause: () => this.#pause(),
       hold: request.hold,

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { NameSource } from "../../core/attribute-names.ts";
 import type { Pass } from "../../record/access/pass.ts";
 import { readableParts } from "../../record/access/readable-list.ts";
 import type { Catalog } from "../../indexes/catalog/catalog.ts";
@@ -32,6 +33,7 @@ import type { ReadingThreads } from "../../readers/threads/reading-threads.ts";
 
 export interface SearcherParts extends Pick<RunParts, "index" | "questions" | "reranker" | "clock"> {
   readonly threads?: ReadingThreads | undefined;
+  readonly attributeNames?: NameSource | undefined;
   readonly catalog?: Pick<Catalog, "forQuestionsOf"> | undefined;
   readonly prices?: PriceSource;
 }
@@ -63,6 +65,7 @@ export class Searcher {
     const ofCaller = {
       ledger: pass.ledger,
       threads: this.#parts.threads,
+      attributeNames: this.#parts.attributeNames,
       catalog: this.#parts.catalog?.forQuestionsOf(pass),
       holder: pass.caller,
     };

@@ -6,7 +6,7 @@
 
 import { readFailure } from "../../client/failure.ts";
 import { LedgerError } from "../../core/errors.ts";
-import type { ConversationPort } from "../../readers/conversation.ts";
+import { attributeNamesOf, type ConversationPort } from "../../readers/conversation.ts";
 import type { Conversation as Contents } from "../../readers/formats/conversation-reader.ts";
 import type { Format } from "../../readers/formats/recognise.ts";
 import type { LedgerPort } from "../../readers/ledger-port.ts";
@@ -49,6 +49,7 @@ export function pastDamage(
   damaged = new Set<bigint>(),
 ): ConversationPort {
   return {
+    attributeNames: (contextId) => attributeNamesOf(port, contextId),
     contexts: (prefix) => port.contexts(prefix),
     async *entries(contextId, from) {
       for (let after = from > start ? from : start; ;) {

@@ -116,7 +116,7 @@ export class LateTurns {
     if (size === 0 || (own.erasedMs === 0 && own.beganMs >= marks.newestMs)) return false;
     let known = this.#summaries.get(contextId);
     if (known === undefined || known.size !== size) {
-      const stored = await readStored(this.#parts.ledger, contextId);
+      const stored = await readStored(this.#parts, contextId);
       const erasedMs = this.#erasedMsOf(stored.records.map(({ links }) => links));
       known = { beganMs: stored.beganMs, erasedMs, size: stored.size };
       this.#keep(contextId, known, stored.size);

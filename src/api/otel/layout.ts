@@ -1,10 +1,13 @@
 /**
- * Which entries a request becomes, and in which contexts. A record alone decides where it goes, so every server agrees.
+ * Which entries a request becomes, and in which contexts. A record alone decides where it is stored, so every server agrees.
  *
  * @module
  */
 
 import { createHash } from "node:crypto";
+import { type NameTable, noNames } from "../../core/attribute-names.ts";
+import { conversationNameOf, ownDialectOf } from "../../readers/formats/otel/own-dialect.ts";
+import { pointerPayloadOf } from "../../readers/formats/otel/pointers.ts";
 import { userOf } from "../../readers/formats/otel/span.ts";
 import { quote } from "../../core/errors.ts";
 import { conversationOf, genAiConversationAttribute } from "../../core/span-conversation.ts";
@@ -76,6 +79,7 @@ export function* layOut(
   prefix: string,
   outcome: Pick<Outcome, "reject">,
   storedBytesMax: number,
+  names: NameTable = noNames,
 ): Steps<Destination[]> {
   const destinations = new Map<string, Destination & { readonly items: Item[] }>();
   let [bytes, told] = [0, 0];
@@ -93,20 +97,23 @@ export function* layOut(
 
     const service = prefix + source.service;
     const traceId = validId(record.traceId, 32);
-    const conversation = conversationSegment(record, source, traceId);
+    const conversation = traceId === "" ? segmentOfLog(record, source) : undefined;
     const own = conversation === undefined ? service : `${service}/${conversation}`;
     const contextId = traceId === "" ? own : `${prefix}traces/${traceId}`;
     const destination = destinations.get(contextId) ?? { contextId, traceId, items: [] };
     destinations.set(contextId, destination);
     const parentId = signal.key === "span" ? record.parentSpanId : record.spanId;
-    const user = userOf({
+    const read = ownDialectOf(
+      names,
+      contextId,
+    )({
       record: { name: record.name, body: record.body },
       attributes: record.attributes ?? {},
       resourceAttributes: source.attributes ?? {},
     });
+    const user = userOf(read);
     // A log record without a trace may name a conversation in which it is not stored.
-    const named =
-      traceId === "" ? segmentOf(conversationOf(record.attributes, source.attributes)) : conversation;
+    const named = segmentOf(conversationNameOf(read));
     const place = { service, conversation: named && `${service}/${named}`, user, parentId };
     const isLoneEvaluation = traceId === "" && evaluationsIn({ ...record }, false) !== undefined;
     destination.items.push({
@@ -138,7 +145,7 @@ export function listingsOf(stored: readonly Destination[]): Destination[] {
   const lists = new Map<string, Item[]>();
   for (const destination of stored) {
     const { contextId, traceId } = destination;
-    const payload = encodeUtf8(JSON.stringify({ context: contextId, traceId }));
+    const payload = pointerPayloadOf(contextId);
     for (const list of listsOf(destination)) {
       if (!lists.has(list)) lists.set(list, []);
       lists.get(list)?.push({ key: "trace", payload, stamp: traceId });
@@ -171,8 +178,8 @@ function* recordsOf(request: Message, { lists }: Signal): Generator<[Decoded, So
  * The events of a coding agent are its conversation, so they go there by any name. Servers up to 0.5.0 store them with the service,
  * where no reader counts them, so a retry across an upgrade does not count twice either.
  */
-function conversationSegment(record: Decoded, source: Source, traceId: string): string | undefined {
-  if (traceId !== "" || programOf(record, record.attributes) !== undefined)
+function segmentOfLog(record: Decoded, source: Source): string | undefined {
+  if (programOf(record, record.attributes) !== undefined)
     return segmentOf(conversationOf(record.attributes, source.attributes));
   return (
     segmentOf(record.attributes?.[genAiConversationAttribute]) ??

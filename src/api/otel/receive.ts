@@ -4,6 +4,7 @@
  * @module
  */
 
+import { noNames } from "../../core/attribute-names.ts";
 import { onContext } from "../../record/access/scopes.ts";
 import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
@@ -57,7 +58,7 @@ export function createReceiver(requestMib: number, log: Pick<Log, "warn">, parts
     const signal = path.endsWith("/logs") ? logs : traces;
     const outcome = new Outcome();
     try {
-      const destinations = await readDestinations(request, { signal, outcome, account, bounds });
+      const destinations = await readDestinations(request, { signal, outcome, account, bounds }, parts);
       for (const destination of destinations)
         for (const id of [destination.contextId, ...listsOf(destination)])
           pass.demand(onContext("append", id));
@@ -79,7 +80,11 @@ interface Reading {
 }
 
 /** Only the payloads outlive this function, so the body and the decoded message can be collected during the appends. */
-async function readDestinations(request: Request, reading: Reading): Promise<Destination[]> {
+async function readDestinations(
+  request: Request,
+  reading: Reading,
+  { attributeNames }: LateRecordParts,
+): Promise<Destination[]> {
   const { signal, outcome, account, bounds } = reading;
   const decode = decoderOf(request);
   const prefix = prefixOf(request);
@@ -91,7 +96,8 @@ async function readDestinations(request: Request, reading: Reading): Promise<Des
   // The payloads are counted as they are made, in place of their estimate.
   account.add(-body.length);
   free(body);
-  return await inTurns(layOut(message, signal, prefix, outcome, bounds.storedBytesMax), account);
+  const names = (await attributeNames?.load()) ?? noNames;
+  return await inTurns(layOut(message, signal, prefix, outcome, bounds.storedBytesMax, names), account);
 }
 
 /** A refusal would cost the records, so parameters of other routes get a warning. */

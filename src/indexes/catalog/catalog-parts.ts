@@ -2,6 +2,7 @@ import type { Log } from "../../core/log.ts";
 import type { Clock, Random } from "../../core/ports.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
 import type { CatalogStore } from "../../record/store/catalog-store.ts";
+import type { NameRecords } from "../../readers/attribute-names/name-records.ts";
 import type { ReadingThreads } from "../../readers/threads/reading-threads.ts";
 import type { Share } from "../../system/tasks/share.ts";
 
@@ -39,6 +40,7 @@ export interface CatalogParts {
   /** Returns contexts that need no reading, because they are erased as a whole. Never rejects. */
   readonly erasedAmong?: (contextIds: readonly string[]) => Promise<ReadonlySet<string>>;
   readonly threads?: ReadingThreads | undefined;
+  readonly attributeNames?: Pick<NameRecords, "load" | "read" | "reach"> | undefined;
   /** True while the catalog must be neither read nor written, although its store is usable. */
   readonly isPaused?: () => boolean;
   /** The marks that this server's job reads. All unless given. */

@@ -40,6 +40,8 @@ export interface CatalogManifest {
   readonly upgrade?: UpgradeState | undefined;
   /** Each change up to this position of the feed is in a row, or has a mark. */
   readonly position: string;
+  /** The version of the attribute names whose changes are marked, and that of the catalog which has got the last such marks. */
+  readonly attributeNames?: { readonly version: number; readonly markedIn: number } | undefined;
   /** The keys of the contexts that were erased last, with the version of the catalog that has forgotten them. */
   readonly erased: readonly (readonly [key: number, version: number])[];
   /** `erased` has all erasures after this version. */

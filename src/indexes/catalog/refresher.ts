@@ -57,6 +57,7 @@ export class Refresher {
       ledger: parts.ledger,
       readers,
       threads: parts.threads,
+      attributeNames: parts.attributeNames,
       signal: stopped,
       pause: timeSlices(parts.clock),
       // The lanes bound the small reads, and large ones take turns.
@@ -73,6 +74,7 @@ export class Refresher {
     if (ids.length === 0) return true;
     const begun = await this.#writer.snapshot();
     if (begun === undefined) return false;
+    await this.#parts.attributeNames?.reach(begun.manifest.attributeNames?.version ?? 0);
     const failures: unknown[] = [];
     const marks = await store.marksOf(ids);
     const erased = await this.#parts.erasedAmong?.(marks.map(({ id }) => id));

@@ -21,6 +21,7 @@ const emptyPage: Page = { entries: [], bytes: 0, next: undefined };
 export class RowPort extends LedgerPort {
   readonly probed = new Set<string>();
   readonly listed = new Set<string>();
+  readonly services = new Set<string>();
   /** The first damage of each context. */
   readonly damage = new Map<string, LedgerError>();
   readonly acceptsGaps: boolean;
@@ -42,6 +43,10 @@ export class RowPort extends LedgerPort {
 
   override noteProbe(contextId: string): void {
     this.probed.add(contextId);
+  }
+
+  noteServices(services: readonly string[]): void {
+    for (const service of services) this.services.add(service);
   }
 
   override async *contexts(prefix: string): AsyncGenerator<string, void> {

@@ -33,6 +33,8 @@ interface Finding {
 /** All that is known of one build of the catalog. */
 interface Memory {
   readonly seed: number;
+  /** Marks up to this version may be of changed attribute names, with which any entry may name another user. */
+  readonly renamedIn: number;
   readonly keys: Keys;
   readonly names: ContextNames;
   readonly findings: Map<string, Finding>;
@@ -67,9 +69,9 @@ export class StaleUsers {
   constructor(parts: CatalogParts, writer: CatalogWriter, stopped: AbortSignal) {
     this.#parts = parts;
     this.#writer = writer;
-    const { ledger, threads, clock } = parts;
+    const { ledger, threads, attributeNames, clock } = parts;
     const hold = (bytes: number): unknown => bytes > 0 && stopped.throwIfAborted();
-    this.#call = { ledger, threads, signal: stopped, pause: timeSlices(clock), hold };
+    this.#call = { ledger, threads, attributeNames, signal: stopped, pause: timeSlices(clock), hold };
   }
 
   noteQuestion(): void {
@@ -101,7 +103,7 @@ export class StaleUsers {
     const version = Math.min(target, memory.version);
     return await inLanes(marks, this.#parts.lanes, async (mark) => {
       const found =
-        signal.aborted || mark.first > target
+        signal.aborted || mark.first > target || mark.first <= memory.renamedIn
           ? undefined
           : await this.#findingOf(memory, mark, version)?.users;
       return found?.some((user) => wanted.has(user)) ?? true;
@@ -147,8 +149,10 @@ export class StaleUsers {
 
   async #follow(): Promise<void> {
     const now = await this.#writer.snapshot();
+    const { version = 0, markedIn = 0 } = now?.manifest.attributeNames ?? {};
+    await this.#parts.attributeNames?.reach(version);
     const memory = this.#memory;
-    if (now === undefined || memory?.seed !== now.manifest.seed) {
+    if (now === undefined || memory?.seed !== now.manifest.seed || memory.renamedIn !== markedIn) {
       this.#memory = now && emptyMemory(now);
       return;
     }
@@ -180,9 +184,10 @@ function isUnchanged({ mark, watches }: Finding, now: StaleMark): boolean {
   return mark.last === now.last && !watches.values().some((each) => each.hasChanged);
 }
 
-function emptyMemory({ keys, version, manifest: { seed, position } }: Snapshot): Memory {
+function emptyMemory({ keys, version, manifest: { seed, position, attributeNames } }: Snapshot): Memory {
+  const renamedIn = attributeNames?.markedIn ?? 0;
   const names = new ContextNames(keys);
-  return { seed, keys, position, version, names, findings: new Map(), needed: 0, bytes: 0 };
+  return { seed, renamedIn, keys, position, version, names, findings: new Map(), needed: 0, bytes: 0 };
 }
 
 function isFilled({ bytes, names }: Memory, part: number): boolean {

@@ -51,6 +51,8 @@ export type ToThread =
 
 export type TaskRequest =
   | { readonly kind: "get" | "list" | "unchanged"; readonly argument: unknown }
+  /** The reply is undefined if the table has this version. */
+  | { readonly kind: "attribute names"; readonly version: number }
   | { readonly kind: "host"; readonly name: string; readonly args: readonly unknown[] };
 
 export type TaskEvent =

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { noNames } from "../../core/attribute-names.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import { getDefaults, type GetRequest } from "../../record/ledger/ledger-api.ts";
 import type { ListRange } from "../../record/ledger/store-port.ts";
@@ -142,6 +143,10 @@ export class RemoteTask implements Disposable {
       }
       case "unchanged":
         return await unchangedAmong(call, request.argument as ContextEnds);
+      case "attribute names": {
+        const table = (await call.attributeNames?.load()) ?? noNames;
+        return table.version === request.version ? undefined : table;
+      }
       case "host":
         return await Reflect.apply(Reflect.get(host, request.name), host, request.args);
     }

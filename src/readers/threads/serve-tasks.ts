@@ -1,3 +1,4 @@
+import { noNames } from "../../core/attribute-names.ts";
 import { gauge } from "../../core/memory-gauge.ts";
 import { KeptReaders } from "../kept-readers.ts";
 import { type FromThread, packError, type ToThread } from "./messages.ts";
@@ -18,7 +19,13 @@ export function serveTasks(
     running.get(task)?.cancel();
     outbox.send({ kind: "failure", task, error: packError(error), heldBytes: 0, keptBytes: 0, cpuMs: 0 });
   });
-  const parts = { tasks: new Map(tasks.map((task) => [task.name, task])), readers, outbox, time };
+  const parts = {
+    tasks: new Map(tasks.map((task) => [task.name, task])),
+    readers,
+    outbox,
+    time,
+    attributeNames: noNames,
+  };
   gauge.whenShort(() => readers.clear());
 
   const forget = (contextIds: readonly string[] | undefined): void => {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { NameTable } from "../../core/attribute-names.ts";
 import { refused } from "../../core/reasons.ts";
 import type { ContextPage } from "../../record/ledger/ledger-api.ts";
 import type { KeptReaders } from "../kept-readers.ts";
@@ -30,6 +31,8 @@ export interface ThreadParts {
   readonly readers: KeptReaders;
   readonly outbox: Outbox<FromThread>;
   readonly time: TimeShares;
+  /** The last that a task has got. */
+  attributeNames: NameTable;
 }
 
 /** The request for which a task waits after an item. */
@@ -108,6 +111,7 @@ export class ServedTask {
         },
         list: (argument) => this.#ask({ kind: "list", argument }) as Promise<ContextPage>,
       },
+      attributeNames: { load: () => this.#attributeNames() },
       unchangedAmong: (argument) => this.#ask({ kind: "unchanged", argument }) as Promise<boolean[]>,
       pause: () => (signal.aborted ? Promise.reject(signal.reason) : time.pause(holder, usage)),
       hold: (bytes) => {
@@ -118,6 +122,12 @@ export class ServedTask {
       // The main thread has told the call.
       ...(acceptsUnanswered && { onUnanswered() {} }),
     };
+  }
+
+  async #attributeNames(): Promise<NameTable> {
+    const known = this.#parts.attributeNames;
+    const changed = await this.#ask({ kind: "attribute names", version: known.version });
+    return (this.#parts.attributeNames = (changed as NameTable | undefined) ?? known);
   }
 
   #ask(question: TaskRequest): Promise<unknown> {

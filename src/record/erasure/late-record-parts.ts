@@ -1,3 +1,4 @@
+import type { NameSource } from "../../core/attribute-names.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
 import type { Erasures } from "./erasures.ts";
 
@@ -6,4 +7,5 @@ export interface LateRecordParts {
   /** Unguarded, because the token of an exporter may only append. */
   readonly ledger: Pick<LedgerApi, "get" | "list" | "append" | "appendBatch">;
   readonly erasures: Pick<Erasures, "erase">;
+  readonly attributeNames?: NameSource | undefined;
 }

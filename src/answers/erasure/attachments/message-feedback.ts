@@ -12,7 +12,7 @@ import { readAllFeedback } from "../../../readers/feedback/read.ts";
 import type { Anchor, StoredFeedback } from "../../../readers/feedback/record.ts";
 import { Targets } from "../../../readers/feedback/targets.ts";
 import { EntrySchema } from "../../../gen/converge/context/v1/context_pb.ts";
-import type { Conversation, ConversationPort } from "../../../readers/conversation.ts";
+import { attributeNamesOf, type Conversation, type ConversationPort } from "../../../readers/conversation.ts";
 import { conversationIdOf, possibleOwnersOf } from "../../../readers/members.ts";
 import { readTrace, type ReadTrace } from "../../../readers/read-context.ts";
 import { readConversation } from "../../../readers/read-conversation.ts";
@@ -93,6 +93,7 @@ async function readChange(reader: ScanReader, memberId: string, subject: Subject
 
 function withoutEntry(port: ConversationPort, subject: Subject): ConversationPort {
   return {
+    attributeNames: (contextId) => attributeNamesOf(port, contextId),
     contexts: (prefix) => port.contexts(prefix),
     async *entries(contextId, after, isProbe) {
       for await (const entry of port.entries(contextId, after, isProbe)) {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { NameSource } from "../../../core/attribute-names.ts";
 import { anonymous } from "../../../record/access/caller.ts";
 import type { Catalog } from "../../../indexes/catalog/catalog.ts";
 import { readRow } from "../../../indexes/catalog/read-row.ts";
@@ -36,6 +37,7 @@ export interface NoteParts {
   /** Unguarded. */
   readonly ledger: LedgerApi;
   readonly erasures: Erasures;
+  readonly attributeNames?: NameSource | undefined;
   readonly scans: ScanPool;
   readonly catalog: Catalog | undefined;
   readonly clock: Pick<Clock, "nowNs">;

@@ -56,11 +56,11 @@ export class LateTraces {
    */
   async settle(arrival: Arrival, signal: AbortSignal): Promise<Set<number>> {
     const { contextId, isErased } = arrival;
-    const arriving = await readArriving(contextId, arrival.records);
+    const arriving = await readArriving(this.#parts, contextId, arrival.records);
     const positions = new Set<number>();
     for (let hasMarked = false; ; hasMarked = true) {
       const { marks } = this.#follower;
-      const stored = await readStored(this.#parts.ledger, contextId);
+      const stored = await readStored(this.#parts, contextId);
       const earlier = marks.trace(contextId);
       const { gone = [] } = earlier ?? {};
       const present = [...stored.records, ...arriving];

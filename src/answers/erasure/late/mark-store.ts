@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { NameSource } from "../../../core/attribute-names.ts";
 import { entryOf, erasureIn, erasureKey } from "../../../core/erasure.ts";
 import { LedgerError } from "../../../core/errors.ts";
 import { limits } from "../../../core/limits.ts";
@@ -22,6 +23,7 @@ export interface MarkParts {
   /** Unguarded. */
   readonly ledger: Pick<LedgerApi, "get" | "append" | "appendBatch">;
   readonly erasures: Pick<Erasures, "erase">;
+  readonly attributeNames?: NameSource | undefined;
 }
 
 /** Where a read goes on. */

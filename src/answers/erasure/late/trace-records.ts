@@ -4,11 +4,13 @@
  * @module
  */
 
+import { type NameTable, noNames } from "../../../core/attribute-names.ts";
 import { entryOf } from "../../../core/erasure.ts";
 import { LedgerError } from "../../../core/errors.ts";
 import { limits } from "../../../core/limits.ts";
 import { hashMark, segmentStartOf, serviceSegmentOf, tracePrefixOf } from "../../../core/trace-contexts.ts";
 import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
+import { ownDialectOf } from "../../../readers/formats/otel/own-dialect.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../../../record/ledger/ledger-api.ts";
 import { sha256Hex } from "../../../system/sha256.ts";
 import type { SpanFacts } from "../../../readers/formats/otel/span.ts";
@@ -17,6 +19,7 @@ import { entryMessageOf } from "../../../readers/ledger-port.ts";
 import { outlinePort, readTrace } from "../../../readers/read-context.ts";
 import { idMarkOf } from "../../../readers/twins/step-marks.ts";
 import { digestOf } from "../halves/note.ts";
+import type { MarkParts } from "./mark-store.ts";
 import type { RecordLinks } from "./mark.ts";
 import { namedBy } from "./record-tree.ts";
 
@@ -46,8 +49,12 @@ type Reading = Pick<LedgerApi, "get">;
 
 const recordsPerTurn = 64;
 
-export async function readStored(ledger: Reading, contextId: string): Promise<StoredTrace> {
-  const port = { entries: (id: string, after: bigint) => entriesOf(ledger, id, after), async *contexts() {} };
+export async function readStored(parts: MarkParts, contextId: string): Promise<StoredTrace> {
+  const port = {
+    entries: (id: string, after: bigint) => entriesOf(parts.ledger, id, after),
+    async *contexts() {},
+    attributeNames: () => namesOf(parts),
+  };
   const { spans, logs, size, foreign, unreadable } = await readTrace(outlinePort(port), contextId);
   const timesNs = [
     ...spans.map(({ startNs }) => startNs),
@@ -68,11 +75,13 @@ export async function readStored(ledger: Reading, contextId: string): Promise<St
 }
 
 export async function readArriving(
+  parts: MarkParts,
   contextId: string,
-  arriving: readonly ArrivingRecord[],
+  records: readonly ArrivingRecord[],
 ): Promise<TraceRecord[]> {
-  const reader = new TraceReader(undefined, { isOutline: true });
-  for (const [at, { key, payload }] of arriving.entries()) {
+  const arriving = ownDialectOf(await namesOf(parts), contextId);
+  const reader = new TraceReader(undefined, { isOutline: true, dialect: (record) => arriving(record) });
+  for (const [at, { key, payload }] of records.entries()) {
     if (at % recordsPerTurn === recordsPerTurn - 1) await nextTurn();
     reader.add({ key, payload, metadata: {}, sequence: BigInt(at), timeNs: 0n });
   }
@@ -118,6 +127,10 @@ export async function* entriesOf(
       afterSequence = damaged;
     }
   }
+}
+
+async function namesOf({ attributeNames }: MarkParts): Promise<NameTable> {
+  return (await attributeNames?.load()) ?? noNames;
 }
 
 function recordOf(contextId: string, record: ParsedRecord, facts: SpanFacts | undefined): TraceRecord {

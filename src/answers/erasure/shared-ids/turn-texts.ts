@@ -6,9 +6,10 @@
 
 import { decodeUtf8 } from "../../../core/utf8.ts";
 import { stretchesOf } from "../../../readers/conversation-users.ts";
-import type { ConversationPort } from "../../../readers/conversation.ts";
+import { attributeNamesOf, type ConversationPort } from "../../../readers/conversation.ts";
 import type { StoredValue } from "../../../readers/formats/format-reader.ts";
 import { contentsOfLog } from "../../../readers/formats/otel/log-contents.ts";
+import { type OwnDialect, ownDialectOf } from "../../../readers/formats/otel/own-dialect.ts";
 import { contentsOf, type Side } from "../../../readers/formats/otel/span-contents.ts";
 import { spanKindOf } from "../../../readers/formats/otel/span-kind.ts";
 import { recordIn } from "../../../readers/formats/otel/telemetry-record.ts";
@@ -44,7 +45,8 @@ export async function textsOfTurns(
   turns: readonly Turn[],
 ): Promise<Map<Turn, Texts>> {
   const collectors = new Map(turns.map((turn) => [turn, new TextCollector()]));
-  await visitTurns(outlines, part, turns, (turn, record) => collectors.get(turn)?.addRecord(record));
+  const dialect = ownDialectOf(await attributeNamesOf(outlines, part.contextId), part.contextId);
+  await visitTurns(outlines, part, turns, (turn, record) => collectors.get(turn)?.addRecord(record, dialect));
   return new Map(Array.from(collectors, ([turn, collector]) => [turn, collector.texts()]));
 }
 
@@ -80,9 +82,10 @@ class TextCollector {
   readonly #supplied = new Set<string>();
   readonly #all = new Set<string>();
 
-  addRecord({ key, payload }: StoredValue): void {
-    const stored = recordIn(parseJson(payload));
-    if (stored === undefined) return;
+  addRecord({ key, payload }: StoredValue, dialect: OwnDialect): void {
+    const record = recordIn(parseJson(payload));
+    if (record === undefined) return;
+    const stored = dialect(record);
     const { input, output, history } = key === "span" ? contentsOf(stored, []) : contentsOfLog(stored);
     const hasData = key === "span" && kindsWithData.has(spanKindOf(stored));
     const [asked, answered] = [messagesOf(input, "user", hasData), messagesOf(output, "assistant", hasData)];

@@ -5,7 +5,8 @@
  */
 
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
-import type { ConversationPort } from "../../../readers/conversation.ts";
+import { attributeNamesOf, type ConversationPort } from "../../../readers/conversation.ts";
+import { ownDialectOf } from "../../../readers/formats/otel/own-dialect.ts";
 import { factsOf, userOf } from "../../../readers/formats/otel/span.ts";
 import { recordIn } from "../../../readers/formats/otel/telemetry-record.ts";
 import { sequencesOf } from "../../../readers/formats/otel/trace-reader.ts";
@@ -41,6 +42,7 @@ export async function turnsOf(
   if (tracePrefixOf(part.contextId) !== undefined)
     return turnsOfTrace(await readTrace(outlines, part.contextId), part, erasedUsers);
   const turns: Turn[] = [];
+  const dialect = ownDialectOf(await attributeNamesOf(outlines, part.contextId), part.contextId);
   await visitRecords(outlines, part, ({ payload, sequence, alsoIn = [], timeNs }) => {
     const record = recordIn(parseJson(payload));
     if (record === undefined) return;
@@ -49,7 +51,7 @@ export async function turnsOf(
     const { contextId } = part;
     turns.push({
       contextId,
-      user: userOf(record),
+      user: userOf(dialect(record)),
       isCommon: false,
       sequences,
       startNs,

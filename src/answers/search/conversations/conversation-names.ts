@@ -4,9 +4,11 @@
  * @module
  */
 
+import { type NameTable, noNames } from "../../../core/attribute-names.ts";
 import type { CallerCatalog } from "../../../indexes/catalog/catalog-port.ts";
 import { RelatedRows } from "../../../indexes/catalog/related-rows.ts";
 import { chatIdOf } from "../../../indexes/catalog/relatives.ts";
+import { ownDialectOf } from "../../../readers/formats/otel/own-dialect.ts";
 import type { ListedRow, Row } from "../../../readers/rows/row.ts";
 import { userOf } from "../../../readers/formats/otel/span.ts";
 import { telemetryRecordOf } from "../../../readers/formats/otel/telemetry-record.ts";
@@ -82,7 +84,9 @@ export class ConversationNames {
   async of(contextId: string, entry: Entry): Promise<ConversationName | undefined> {
     if (tracePrefixOf(contextId) === undefined) return await this.#ofContext(contextId);
     const listing = await this.#listingOf(contextId);
-    if (listing !== undefined && !namesOtherUser(entry, listing.users)) return listing.name;
+    const names = (await this.#call.attributeNames?.load()) ?? noNames;
+    if (listing !== undefined && !namesOtherUser({ contextId, entry }, names, listing.users))
+      return listing.name;
     const { owner } = (await this.#recordAt(contextId, entry)) ?? {};
     if (owner === undefined) return undefined;
     const name = owner === contextId ? undefined : await this.#ofContext(owner);
@@ -162,9 +166,13 @@ function listingOf(rows: readonly ListedRow[] | undefined): Listing | undefined 
 }
 
 /** Such a span does not inherit the only conversation of its trace. */
-function namesOtherUser(entry: Entry, users: readonly string[]): boolean {
+function namesOtherUser(
+  { contextId, entry }: { readonly contextId: string; readonly entry: Entry },
+  names: NameTable,
+  users: readonly string[],
+): boolean {
   const record = telemetryRecordOf(entry);
-  const user = record && userOf(record);
+  const user = record && userOf(ownDialectOf(names, contextId)(record));
   return user !== undefined && !users.includes(user);
 }
 

@@ -6,7 +6,7 @@
 
 import { clientPort } from "../../../readers/client-port.ts";
 import { usersOf } from "../../../readers/conversation-users.ts";
-import { type ConversationPort, sampleEntries } from "../../../readers/conversation.ts";
+import { attributeNamesOf, type ConversationPort, sampleEntries } from "../../../readers/conversation.ts";
 import { conversationKey, messageKeyOf } from "../../../readers/formats/plain/import.ts";
 import { readerOf } from "../../../readers/formats/recognise.ts";
 import { Fields } from "../../../readers/formats/record-fields.ts";
@@ -112,6 +112,7 @@ async function readStored({ client, signal }: Reading, target: Target): Promise<
 
 function withHead(port: ConversationPort, contextId: string, head: readonly Entry[]): ConversationPort {
   return {
+    attributeNames: (contextId) => attributeNamesOf(port, contextId),
     contexts: (prefix) => port.contexts(prefix),
     async *entries(id, after, isProbe) {
       if (id !== contextId || after !== 0n) return yield* port.entries(id, after, isProbe);

@@ -304,6 +304,12 @@ for (const dialect of Object.values(dialects))
   for (const [fact, names] of Object.entries<Names>({ ...dialect }))
     namesByFact.set(fact, [...(namesByFact.get(fact) ?? []), ...names]);
 
+const allNames: ReadonlySet<string> = new Set([...namesByFact.values()].flat());
+
+export function isDialectName(attribute: string): boolean {
+  return allNames.has(attribute);
+}
+
 export function namesOf(fact: Fact): Names {
   return namesByFact.get(fact) ?? [];
 }

@@ -6,9 +6,15 @@
  */
 
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
+import { encodeUtf8 } from "../../../core/utf8.ts";
 import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
 import { asObject, firstText } from "../../../core/json-values.ts";
 import { parseJson } from "../values.ts";
+
+/** Takes the context of a trace. */
+export function pointerPayloadOf(contextId: string): Uint8Array {
+  return encodeUtf8(JSON.stringify({ context: contextId, traceId: contextId.slice(-32) }));
+}
 
 /** Returns the context of a trace if the entry is a pointer as the server writes it to `PREFIX + SERVICE/CONVERSATION`. */
 export function pointedTrace(contextId: string, entry: Pick<Entry, "key" | "payload">): string | undefined {

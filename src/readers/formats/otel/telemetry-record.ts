@@ -13,6 +13,10 @@ export interface TelemetryRecord {
   readonly record: JsonObject;
   readonly attributes: JsonObject;
   readonly resourceAttributes: JsonObject;
+  /** Set if the operator has named the attributes of its conversation. No others count then. */
+  readonly ownConversation?: { readonly name: string | undefined };
+  /** Set if it has own names: whether it also has facts of a model's call that are only guessed. */
+  readonly isGuessed?: boolean;
 }
 
 export function telemetryRecordOf(entry: Entry): TelemetryRecord | undefined {

@@ -5,7 +5,7 @@
  */
 
 import { firstText, objectAt, scalarText } from "../../../core/json-values.ts";
-import { conversationOf, releasedConversationOf } from "../../../core/span-conversation.ts";
+import { releasedConversationOf } from "../../../core/span-conversation.ts";
 import { evaluationsIn } from "../../feedback/evaluations.ts";
 import type { FeedbackRecord } from "../../feedback/record.ts";
 import type { Message, Source } from "../../message.ts";
@@ -13,6 +13,7 @@ import type { FormatReader, History, Outcome, StoredValue } from "../format-read
 import { parseJson } from "../values.ts";
 import { contentsOfLog } from "./log-contents.ts";
 import { loggedCallOf } from "./logged-calls.ts";
+import { conversationNameOf, noOwnDialect, type OwnDialect } from "./own-dialect.ts";
 import { copyOfData, sizeOfData } from "./plain-data.ts";
 import { withRepeatedItems } from "./repeated-items.ts";
 import { type ReadContents, SharedContents } from "./shared-contents.ts";
@@ -40,6 +41,8 @@ export interface ParsedRecord extends Source {
   readonly instrumentation: { readonly name: string | undefined; readonly version: string | undefined };
   /** Only a tracer's or framework's own attribute names the conversation. Earlier releases wrote no pointer for such a name. */
   readonly isNamedByTracer: boolean;
+  /** The operator's own attributes name the conversation. A server that did not know them yet has written no pointer. */
+  readonly isNamedByOperator: boolean;
   /** Without those of a span's log records. */
   readonly readContents: ReadContents;
   /** Set if the record stands for the log records up to this sequence, each of which only repeats a message. */
@@ -72,6 +75,7 @@ export class TraceReader implements FormatReader {
   readonly #shared: SharedContents;
   readonly #isOutline: boolean;
   readonly #outlineBytes: number;
+  readonly #dialect: OwnDialect;
   /** The names in the records after `outlineBytes`. */
   readonly #lateNames = new Set<string>();
   #repeats: Repeats | undefined;
@@ -81,7 +85,11 @@ export class TraceReader implements FormatReader {
    * `shared` is the same for all traces of a conversation. In an outline, records have no contents, and after `outlineBytes` only
    * those with a new user, conversation or service are kept.
    */
-  constructor(shared = new SharedContents(), { isOutline = false, outlineBytes = Infinity } = {}) {
+  constructor(
+    shared = new SharedContents(),
+    { isOutline = false, outlineBytes = Infinity, dialect = noOwnDialect } = {},
+  ) {
+    this.#dialect = dialect;
     this.#outlineBytes = outlineBytes;
     this.#shared = shared;
     this.#isOutline = isOutline;
@@ -95,8 +103,9 @@ export class TraceReader implements FormatReader {
   add(value: StoredValue): Outcome {
     const { key, payload } = value;
     if (key !== "span" && key !== "log") return "foreign";
-    const stored = recordIn(parseJson(payload));
-    if (stored === undefined) return "unreadable";
+    const record = recordIn(parseJson(payload));
+    if (record === undefined) return "unreadable";
+    const stored = this.#dialect(record, value.timeNs);
     const before = this.#shared.keptBytes + this.#headBytes;
     if (this.#isOutline) this.#outline(headOf(stored, value));
     else if (this.#shared.takesUnpacked(payload.length, key === "span")) {
@@ -176,7 +185,8 @@ function headOf(stored: TelemetryRecord, { key, sequence, alsoIn, timeNs }: Stor
   const { record, attributes, resourceAttributes } = stored;
   const scope = objectAt(record, "scope");
   const isSpan = key === "span";
-  const conversationName = conversationOf(attributes, resourceAttributes);
+  const conversationName = conversationNameOf(stored);
+  const isNamedByOperator = stored.ownConversation?.name !== undefined;
   return {
     sequence,
     alsoIn,
@@ -191,7 +201,10 @@ function headOf(stored: TelemetryRecord, { key, sequence, alsoIn, timeNs }: Stor
     serviceName: resourceAttributes["service.name"],
     instrumentation: { name: firstText(scope["name"]), version: firstText(scope["version"]) },
     isNamedByTracer:
-      conversationName !== undefined && releasedConversationOf(attributes, resourceAttributes) === undefined,
+      conversationName !== undefined &&
+      !isNamedByOperator &&
+      releasedConversationOf(attributes, resourceAttributes) === undefined,
+    isNamedByOperator,
   };
 }
 

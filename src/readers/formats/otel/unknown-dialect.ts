@@ -38,7 +38,8 @@ export const guessOf: (attributes: JsonObject) => Guess = lastResult((attributes
 });
 
 export function isUnknownModelCall(span: TelemetryRecord): boolean {
-  const { attributes } = span;
+  const { attributes, isGuessed } = span;
+  if (isGuessed !== undefined) return isGuessed;
   if (spanKindOf(span) !== "other" || namesKind(attributes)) return false;
   const { input, output, model, inputTokens, outputTokens } = guessOf(attributes);
   const hasTokens = (inputTokens ?? outputTokens) !== undefined;
