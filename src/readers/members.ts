@@ -19,7 +19,7 @@ import {
 } from "./conversation.ts";
 import type { Candidate, Layout } from "./formats/format.ts";
 import { type Framework, frameworks } from "./formats/formats.ts";
-import { isCallWithoutTrace } from "./formats/otel/logged-calls.ts";
+import { isLogOfConversation } from "./formats/otel/logged-calls.ts";
 import { conversationSegmentOf, pointedTrace } from "./formats/otel/pointers.ts";
 import { firstOf } from "./formats/otel/turns/operations.ts";
 import { formatOf } from "./formats/recognise.ts";
@@ -54,7 +54,7 @@ const tracePointers: Layout = {
   candidatesOf: () => [],
   pointerIn(contextId, entry) {
     const trace =
-      isCallWithoutTrace(entry) || (entry.key === "log" && hasEvaluations(entry))
+      isLogOfConversation(contextId, entry) || (entry.key === "log" && hasEvaluations(entry))
         ? contextId
         : pointedTrace(contextId, entry);
     return trace === undefined ? undefined : { contextId: trace, role: "trace" };
@@ -73,7 +73,7 @@ export function layoutOf(source: ConversationSource): Layout | undefined {
 export function ownSourceOf(contextId: string, sample: readonly Entry[]): ConversationSource | undefined {
   if (isTrace(contextId, sample)) return "otel";
   const isTraced = (entry: Entry): boolean =>
-    pointedTrace(contextId, entry) !== undefined || isCallWithoutTrace(entry);
+    pointedTrace(contextId, entry) !== undefined || isLogOfConversation(contextId, entry);
   return formatOf(sample) ?? (sample.some(isTraced) ? "otel" : undefined);
 }
 
@@ -252,7 +252,8 @@ async function tracedMainOf(
   if (path.includes(contextId)) return path.slice(path.indexOf(contextId)).toSorted()[0];
   const sample = await readableSampleOf(port, contextId);
   const traceId = firstOf(sample, (entry) => pointedTrace(contextId, entry));
-  if (traceId === undefined) return undefined;
+  // Log records may come before the first pointer, and fill the sample.
+  if (traceId === undefined) return ownSourceOf(contextId, sample) === "otel" ? contextId : undefined;
   const trace = await unlessDenied(readTrace(port, traceId));
   const named = trace?.conversations.includes(contextId) ? trace.conversations : [];
   const outer = trace?.innerIds.has(contextId)

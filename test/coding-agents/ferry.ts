@@ -6,7 +6,7 @@
  */
 
 import type { TrueModelCall, Truth } from "../recordings/truth.ts";
-import { ask, type ProgramName, type RunOptions, scripts, tools } from "./programs.ts";
+import { ask, type Place, type ProgramName, type RunOptions, scripts, tools } from "./programs.ts";
 import { type Answer, type Call, type StandInModel, startModel, usage } from "./stand-in-model.ts";
 import { transcriptsIn } from "./transcript-files.ts";
 
@@ -28,14 +28,15 @@ const files = {
 };
 
 /** Returns the facts of the conversation without the fork, and the path of its main transcript. */
-export async function leadFerry(name: ProgramName, home: string): Promise<{ log: Log; path: string }> {
+export async function leadFerry(name: ProgramName, place: Place): Promise<{ log: Log; path: string }> {
+  const { home } = place;
   for (const [path, text] of Object.entries(files)) await Bun.write(`${home}/${path}`, text);
   const steps: Answer[] = [];
   using model = startModel(scripts[name](steps));
   const turns: Log["turns"][number][] = [];
   async function run(prompt: string, answers: Answer[], options: RunOptions = {}): Promise<void> {
     steps.splice(0, Infinity, ...answers);
-    await ask(name, { home, hooks: {} }, model, prompt, { resumes: turns.length > 0, ...options });
+    await ask(name, place, model, prompt, { resumes: turns.length > 0, ...options });
   }
   async function turn(question: string, answers: Answer[], options?: RunOptions): Promise<void> {
     await run(question, answers, options);

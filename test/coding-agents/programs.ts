@@ -15,12 +15,17 @@ export interface Place {
   readonly home: string;
   /** The `hooks` of the agent's settings. */
   readonly hooks: object;
+  /** Further variables of the program. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** The table `otel` of Codex's settings, as TOML. */
+  readonly otel?: string;
 }
 
 export const prompts = ["When does the harbour open?", "How many boats are there?", "Thank you."];
 
 const namespace = "multi_agent_v1";
 const task = "Count the boats";
+const noTelemetry = '{ exporter = "none", metrics_exporter = "none" }';
 
 export const tools: Record<ProgramName, { read: (file: string) => Call; delegation: Call }> = {
   claude: {
@@ -95,7 +100,7 @@ export interface RunOptions {
 
 export async function ask(
   name: ProgramName,
-  { home, hooks }: Place,
+  { home, hooks, env, otel = noTelemetry }: Place,
   model: StandInModel,
   prompt: string,
   options: RunOptions = {},
@@ -103,7 +108,7 @@ export async function ask(
   const { compacts = false, fails = false } = options;
   const files = {
     claude: { "settings.json": JSON.stringify({ hooks }) },
-    codex: codexFiles(hooks, model.url, compacts),
+    codex: codexFiles(hooks, model.url, compacts, otel),
     gemini: geminiFiles(hooks, home, compacts),
   }[name];
   for (const [file, text] of Object.entries(files)) await Bun.write(`${home}/.${name}/${file}`, text);
@@ -116,6 +121,7 @@ export async function ask(
       STAND_IN_KEY: "made-up",
       GEMINI_API_KEY: "made-up",
       GOOGLE_GEMINI_BASE_URL: model.url,
+      ...env,
     },
     stdio: ["ignore", "ignore", "pipe"],
     timeout: 100_000,
@@ -150,14 +156,14 @@ function commandOf(name: ProgramName, { resumes = false, flags = [] }: RunOption
   return [program, "exec", ...trust, ...(resumes ? ["resume", "--last"] : []), ...flags];
 }
 
-function codexFiles(hooks: object, url: string, compacts: boolean): Record<string, string> {
+function codexFiles(hooks: object, url: string, compacts: boolean, otel: string): Record<string, string> {
   const config = `model = "stand-in"
 model_provider = "local"
 check_for_update_on_startup = false
 ${compacts ? "model_auto_compact_token_limit = 50" : ""}
 analytics = { enabled = false }
 feedback = { enabled = false }
-otel = { exporter = "none", metrics_exporter = "none" }
+otel = ${otel}
 features = { plugins = false, apps = false, daemon_auto_start = false, daemon_updates = false }
 model_providers.local = { name = "local", base_url = "${url}/v1", env_key = "STAND_IN_KEY" }
 `;

@@ -38,7 +38,7 @@ async function recordHarbour(name: AgentName, home: string): Promise<void> {
 
 /** Saves the conversation, its fork and Codex's review as a recording each. */
 async function recordFerry(name: ProgramName, home: string): Promise<void> {
-  const { log, path } = await leadFerry(name, home);
+  const { log, path } = await leadFerry(name, { home, hooks: {} });
   const files = await transcriptsIn(home);
   const transcript = files[path] ?? "";
   const { library, packageName } = programs[name];

@@ -20,6 +20,8 @@ export interface Answer {
   readonly calls?: readonly Call[];
   /** The request fails with this text. */
   readonly error?: string;
+  /** Of the failed request. The default is 400, which no program retries. */
+  readonly status?: number;
 }
 
 /** Returns the next answer to a request, which is given as JSON. */
@@ -65,8 +67,9 @@ export function startModel(script: Script): StandInModel {
       requests.push(body);
       answers.push(answer);
       if (answer.error !== undefined) {
-        const error = { type: "invalid_request_error", code: 400, message: answer.error };
-        return Response.json({ type: "error", error }, { status: 400 });
+        const { status = 400 } = answer;
+        const error = { type: "invalid_request_error", code: status, message: answer.error };
+        return Response.json({ type: "error", error }, { status });
       }
       const text = eventsOf(answer, requests.length)
         .map(
@@ -74,7 +77,10 @@ export function startModel(script: Script): StandInModel {
             `${"type" in event ? `event: ${String(event.type)}\n` : ""}data: ${JSON.stringify(event)}\n\n`,
         )
         .join("");
-      return new Response(text, { headers: { "content-type": "text/event-stream" } });
+      const requestId = `req_${crypto.randomUUID().replaceAll("-", "")}`;
+      return new Response(text, {
+        headers: { "content-type": "text/event-stream", "request-id": requestId },
+      });
     },
   });
   return {
@@ -93,6 +99,7 @@ function responsesEvents({ text, thought, calls = [] }: Answer, number: number):
       type: "message",
       id: `msg_${number}`,
       role: "assistant",
+      phase: calls.length > 0 ? "commentary" : "final_answer",
       content: [{ type: "output_text", text }],
     },
     ...calls.map((call, at) => ({

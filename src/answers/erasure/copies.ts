@@ -19,6 +19,9 @@ import type { Part } from "./parts.ts";
 import { rangesOf } from "./ranges.ts";
 import type { ErasurePort } from "./port.ts";
 
+const agentSessionId = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
+const codexLogScope = "codex_otel.log_only";
+
 /** Without a source, as after the erasure of the main context, every framework is asked. */
 export async function copiesOf(
   port: ErasurePort,
@@ -30,7 +33,7 @@ export async function copiesOf(
   const stored = formats.flatMap((format) => format?.copiesOf(id, nameIn(id)) ?? []);
   const memberIds = new Set(members.map(({ contextId }) => contextId));
   const parts: Part[] = [];
-  for (const copies of [...stored, ...logsWithoutTrace(port, id, members)])
+  for (const copies of [...stored, ...logsWithoutTrace(port, id, source, members)])
     for (const part of await selectedParts(port, copies.role, await selectionOf(copies))) {
       const { contextId, role, ranges } = part;
       if (role !== "run") parts.push(part);
@@ -47,20 +50,31 @@ async function selectionOf({ selection, digest }: Copies): Promise<EntrySelectio
   };
 }
 
-/** The server stores a record that has only `session.id` with the service. The others must be gone before the user's id is. */
-function logsWithoutTrace(port: ErasurePort, id: string, members: readonly Part[]): Copies[] {
+/**
+ * The server stores a record that has only `session.id` with the service, and up to 0.5.0 also the events of coding agents. The others
+ * must be gone before the user's id is.
+ */
+function logsWithoutTrace(
+  port: ErasurePort,
+  id: string,
+  source: ConversationSource | undefined,
+  members: readonly Part[],
+): Copies[] {
   const serviceOf = (contextId: string): string => contextId.replace(/(?<=.)\/[^/]*$/, "");
   // An earlier erasure may have lacked the scope for the service.
-  const isRepeated = members[0]?.isErased === true && port.may(onContext("read", serviceOf(id)));
-  const mayHaveLogs = isRepeated || members.some(({ role }) => role === "trace");
+  const mayReadService = port.may(onContext("read", serviceOf(id)));
+  const isRepeated = members[0]?.isErased === true && mayReadService;
+  const name = nameIn(id);
+  const mayBeOfAgent = agentSessionId.test(name);
+  const mayHaveLogs =
+    isRepeated || (mayBeOfAgent && source === "otel") || members.some(({ role }) => role === "trace");
   if (!mayHaveLogs || tracePrefixOf(id) !== undefined) return [];
   const services = members.filter(({ role }) => role === "service").map(({ contextId }) => contextId);
-  const where = { "json.attributes.session.id": nameIn(id) };
-  const atServices = Array.from(new Set([id, ...services]), (contextId) => ({
-    context: serviceOf(contextId),
-    key: "log",
-    where,
-  }));
+  const ofCodex = { "json.attributes.conversation.id": name, "json.scope.name": codexLogScope };
+  const conditions = [{ "json.attributes.session.id": name }, ...(mayBeOfAgent ? [ofCodex] : [])];
+  const atServices = [...new Set([id, ...services])].flatMap((contextId) =>
+    conditions.map((where) => ({ context: serviceOf(contextId), key: "log", where })),
+  );
   return [...atServices, { context: id, key: "log" }].map((selection) => ({ role: "logs", selection }));
 }
 

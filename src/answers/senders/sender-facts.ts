@@ -50,6 +50,12 @@ export class SenderFacts {
     if (reason !== undefined) count(this.#reasons, reason, context);
   }
 
+  /** For a context whose records should be in conversations. */
+  addUnread(context: ListedContext, reason: Lack): void {
+    this.addOther(context, reason);
+    count(this.#lacks, reason, context);
+  }
+
   addRecords(records: readonly PlacedRecord[]): void {
     for (const { instrumentation, timeNs } of records) {
       this.#see(timeNs);

@@ -9,7 +9,12 @@ import type { Sender } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import type { Conversation } from "../../readers/conversation.ts";
 import { type Framework, frameworkFormatOf, frameworks } from "../../readers/formats/formats.ts";
 import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
-import { noModelCalls, onlyLogs, traceRemediesOf } from "../../readers/formats/otel/sender-guide.ts";
+import {
+  lackOfAgentLogs,
+  noModelCalls,
+  onlyLogs,
+  traceRemediesOf,
+} from "../../readers/formats/otel/sender-guide.ts";
 import type { PlacedRecord, Trace } from "../../readers/formats/otel/trace.ts";
 import { noKnownFormat, plainGuide } from "../../readers/formats/plain/sender-guide.ts";
 import type { Survey } from "./census.ts";
@@ -71,7 +76,10 @@ export class Tally {
     if (!serviceId.endsWith(`/${first.service}`)) return false;
     const sender = this.#serviceAt(serviceId);
     sender.addRecords(logs);
-    sender.addOther({ id, changedNs: lastTimeOf(logs) }, onlyLogs);
+    const context = { id, changedNs: lastTimeOf(logs) };
+    const ofAgent = serviceId === id ? lackOfAgentLogs(logs) : undefined;
+    if (ofAgent === undefined) sender.addOther(context, onlyLogs);
+    else sender.addUnread(context, ofAgent);
     return true;
   }
 

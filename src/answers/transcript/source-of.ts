@@ -1,6 +1,7 @@
 import { entryOf } from "../../core/erasure.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import { type ConversationSource, sampleEntries } from "../../readers/conversation.ts";
+import { isLogOfConversation } from "../../readers/formats/otel/logged-calls.ts";
 import { pointedTrace } from "../../readers/formats/otel/pointers.ts";
 import { formatOf } from "../../readers/formats/recognise.ts";
 import { entryMessageOf } from "../../readers/ledger-port.ts";
@@ -17,8 +18,10 @@ export async function sourceOf(
   contextId: string,
   key: string,
 ): Promise<ConversationSource | undefined> {
+  const isTraced = (entry: Entry): boolean =>
+    pointedTrace(contextId, entry) !== undefined || isLogOfConversation(contextId, entry);
   const sourceIn = (some: readonly Entry[]): ConversationSource | undefined =>
-    formatOf(some) ?? (some.some((entry) => pointedTrace(contextId, entry)) ? "otel" : undefined);
+    formatOf(some) ?? (some.some(isTraced) ? "otel" : undefined);
   const first = key === "" ? sourceIn(await sampleOf(pastDamage(reader), contextId)) : undefined;
   if (first !== undefined) return first;
   const { ledger, holder, signal } = reader.reading;

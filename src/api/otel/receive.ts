@@ -45,7 +45,7 @@ export function createReceiver(requestMib: number, log: Pick<Log, "warn">, parts
     if (path.endsWith("/metrics"))
       throw refused("PATH_UNKNOWN", "the ledger stores traces and logs, but no metrics", {
         remedy:
-          "set OTEL_METRICS_EXPORTER=none, or send them elsewhere with OTEL_EXPORTER_OTLP_METRICS_ENDPOINT; the server's own metrics are at /metrics",
+          "set OTEL_METRICS_EXPORTER=none, or send them elsewhere with OTEL_EXPORTER_OTLP_METRICS_ENDPOINT; in Codex remove metrics_exporter; the server's own metrics are at /metrics",
       });
     if (request.method !== "POST") throw methodWrong(request.method, "send a POST");
     using account = budget.of(pass.caller).open();

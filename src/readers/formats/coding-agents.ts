@@ -135,6 +135,8 @@ export function isRoutineError(
   result: ToolResult,
   tool: string | undefined,
 ): boolean | undefined {
+  // The reader of a coding agent's telemetry knows the program, and has decided.
+  if (source === "otel") return result.isRoutine;
   return result.isRoutine && (tool === undefined || workspaceTools[source]?.includes(tool) === true);
 }
 

@@ -10,6 +10,7 @@ import { logs, type Signal, traces } from "../../../api/otel/schema.ts";
 import { LineError, type SourceRecord } from "../read/record.ts";
 import { rowGroupsOf } from "./langfuse-rows.ts";
 import { resourceSpansOf } from "./langfuse-spans.ts";
+import { resourceLogsOfDumped } from "./stored-events.ts";
 
 export type TelemetryShape = "otlp" | "langfuse";
 
@@ -47,7 +48,9 @@ export function requestsOf(
   shape: TelemetryShape,
   records: AsyncIterable<SourceRecord>,
 ): AsyncIterable<ExportRequest> {
-  return shape === "otlp" ? otlpRequests(records) : langfuseRequests(records);
+  return shape === "otlp"
+    ? batchedRequests(logs, records, otlpPiecesOf)
+    : batchedRequests(traces, records, langfuseSpansOf);
 }
 
 function signalsOf(json: string): ExportRequest["signal"][] {
@@ -56,28 +59,35 @@ function signalsOf(json: string): ExportRequest["signal"][] {
   );
 }
 
-/** Each record is sent as it is, because log records are recognised by their neighbours in a request. */
-async function* otlpRequests(records: AsyncIterable<SourceRecord>): AsyncGenerator<ExportRequest, void> {
-  for await (const { line, json } of records) {
-    const found = signalsOf(json);
-    if (found.length === 0 && json !== "{}")
-      throw new LineError(line, `the record has no list resourceSpans or resourceLogs; ${wholeRemedy}`);
-    for (const signal of found) yield { line, signal, json };
-  }
+/** A request is sent as it is, because log records are recognised by their neighbours in a request. */
+function* otlpPiecesOf({ line, json }: SourceRecord): Generator<ExportRequest | string, void> {
+  const found = signalsOf(json);
+  for (const signal of found) yield { line, signal, json };
+  if (found.length > 0 || json === "{}") return;
+  const dumped = resourceLogsOfDumped(json);
+  if (dumped === undefined)
+    throw new LineError(line, `the record has no list resourceSpans or resourceLogs; ${wholeRemedy}`);
+  if (dumped !== "") yield dumped;
 }
 
-async function* langfuseRequests(records: AsyncIterable<SourceRecord>): AsyncGenerator<ExportRequest, void> {
-  let [line, spans] = [0, ""];
+/** `piecesOf` gives whole requests, and items of the signal's list of resources, which share requests. */
+async function* batchedRequests(
+  signal: Signal,
+  records: AsyncIterable<SourceRecord>,
+  piecesOf: (record: SourceRecord) => Iterable<ExportRequest | string>,
+): AsyncGenerator<ExportRequest, void> {
+  let [line, items] = [0, ""];
   function* flush(): Generator<ExportRequest, void> {
-    if (spans !== "") yield { line, signal: traces, json: `{"resourceSpans":[${spans}]}` };
-    spans = "";
+    if (items !== "") yield { line, signal, json: `{"${signal.lists[0]}":[${items}]}` };
+    items = "";
   }
   try {
     for await (const record of records)
-      for (const span of langfuseSpansOf(record)) {
-        if (spans.length + span.length > requestLengthMax) yield* flush();
-        if (spans === "") [line, spans] = [record.line, span];
-        else spans += `,${span}`;
+      for (const piece of piecesOf(record)) {
+        if (typeof piece !== "string" || items.length + piece.length > requestLengthMax) yield* flush();
+        if (typeof piece !== "string") yield piece;
+        else if (items === "") [line, items] = [record.line, piece];
+        else items += `,${piece}`;
       }
   } catch (error) {
     yield* flush();

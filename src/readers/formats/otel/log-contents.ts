@@ -4,13 +4,14 @@
  * @module
  */
 
+import { agentContentsOf } from "./coding-agents/records.ts";
 import { contentsOf, type Side, type SpanContents } from "./span-contents.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 
 const emptySpan: TelemetryRecord = { record: {}, attributes: {}, resourceAttributes: {} };
 
 export function contentsOfLog(log: TelemetryRecord): SpanContents {
-  return contentsOf(emptySpan, [log]);
+  return agentContentsOf(log) ?? contentsOf(emptySpan, [log]);
 }
 
 /** A span's own messages come before those of its log records. */

@@ -1,13 +1,16 @@
 /**
- * The GenAI conventions let one log record tell a whole call of a model, which then needs no span.
+ * The GenAI conventions let one log record tell a whole call of a model, which then needs no span. So do the events of coding agents.
  *
  * @module
  */
 
-import { genAiConversationAttribute } from "../../../core/span-conversation.ts";
+import { conversationOf, genAiConversationAttribute } from "../../../core/span-conversation.ts";
+import { programOf } from "../../../core/telemetry-program.ts";
+import { hashMark, segmentStartOf, serviceSegmentOf } from "../../../core/trace-contexts.ts";
 import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
 import type { Source } from "../../message.ts";
 import { parseJson } from "../values.ts";
+import { agentEventOf } from "./coding-agents/records.ts";
 import { eventOf } from "./span-events.ts";
 import { factsOf, type SpanFacts } from "./span.ts";
 import { nanosecondsOf, recordIn, type TelemetryRecord } from "./telemetry-record.ts";
@@ -17,20 +20,50 @@ const detailsEvent = "gen_ai.client.inference.operation.details";
 /** Returns the facts of the span that such a record stands for, as a child of the span that it names. */
 export function loggedCallOf(log: TelemetryRecord, { sequence, timeNs }: Source): SpanFacts | undefined {
   const { record } = log;
-  if (eventOf(record).name !== detailsEvent) return undefined;
+  const isOfAgent = (agentEventOf(log)?.kind ?? "other") !== "other";
+  if (!isOfAgent && eventOf(record).name !== detailsEvent) return undefined;
   const facts = factsOf(
     log,
-    nanosecondsOf(record["timeUnixNano"] ?? record["observedTimeUnixNano"]) ?? timeNs,
+    nanosecondsOf(record["timeUnixNano"]) || nanosecondsOf(record["observedTimeUnixNano"]) || timeNs,
   );
   const id = `log ${sequence}`;
-  return { ...facts, kind: "llm", traceId: facts.traceId || id, id, parentId: facts.id };
+  return {
+    ...facts,
+    kind: isOfAgent ? facts.kind : "llm",
+    traceId: facts.traceId || id,
+    id,
+    parentId: facts.id,
+  };
 }
 
 /** True for such a record without a trace, which the server stores in the context of its conversation. */
 export function isCallWithoutTrace({ key, payload }: Pick<Entry, "key" | "payload">): boolean {
   const log = key === "log" ? recordIn(parseJson(payload)) : undefined;
-  if (log === undefined || eventOf(log.record).name !== detailsEvent) return false;
-  return [log.attributes, log.resourceAttributes].some(
-    (attributes) => attributes[genAiConversationAttribute],
-  );
+  return log !== undefined && isNamedCall(log);
+}
+
+/** True for a log record that makes its context a conversation: such a call, or any event of a coding agent's session. */
+export function isLogOfConversation(
+  contextId: string,
+  { key, payload }: Pick<Entry, "key" | "payload">,
+): boolean {
+  const log = key === "log" ? recordIn(parseJson(payload)) : undefined;
+  return log !== undefined && (isNamedCall(log) || isInOwnSession(contextId, log));
+}
+
+function isNamedCall({ record, attributes, resourceAttributes }: TelemetryRecord): boolean {
+  const isNamed = [attributes, resourceAttributes].some((holder) => holder[genAiConversationAttribute]);
+  return isNamed && eventOf(record).name === detailsEvent;
+}
+
+/** Servers up to 0.5.0 have stored the events of all sessions in the context of the service. */
+function isInOwnSession(
+  contextId: string,
+  { record, attributes, resourceAttributes }: TelemetryRecord,
+): boolean {
+  if (programOf(record, attributes) === undefined) return false;
+  const service = serviceSegmentOf(segmentStartOf(resourceAttributes["service.name"]));
+  const session = segmentStartOf(conversationOf(attributes, resourceAttributes));
+  const withoutHashes = contextId.replaceAll(new RegExp(`(?<=${hashMark})[\\da-f]{64}`, "g"), "");
+  return session !== undefined && withoutHashes.endsWith(`/${service}/${session}`);
 }

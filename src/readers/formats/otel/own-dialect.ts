@@ -120,7 +120,12 @@ function withFacts(record: TelemetryRecord, names: AttributeNames): TelemetryRec
   const attributes = { ...record.attributes };
   for (const [fact, value] of factsFrom(record, { ...values, ...guessed }))
     if (value !== undefined) attributes[namesOf(fact)[0] ?? ""] = value;
-  return { ...record, attributes, isGuessed: Object.keys(guessed).length > 0 };
+  return {
+    ...record,
+    attributes,
+    hasOwnUser: values.user !== undefined,
+    isGuessed: Object.keys(guessed).length > 0,
+  };
 }
 
 /** The facts without an own name are still guessed. */

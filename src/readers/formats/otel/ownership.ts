@@ -102,6 +102,8 @@ function outerIdsOf(namings: ReadonlyMap<string, Naming>, apart: string | undefi
   const jobs = Map.groupBy(namings.values(), jobOf);
   for (const [name, inner] of namings) {
     if (inner.outer === undefined || name === apart) continue;
+    // Most events of a subagent of Codex have no trace, and nothing in them names its parent.
+    if (inner.top.agentEvent?.program === "codex") continue;
     const outerId = outerIds.get(inner.outer) ?? inner.outer;
     const [around, owner] = [namings.get(inner.outer), namings.get(outerId)];
     if (around === undefined || owner === undefined) continue;

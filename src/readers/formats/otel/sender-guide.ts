@@ -5,7 +5,7 @@
  */
 
 import type { Lack, Remedies } from "../sender-guide.ts";
-import type { Span } from "./trace.ts";
+import type { PlacedRecord, Span } from "./trace.ts";
 
 export const noModelCalls: Lack = {
   kind: "messages",
@@ -21,6 +21,31 @@ export const onlyLogs: Lack = {
     "export traces too, from an instrumentation for your framework or model SDK (see docs/guide/opentelemetry.md)",
 };
 
+const eventsOutsideSessions: Lack = {
+  kind: "messages",
+  cause: "a server up to 0.5.0 has stored events of a coding agent outside their sessions",
+  remedy:
+    "copy them there once, with dump CONTEXT --key log | import --shape otlp (see docs/guide/coding-agent-telemetry.md)",
+};
+
+const eventsWithoutSession: Lack = {
+  kind: "conversation-id",
+  cause: "the events of Claude Code name no session",
+  remedy: "unset OTEL_METRICS_INCLUDE_SESSION_ID",
+};
+
+const claudeScope = /^com\.anthropic\.claude_code/;
+const codexScope = /^codex[_-]/;
+
+/** Takes the log records in the context of a service. Returns why they are in no conversation, if they are a coding agent's. */
+export function lackOfAgentLogs(logs: readonly PlacedRecord[]): Lack | undefined {
+  const of = (scope: RegExp): PlacedRecord[] =>
+    logs.filter(({ instrumentation }) => scope.test(instrumentation.name ?? ""));
+  const ofClaude = of(claudeScope);
+  if ([...ofClaude, ...of(codexScope)].some(({ named }) => named !== undefined)) return eventsOutsideSessions;
+  return ofClaude.length > 0 ? eventsWithoutSession : undefined;
+}
+
 const capture = "OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT";
 
 const general: Remedies = {
@@ -29,6 +54,11 @@ const general: Remedies = {
   "conversation-id": "set the attribute gen_ai.conversation.id on a span around the turn",
   tokens:
     "trace the model's calls with gen_ai.usage.input_tokens and gen_ai.usage.output_tokens; a stream of OpenAI's chat API has them only with stream_options={\"include_usage\":true}",
+};
+
+/** Their caveats name the settings for texts. */
+const ofCodingAgents: Remedies = {
+  user: "sign in with an account, or set OTEL_RESOURCE_ATTRIBUTES=enduser.id=NAME",
 };
 
 const aiSdkContext = (name: string): string =>
@@ -141,6 +171,7 @@ const byScope: readonly (readonly [RegExp, Remedies])[] = [
 
 /** Returns the remedies for the instrumentation that has traced the model's calls, or else the other steps. */
 export function traceRemediesOf(spans: readonly Span[]): Remedies {
+  if (spans.some(({ agentEvent }) => agentEvent !== undefined)) return ofCodingAgents;
   const modelCalls = spans.filter(({ kind }) => kind === "llm");
   const telling = modelCalls.length > 0 ? modelCalls : spans;
   for (const name of new Set(telling.map(({ instrumentation }) => instrumentation.name ?? ""))) {

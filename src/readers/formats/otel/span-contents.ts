@@ -16,6 +16,7 @@ import { type Caveat, distinctCaveats } from "../../caveat.ts";
 import type { Message } from "../../message.ts";
 import { parseJson } from "../values.ts";
 import { decoded, factList, factValue } from "./attributes.ts";
+import { agentContentsOf } from "./coding-agents/records.ts";
 import { isCutJson } from "./cut-json.ts";
 import { type MemberText, memberTextsIn } from "./member-texts.ts";
 import { listOf, type MessageList, noMessages, withInstructions } from "./message-lists.ts";
@@ -84,6 +85,8 @@ const sideReaders: Readonly<Record<string, SideReader>> = {
 
 /** `logs` are the log records of the span, in which some instrumentations put its messages. */
 export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord[]): SpanContents {
+  const ofAgent = agentContentsOf(span);
+  if (ofAgent !== undefined) return ofAgent;
   const { attributes } = span;
   const events = [...eventsOf(span), ...logs.map(({ record }) => eventOf(record))];
   const isUnknown = isUnknownModelCall(span);

@@ -9,6 +9,9 @@ import type { Finish, Tokens } from "../../message.ts";
 import { idText } from "../message-of.ts";
 import { tokensOf } from "../usage.ts";
 import { decodedAttribute, factText, factValue } from "./attributes.ts";
+import type { AgentEvent } from "./coding-agents/event.ts";
+import { personOf } from "./coding-agents/person.ts";
+import { agentFactsOf } from "./coding-agents/records.ts";
 import { namesOf, runUserNames } from "./dialects.ts";
 import { resultIn, toolResultIn } from "./run-contents.ts";
 import { toolOf } from "./span-fields.ts";
@@ -48,12 +51,18 @@ export interface SpanFacts {
   readonly project: string | undefined;
   /** The response id of a model call, or the id of a tool call. */
   readonly callId: string | undefined;
+  /** Set for the records of Claude Code and Codex. */
+  readonly agentEvent?: AgentEvent;
 }
 
 const conventionNames = ["openinference.span.kind", "ai.operationId", "gen_ai.operation.name"];
 
 /** `timeNs` stands in for times that the span lacks. */
 export function factsOf(span: TelemetryRecord, timeNs: bigint): SpanFacts {
+  return agentFactsOf(span, timeNs, factsInDialects) ?? factsInDialects(span, timeNs);
+}
+
+function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
   const { record, attributes } = span;
   const tool = toolOf(span, spanKindOf(span));
   // ADK adds a span for the joined results of parallel calls.
@@ -85,10 +94,13 @@ export function factsOf(span: TelemetryRecord, timeNs: bigint): SpanFacts {
   return isUnknownModelCall(span) ? asGuessedCall(facts, attributes) : facts;
 }
 
-export function userOf({ attributes, resourceAttributes }: TelemetryRecord): string | undefined {
+export function userOf(stored: TelemetryRecord): string | undefined {
+  const { attributes, resourceAttributes } = stored;
   const userIn = (holder: JsonObject): string | undefined =>
     factText(holder, "user") ?? factText(holder, "pseudonym");
-  return userIn(attributes) ?? userIn(resourceAttributes) ?? userInRunMetadata(attributes);
+  return (
+    personOf(stored) ?? userIn(attributes) ?? userIn(resourceAttributes) ?? userInRunMetadata(attributes)
+  );
 }
 
 function userInRunMetadata(attributes: JsonObject): string | undefined {

@@ -17,6 +17,8 @@ export interface TelemetryRecord {
   readonly ownConversation?: { readonly name: string | undefined };
   /** Set if it has own names: whether it also has facts of a model's call that are only guessed. */
   readonly isGuessed?: boolean;
+  /** True if `user.id` has the value of the attribute that the operator has named. */
+  readonly hasOwnUser?: boolean;
 }
 
 export function telemetryRecordOf(entry: Entry): TelemetryRecord | undefined {

@@ -11,6 +11,7 @@ import type { FeedbackRecord } from "../../feedback/record.ts";
 import type { Message, Source } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import { parseJson } from "../values.ts";
+import { agentEventOf } from "./coding-agents/records.ts";
 import { contentsOfLog } from "./log-contents.ts";
 import { loggedCallOf } from "./logged-calls.ts";
 import { conversationNameOf, noOwnDialect, type OwnDialect } from "./own-dialect.ts";
@@ -107,7 +108,9 @@ export class TraceReader implements FormatReader {
     if (record === undefined) return "unreadable";
     const stored = this.#dialect(record, value.timeNs);
     const before = this.#shared.keptBytes + this.#headBytes;
-    if (this.#isOutline) this.#outline(headOf(stored, value));
+    // Codex may log each chunk of a stream.
+    const isIdle = key === "log" && agentEventOf(stored)?.kind === "other";
+    if (this.#isOutline || isIdle) this.#outline(headOf(stored, value));
     else if (this.#shared.takesUnpacked(payload.length, key === "span")) {
       const head = headOf(stored, value);
       this.#records.push({ ...head, readContents: whenNeeded(stored, head) });

@@ -78,11 +78,13 @@ export function traceOf(contextId: string, stored: readonly PlacedRecord[], apar
   return { contextId, spans, logs, conversations, innerIds };
 }
 
-/** In a trace without any span of a model, the log records of whole calls take their place. */
+/** In a trace without any span of a model, the log records of whole calls take their place. The events of coding agents always do. */
 function withLoggedCalls(records: readonly PlacedRecord[]): readonly PlacedRecord[] {
-  if (records.some(({ facts }) => facts?.kind === "llm")) return records;
+  const hasCalls = records.some(({ facts }) => facts?.kind === "llm");
   return records.map((record) =>
-    record.loggedCall === undefined ? record : { ...record, facts: record.loggedCall },
+    record.loggedCall === undefined || (hasCalls && record.loggedCall.agentEvent === undefined)
+      ? record
+      : { ...record, facts: record.loggedCall },
   );
 }
 

@@ -8,6 +8,7 @@
 import { type Caveat, distinctCaveats } from "../../../caveat.ts";
 import type { PlacedMessage } from "../../../conversation.ts";
 import { noUser } from "../../../message.ts";
+import { agentSpansAmong, tellSession, withoutLoggedCopies } from "../coding-agents/tell-session.ts";
 import { tellSpans, type ToldSpans } from "../messages.ts";
 import { caveatsOfProjects } from "../projects.ts";
 import type { Span } from "../trace.ts";
@@ -22,10 +23,15 @@ export function* tellChats(
   users: readonly string[],
 ): Generator<void, ToldSpans> {
   if (users.length > 1) return yield* tellSeveralUsers(id, spans, new Set(users));
-  const told = yield* tellSpans(spans);
+  const told = yield* tellChat(spans);
   // Nothing tells whose turns these are, but each chat of the application has this id.
   const isShared = users.length === 0 && isScrubbed(id) && told.messages.length > 0;
   return isShared ? { ...told, caveats: [sharingCaveatOf(id), ...told.caveats] } : told;
+}
+
+function tellChat(spans: readonly Span[], userOf?: (span: Span) => string): Generator<void, ToldSpans> {
+  const ofAgent = agentSpansAmong(spans);
+  return ofAgent === undefined ? tellSpans(withoutLoggedCopies(spans), userOf) : tellSession(ofAgent, userOf);
 }
 
 function* tellSeveralUsers(
@@ -37,13 +43,13 @@ function* tellSeveralUsers(
   const owners = new Map(traces.flatMap((trace) => [...ownersOf(trace, users)]));
   const [first = noUser, second] = new Set(owners.values());
   // The other users are those of subagents.
-  if (second === undefined) return yield* tellSpans(spans, () => first);
+  if (second === undefined) return yield* tellChat(spans, () => first);
 
   const userOf = (span: Span): string => owners.get(span) ?? noUser;
   const chats: (readonly PlacedMessage[])[] = [];
   const caveats: Caveat[] = [];
   for (const own of yield* chatsAmong(spans, owners)) {
-    const told = yield* tellSpans(own, userOf);
+    const told = yield* tellChat(own, userOf);
     chats.push(told.messages);
     caveats.push(...told.caveats);
   }
