@@ -1,4 +1,5 @@
 import type { JSX } from "preact";
+import { missingRatesNote, missingRatesOf } from "../../src/core/money.ts";
 import { counted } from "../shell/format.ts";
 import { Text } from "../shell/parts.tsx";
 import { periodName } from "../shell/period-name.ts";
@@ -68,11 +69,13 @@ export function ConversationList({ listing, isLoading, loadMore }: ListState): J
 function CostLegend({ of: { conversations } }: { readonly of: Listing }): JSX.Element {
   const spends = conversations.flatMap(({ spend }) => (spend?.total === undefined ? [] : [spend]));
   const listDate = spends.find((spend) => spend.listDate !== "")?.listDate;
+  const missingRates = missingRatesNote(missingRatesOf(spends));
   return (
     <p class="list-end muted">
       {spends.some(({ estimatedCalls }) => estimatedCalls > 0) && (
         <span>~ estimated from tokens{listDate && `, with the price list of ${listDate}`}</span>
       )}
+      {missingRates !== "" && <span>{missingRates}</span>}
       {spends.some(({ unpricedCalls }) => unpricedCalls > 0) && <span>+ some calls have no price</span>}
     </p>
   );

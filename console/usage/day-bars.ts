@@ -5,6 +5,7 @@
  */
 
 import type { DayUsage } from "../../src/client/usage.ts";
+import { missingRatesOf } from "../../src/core/money.ts";
 
 export type Measure = "cost" | "tokens";
 export type Unit = (typeof units)[number]["name"];
@@ -92,6 +93,7 @@ export function spendOf(rows: readonly DayUsage[]): DayUsage["spend"] {
     estimatedCalls: sum("estimatedCalls"),
     unpricedCalls: sum("unpricedCalls"),
     listDate: spends.find(({ listDate }) => listDate !== "")?.listDate ?? "",
+    missingRates: missingRatesOf(spends),
   };
 }
 

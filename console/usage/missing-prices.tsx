@@ -1,21 +1,58 @@
 import type { JSX } from "preact";
 import type { CallUsage } from "../../src/client/usage.ts";
+import { missingPrices, rateFlags, rateUnits } from "../../src/core/price-hints.ts";
 import { Command } from "../shell/copy.tsx";
 import { count, counted } from "../shell/format.ts";
 import { ShortList } from "../shell/lists.tsx";
 import { Text } from "../shell/parts.tsx";
 import { serverUrl } from "../shell/server.ts";
 
-/** Names the models whose calls are in no sum of costs, with the remedy. */
-export function MissingPrices({ models }: { readonly models: readonly CallUsage[] }): JSX.Element | null {
+/** Names the models whose calls are in no sum of costs, or in one at another rate than theirs, with the remedy. */
+export function MissingPrices({ models }: { readonly models: readonly CallUsage[] }): JSX.Element {
   const unpriced = models
     .filter((model) => unpricedCallsOf(model) > 0)
     .sort((a, b) => unpricedCallsOf(b) - unpricedCallsOf(a));
-  if (unpriced.length === 0) return null;
+  const unrated = models.flatMap((model) =>
+    missingPrices(model.name, model.spend?.missingRates ?? []).map((price) => ({ model, ...price })),
+  );
   return (
-    <ShortList name="Models without a price" items={unpriced}>
-      {(model) => <MissingPrice model={model} />}
-    </ShortList>
+    <>
+      {unpriced.length > 0 && (
+        <ShortList name="Models without a price" items={unpriced}>
+          {(model) => <MissingPrice model={model} />}
+        </ShortList>
+      )}
+      {unrated.length > 0 && (
+        <ShortList name="Missing rates" items={unrated}>
+          {(price) => <MissingRate {...price} />}
+        </ShortList>
+      )}
+    </>
+  );
+}
+
+function MissingRate({
+  model,
+  name,
+  lack,
+}: {
+  readonly model: CallUsage;
+  readonly name: string;
+  readonly lack: string;
+}): JSX.Element {
+  return (
+    <div class="titled">
+      <p>
+        <strong>
+          <Text of={model.name} />
+        </strong>
+        : no rate for {lack}.{" "}
+        <span class="muted">
+          The estimate may be too high or too low. Set the rates in {rateUnits(model.neededRates)}.
+        </span>
+      </p>
+      <Command name="the command" words={priceCommand(name, model.neededRates)} />
+    </div>
   );
 }
 
@@ -30,10 +67,12 @@ function MissingPrice({ model }: { readonly model: CallUsage }): JSX.Element {
         : no price for {count(unpricedCallsOf(model))} of {counted(model.calls, "call")}.{" "}
         <span class="muted">
           {obstacle ??
-            "Set one in dollars for a million tokens. It applies to past calls that told their tokens."}
+            `Set one in ${rateUnits(model.neededRates)}, or give --like MODEL for a deployment of a known model. It applies to past calls that told their tokens.`}
         </span>
       </p>
-      {obstacle === undefined && <Command name="the command" words={priceCommand(model.name)} />}
+      {obstacle === undefined && (
+        <Command name="the command" words={priceCommand(model.name, model.neededRates)} />
+      )}
     </div>
   );
 }
@@ -53,8 +92,8 @@ function unpricedCallsOf({ spend }: CallUsage): number {
 }
 
 /** A stored name must not pass for a flag. */
-function priceCommand(model: string): string[] {
-  const flags = ["--input", "N", "--output", "N", "--url", serverUrl];
+function priceCommand(model: string, neededRates: readonly string[]): string[] {
+  const flags = [...rateFlags(neededRates), "--url", serverUrl];
   const rest = model.startsWith("-") ? [...flags, "--", model] : [model, ...flags];
   return ["converge-ledger", "prices", "set", ...rest];
 }

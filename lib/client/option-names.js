@@ -101,6 +101,14 @@ const price = {
     output: true,
     cached: true,
     cacheWrite: true,
+    cacheWrite1h: true,
+    audioInput: true,
+    audioOutput: true,
+    imageInput: true,
+    imageOutput: true,
+    videoOutput: true,
+    webSearch: true,
+    like: true,
     from: true,
     model: false,
 };
@@ -212,6 +220,8 @@ export const clientOptionTable = {
         list: [{ ...call, model: true }],
         set: [null, price, call],
         remove: [null, { ...call, from: true }],
+        load: [null, call],
+        unload: [call],
     },
     access: {
         issue: [null, null, { ...call, expiresInSeconds: true, limits: true }],

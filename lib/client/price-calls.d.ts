@@ -1,29 +1,38 @@
 import type { Client } from "@connectrpc/connect";
+import { type FurtherRates } from "../core/price-rates.js";
 import type * as wire from "../gen/converge/ledger/v1/prices_pb.js";
 import { type Readable } from "./conversations.js";
 import type { SendCall } from "./integrity-calls.js";
 import type { CallOptions } from "./ledger-client.js";
+/** A price with `like` lacks the rates while that model has none. */
 export type Price = Readable<wire.Price>;
 export type PriceList = Readable<wire.ListPricesResponse>;
-/** US dollars for a million tokens. */
-export interface NewPrice {
+export type LoadedPriceList = Readable<wire.LoadedPriceList>;
+export type PriceListLoad = Readable<wire.LoadPriceListResponse>;
+/** US dollars for a million tokens, and `webSearch` for a thousand searches. A kind of token without a rate has that of input or output. */
+export interface NewPrice extends FurtherRates {
     readonly input: number;
     readonly output: number;
-    /** Of input that is read from the cache, and written to it. By default `input`. */
-    readonly cached?: number | undefined;
-    readonly cacheWrite?: number | undefined;
     /** The first day, in UTC, such as `2026-03-01`. By default all time. */
     readonly from?: string | undefined;
 }
+/** The price of a deployment or an alias, which follows that of the model `like`. */
+export interface LikePrice extends Pick<NewPrice, "from"> {
+    readonly like: string;
+}
 /** All need the scope `operate`, except the look-up of one model. */
 export interface PriceCalls {
-    /** Lists the operator's own prices. With `model`: those of that model, and its price in the built-in list. */
+    /** Lists the operator's own prices. With `model`: those of that model, and its price in the price list. */
     list(options?: CallOptions & {
         readonly model?: string | undefined;
     }): Promise<PriceList>;
-    /** Replaces the model's price that begins on the same day. */
-    set(model: string, price: NewPrice, options?: CallOptions): Promise<Price>;
+    /** Replaces the model's price that begins on the same day. `MODEL@TIER` names one tier. */
+    set(model: string, price: NewPrice | LikePrice, options?: CallOptions): Promise<Price>;
     /** Removes all own prices of a model, or the one that begins on the day `from`. Returns them. */
     remove(model: string, options?: CallOptions & Pick<NewPrice, "from">): Promise<Price[]>;
+    /** Takes the contents of a data file of genai-prices. */
+    load(data: Uint8Array | string, options?: CallOptions): Promise<PriceListLoad>;
+    /** Returns to the built-in list. Returns the list that was loaded, if any. */
+    unload(options?: CallOptions): Promise<LoadedPriceList | undefined>;
 }
 export declare function priceCalls(service: Client<typeof wire.PriceService>, callWithRetries: SendCall): PriceCalls;

@@ -19,8 +19,8 @@ export function partialSumNotice(field, cause) {
 export function isPartialSumNotice(notice, field) {
     return notice.startsWith(partialSumNotice(field, ""));
 }
-export function unpricedProviderNotice(model, provider) {
-    return `${shortModelName(model)} has no price at the provider ${provider}; ${priceRemedy(`${provider}/${model}`)}`;
+export function unpricedProviderNotice(model, provider, neededRates = []) {
+    return `${shortModelName(model)} has no price at the provider ${provider}; ${priceRemedy(`${provider}/${model}`, neededRates)}`;
 }
 export function isUnpricedProviderNotice(notice, model) {
     return notice.startsWith(`${shortModelName(model)} has no price at the provider `);

@@ -71,6 +71,7 @@ converge-ledger append demo facts "hello" --idempotency-key "$(printf '%0129d' 0
 | ListSenders | see [the sample of senders](../guide/senders.md#the-sample) |
 | Search | see [Limits of search](search.md#limits) |
 | [own prices](../guide/costs.md) | ${count(limits.ownPricesMax)} in a ledger; a model's name of ${limits.pricedModelLengthMax} characters |
+| [a loaded price list](../guide/costs.md#renew-the-price-list) | ${size(limits.priceListBytesMax)} and ${count(limits.priceListModelsMax)} models; a sum names ${limits.unratedTiersMax} tiers without a rate |
 | [consumers](../guide/consumers.md) | ${count(limits.consumersMax)} in a ledger, and ${limits.consumersPerScopeMax} for one scope; a cursor of ${size(limits.consumerCursorBytesMax)} |
 | an [OpenTelemetry request](opentelemetry.md#answers) | ${limits.otlpRequestMibDefault} MiB by default, ${count(limits.otlpRecordsMax)} spans or log records, and ${count(limits.otlpValuesMax)} values |
 | an [MCP message](mcp.md#limitations) | ${size(limits.mcpMessageBytesMax)}, and ${count(limits.mcpValuesMax)} JSON values; an answer stays below ${size(limits.mcpAnswerBytesMax)} |
@@ -85,6 +86,7 @@ The error for an oversized message names the limit of its contents:
 | Append | ${size(limits.appendRequestBytesMax)} | PAYLOAD_TOO_LARGE | ${size(limits.payloadBytesMax)} of payload |
 | AppendBatch | ${size(limits.requestBytesMax)} | BATCH_TOO_LARGE | ${size(limits.batchBytesMax)} of entries |
 | Load | ${size(limits.loadRequestBytesMax)} | SNAPSHOT_TOO_LARGE | ${size(limits.answerBytesMax)} of snapshot |
+| LoadPriceList | ${size(limits.requestBytesMax)} | MESSAGE_TOO_LARGE | ${size(limits.priceListBytesMax)} of data |
 | requests without payload | ${size(limits.smallRequestBytesMax)} | MESSAGE_TOO_LARGE | ${size(limits.smallRequestBytesMax)} |
 
 Many clients read the answer only after they have sent the whole request. So the server discards the rest of an oversized request before it answers. It does that for up to ${time(limits.refusedRequestMsMax)}, or until the upload pauses for ${time(limits.refusedRequestSilenceMs)}.

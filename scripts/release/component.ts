@@ -9,7 +9,7 @@ export interface Component {
   readonly license: string;
   /** Licence texts and notices, verbatim. */
   readonly texts: readonly string[];
-  /** Set for npm packages. */
+  /** Set for packages of a registry. */
   readonly purl?: string;
 }
 

@@ -1,3 +1,5 @@
+import { readFileSync } from "node:fs";
+import { builtInVersion } from "../../src/readers/prices/list/built-in-version.ts";
 import { bundle } from "../steps/bundle.ts";
 import { projectRoot } from "../steps/project.ts";
 import { readStamp } from "../steps/stamp.ts";
@@ -15,9 +17,25 @@ export interface Contents {
 /** The WebAssembly modules among the sources have AssemblyScript's runtime compiled into them. */
 const assemblyScript = `${projectRoot}/node_modules/assemblyscript/package.json`;
 
+const priceListFolder = "src/readers/prices/list";
+
 /** Returns the packages in a bundle of the program, given its input files. */
 export function bundleContents(inputs: readonly string[]): Contents {
-  return { packages: packagesOf([...inputs, assemblyScript]) };
+  const hasPriceList = inputs.some((file) =>
+    file.replaceAll("\\", "/").endsWith(`${priceListFolder}/built-in.txt`),
+  );
+  return { packages: [...packagesOf([...inputs, assemblyScript]), ...(hasPriceList ? [priceList()] : [])] };
+}
+
+/** The data of the built-in price list. */
+function priceList(): Component {
+  return {
+    name: "genai-prices",
+    version: builtInVersion,
+    license: "MIT",
+    texts: [readFileSync(`${projectRoot}/${priceListFolder}/LICENSE.txt`, "utf8")],
+    purl: `pkg:pypi/genai-prices@${builtInVersion}`,
+  };
 }
 
 let ofExecutable: Promise<Required<Contents>> | undefined;

@@ -5,7 +5,7 @@
  */
 
 import type { ConversationCounts, ConversationSummary } from "../client/conversations.ts";
-import { moneyText, spendNote } from "../core/money.ts";
+import { missingRatesOf, moneyText, spendNote } from "../core/money.ts";
 import { roughDuration } from "../core/time-text.ts";
 import { escapeText, row, secondText, table, textOrDash } from "./text.ts";
 
@@ -78,6 +78,7 @@ function costNoteOf(summaries: readonly ConversationSummary[]): string {
     estimatedCalls: sum("estimatedCalls"),
     unpricedCalls: sum("unpricedCalls"),
     listDate: spends.map(({ listDate }) => listDate).find(Boolean) ?? "",
+    missingRates: missingRatesOf(spends),
   });
 }
 

@@ -133,6 +133,14 @@ const price = {
   output: true,
   cached: true,
   cacheWrite: true,
+  cacheWrite1h: true,
+  audioInput: true,
+  audioOutput: true,
+  imageInput: true,
+  imageOutput: true,
+  videoOutput: true,
+  webSearch: true,
+  like: true,
   from: true,
   model: false,
 } as const;
@@ -246,6 +254,8 @@ export const clientOptionTable: OptionTable<LedgerClient> = {
     list: [{ ...call, model: true }],
     set: [null, price, call],
     remove: [null, { ...call, from: true }],
+    load: [null, call],
+    unload: [call],
   },
   access: {
     issue: [null, null, { ...call, expiresInSeconds: true, limits: true }],

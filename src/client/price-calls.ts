@@ -1,43 +1,61 @@
 import type { Client } from "@connectrpc/connect";
+import { furtherRates, type FurtherRates } from "../core/price-rates.ts";
 import type * as wire from "../gen/converge/ledger/v1/prices_pb.ts";
 import { readable, type Readable } from "./conversations.ts";
 import { explainUnimplemented } from "./failure.ts";
 import type { SendCall } from "./integrity-calls.ts";
 import type { CallOptions } from "./ledger-client.ts";
 
+/** A price with `like` lacks the rates while that model has none. */
 export type Price = Readable<wire.Price>;
 export type PriceList = Readable<wire.ListPricesResponse>;
+export type LoadedPriceList = Readable<wire.LoadedPriceList>;
+export type PriceListLoad = Readable<wire.LoadPriceListResponse>;
 
-/** US dollars for a million tokens. */
-export interface NewPrice {
+/** US dollars for a million tokens, and `webSearch` for a thousand searches. A kind of token without a rate has that of input or output. */
+export interface NewPrice extends FurtherRates {
   readonly input: number;
   readonly output: number;
-  /** Of input that is read from the cache, and written to it. By default `input`. */
-  readonly cached?: number | undefined;
-  readonly cacheWrite?: number | undefined;
   /** The first day, in UTC, such as `2026-03-01`. By default all time. */
   readonly from?: string | undefined;
 }
 
+/** The price of a deployment or an alias, which follows that of the model `like`. */
+export interface LikePrice extends Pick<NewPrice, "from"> {
+  readonly like: string;
+}
+
 /** All need the scope `operate`, except the look-up of one model. */
 export interface PriceCalls {
-  /** Lists the operator's own prices. With `model`: those of that model, and its price in the built-in list. */
+  /** Lists the operator's own prices. With `model`: those of that model, and its price in the price list. */
   list(options?: CallOptions & { readonly model?: string | undefined }): Promise<PriceList>;
-  /** Replaces the model's price that begins on the same day. */
-  set(model: string, price: NewPrice, options?: CallOptions): Promise<Price>;
+  /** Replaces the model's price that begins on the same day. `MODEL@TIER` names one tier. */
+  set(model: string, price: NewPrice | LikePrice, options?: CallOptions): Promise<Price>;
   /** Removes all own prices of a model, or the one that begins on the day `from`. Returns them. */
   remove(model: string, options?: CallOptions & Pick<NewPrice, "from">): Promise<Price[]>;
+  /** Takes the contents of a data file of genai-prices. */
+  load(data: Uint8Array | string, options?: CallOptions): Promise<PriceListLoad>;
+  /** Returns to the built-in list. Returns the list that was loaded, if any. */
+  unload(options?: CallOptions): Promise<LoadedPriceList | undefined>;
 }
 
 export function priceCalls(service: Client<typeof wire.PriceService>, callWithRetries: SendCall): PriceCalls {
   const call: SendCall = (signal, send) => callWithRetries(signal, send).catch(explain);
+  const callForList: SendCall = (signal, send) => callWithRetries(signal, send).catch(explainForList);
   return {
     async list({ model = "", signal } = {}) {
       return readable(await call(signal, (how) => service.listPrices({ model }, how)));
     },
-    async set(model, { from = "", ...rates }, { signal } = {}) {
+    async set(model, given, { signal } = {}) {
+      // A price that was returned has the rates of its `like` too.
+      const terms = "like" in given && "model" in given && given.like ? { like: given.like } : given;
+      if (isUnknownToOldServers(terms)) {
+        const { builtInDate } = await call(signal, (how) => service.listPrices({ model }, how));
+        if (builtInDate === "")
+          throw new Error(`the server knows only the rates input, output, cached and cacheWrite: ${update}`);
+      }
       const { price } = await call(signal, (how) =>
-        service.setPrice({ price: { ...rates, model, from } }, how),
+        service.setPrice({ price: { ...terms, model, from: given.from ?? "" } }, how),
       );
       if (price === undefined) throw new Error("the answer does not describe a price");
       return readable(price);
@@ -46,9 +64,29 @@ export function priceCalls(service: Client<typeof wire.PriceService>, callWithRe
       const { removed } = await call(signal, (how) => service.removePrices({ model, from }, how));
       return readable(removed);
     },
+    async load(file, { signal } = {}) {
+      const data = typeof file === "string" ? new TextEncoder().encode(file) : file;
+      return readable(await callForList(signal, (how) => service.loadPriceList({ data }, how)));
+    },
+    async unload({ signal } = {}) {
+      const { removed } = await callForList(signal, (how) => service.unloadPriceList({}, how));
+      return removed && readable(removed);
+    },
   };
 }
 
+/** Servers up to version 0.5.0 would drop these fields silently. */
+function isUnknownToOldServers(
+  terms: FurtherRates & { readonly like?: string | undefined; readonly from?: string | undefined },
+): boolean {
+  const isNew = (field: keyof FurtherRates): boolean => field !== "cached" && field !== "cacheWrite";
+  return (
+    terms.like !== undefined || furtherRates.some(({ field }) => isNew(field) && terms[field] !== undefined)
+  );
+}
+
+const update = "it is of version 0.5.0 or older; update it";
+const explainForList = explainUnimplemented(`the server cannot load a price list: ${update}`);
 const explain = explainUnimplemented(
   "the server keeps no prices: it is of version 0.4.0 or older, or no ledger; update it, or check the address",
 );

@@ -5,7 +5,7 @@
  */
 
 import { isUnpricedProviderNotice } from "../core/parsed-sentences.ts";
-import { priceRemedy, shortModelName } from "../core/price-hints.ts";
+import { missingPrices, priceRemedy, shortModelName } from "../core/price-hints.ts";
 import type { LedgerClient } from "./ledger-client.ts";
 import type { UsageOptions, UsageReport } from "./usage.ts";
 
@@ -51,7 +51,7 @@ export function isEmptyReport({ totals, tools, models }: UsageReport): boolean {
   return totals.conversations + tools.length + models.length === 0;
 }
 
-/** Names the models whose calls have no price, each with its remedy. It leaves out those that a notice of the report explains. */
+/** Names the models whose calls lack a price or a rate, each with its remedy. It leaves out those that a notice of the report explains. */
 export function priceHints({ models, notices }: UsageReport): string[] {
   // A failed call has no tokens, whatever the price of its model.
   const lacking = models
@@ -63,8 +63,13 @@ export function priceHints({ models, notices }: UsageReport): string[] {
   );
   const hints = unpriced
     .slice(0, hintsMax)
-    .map(({ name }) => `${shortModelName(name)} has no price; ${priceRemedy(name)}`);
+    .map(
+      ({ name, neededRates }) => `${shortModelName(name)} has no price; ${priceRemedy(name, neededRates)}`,
+    );
   if (unpriced.length > hintsMax) hints.push(`further models without a price: ${unpriced.length - hintsMax}`);
+  if (unpriced.length > 0)
+    hints.push("for a deployment or an alias of a known model, give --like MODEL in place of the rates");
+  hints.push(...rateHints(models));
   if (lacking.length > unpriced.length)
     hints.push(
       'a call without its model or tokens has no price; "converge-ledger senders" tells how to send them',
@@ -72,4 +77,18 @@ export function priceHints({ models, notices }: UsageReport): string[] {
   if (models.some(({ spend, failures }) => failures > 0 && (spend?.unpricedCalls ?? 0) > 0))
     hints.push("a failed call usually reports no tokens, and then has no price");
   return hints;
+}
+
+function rateHints(models: UsageReport["models"]): string[] {
+  const hints = models
+    .toSorted((a, b) => (b.spend?.estimated ?? 0) - (a.spend?.estimated ?? 0))
+    .flatMap(({ name: model, spend, neededRates }) =>
+      missingPrices(model, spend?.missingRates ?? []).map(
+        ({ name, lack }) =>
+          `${shortModelName(model)} has no rate for ${lack}; ${priceRemedy(name, neededRates)}`,
+      ),
+    );
+  return hints.length <= hintsMax
+    ? hints
+    : [...hints.slice(0, hintsMax), `further missing rates: ${hints.length - hintsMax}`];
 }

@@ -190,6 +190,11 @@ export const limits = {
   ownPricesMax: 1000,
   /** A model with a longer name has no price. */
   pricedModelLengthMax: 200,
+  /** Of a data file of genai-prices. */
+  priceListBytesMax: 8 * MiB,
+  priceListModelsMax: 20_000,
+  /** The tiers without a rate that one sum of costs names. */
+  unratedTiersMax: 5,
   /** Services with own attribute names. A service counts once for each prefix. */
   namedServicesMax: 256,
   attributeNameBytesMax: 256,

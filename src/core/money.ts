@@ -4,6 +4,8 @@
  * @module
  */
 
+import { rateText } from "./price-rates.ts";
+
 /** The fields of the message `Spend`. */
 export interface SpendFigures {
   readonly total?: number | undefined;
@@ -11,6 +13,7 @@ export interface SpendFigures {
   readonly estimatedCalls: number;
   readonly unpricedCalls: number;
   readonly listDate: string;
+  readonly missingRates?: readonly string[];
 }
 
 const smallestShown = 0.0001;
@@ -31,7 +34,19 @@ export function moneyText(spend: SpendFigures | undefined): string {
 /** Explains the marks of `moneyText`. Empty if every call has a reported cost. */
 export function spendNote(spend: SpendFigures | undefined): string {
   if (spend === undefined) return "";
-  return [estimateNote(spend), unpricedNote(spend)].filter((note) => note !== "").join("; ");
+  return [estimateNote(spend), missingRatesNote(spend.missingRates), unpricedNote(spend)]
+    .filter((note) => note !== "")
+    .join("; ");
+}
+
+/** Takes `Spend.missingRates`. Empty if there are none. */
+export function missingRatesNote(names: readonly string[] = []): string {
+  return names.length === 0 ? "" : `no rate for ${names.map(rateText).join(", ")}`;
+}
+
+/** Returns the `missingRates` of a sum of spends. */
+export function missingRatesOf(spends: readonly SpendFigures[]): string[] {
+  return [...new Set(spends.flatMap(({ missingRates = [] }) => missingRates))];
 }
 
 /** Returns undefined unless the text is a plain decimal number, such as `2.5`. */

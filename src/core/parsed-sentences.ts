@@ -38,8 +38,12 @@ export function isPartialSumNotice(notice: string, field: string): boolean {
 }
 
 /** The model has a price, but not at the provider that has run it. */
-export function unpricedProviderNotice(model: string, provider: string): string {
-  return `${shortModelName(model)} has no price at the provider ${provider}; ${priceRemedy(`${provider}/${model}`)}`;
+export function unpricedProviderNotice(
+  model: string,
+  provider: string,
+  neededRates: readonly string[] = [],
+): string {
+  return `${shortModelName(model)} has no price at the provider ${provider}; ${priceRemedy(`${provider}/${model}`, neededRates)}`;
 }
 
 export function isUnpricedProviderNotice(notice: string, model: string): boolean {

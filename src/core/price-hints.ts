@@ -4,14 +4,44 @@
  * @module
  */
 
+import { flagOf, furtherRates, rateText, tierMark } from "./price-rates.ts";
+
 /** Stored text gets into a command only if no shell reads anything into it. */
-const plainWord = /^\w[\w./:@-]{0,199}$/;
+const plainWord = /^\w[\w./:@+-]{0,199}$/;
 
 export function shortModelName(model: string): string {
   return model.slice(0, 200).toWellFormed();
 }
 
-export function priceRemedy(model: string): string {
-  const command = `converge-ledger prices set ${plainWord.test(model) ? model : "MODEL"} --input N --output N`;
-  return `set one, in dollars per million tokens: ${command}`;
+/** `neededRates` is as in the message `CallUsage`. */
+export function priceRemedy(model: string, neededRates: readonly string[] = []): string {
+  const command = [
+    "converge-ledger prices set",
+    plainWord.test(model) ? model : "MODEL",
+    ...rateFlags(neededRates),
+  ];
+  return `set one, in ${rateUnits(neededRates)}: ${command.join(" ")}`;
+}
+
+export function rateUnits(neededRates: readonly string[]): string {
+  return `dollars per million tokens${neededRates.includes("web_search") ? " or thousand searches" : ""}`;
+}
+
+/** Returns the flags of `prices set`, each followed by `N`. */
+export function rateFlags(neededRates: readonly string[]): string[] {
+  const further = furtherRates.map(({ name }) => name).filter((name) => neededRates.includes(name));
+  return ["input", "output", ...further].flatMap((name) => [flagOf(name), "N"]);
+}
+
+/** Takes `Spend.missingRates`. Returns each price that would supply some of them: the model's own, and one for each tier. */
+export function missingPrices(
+  model: string,
+  missingRates: readonly string[],
+): { name: string; lack: string }[] {
+  const tiers = missingRates.filter((name) => name.startsWith(tierMark));
+  const units = missingRates.filter((name) => !tiers.includes(name));
+  return [
+    ...(units.length === 0 ? [] : [{ name: model, lack: units.map(rateText).join(", ") }]),
+    ...tiers.map((tier) => ({ name: model + tier, lack: rateText(tier) })),
+  ];
 }

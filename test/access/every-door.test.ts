@@ -215,6 +215,9 @@ async function firstAnswer(transport: Transport, method: DescMethod, token: stri
     firstSize: 1n,
     options: { contextId: "c" },
     ...(method.name === "SetPrice" && { price: { model: "m", input: 1, output: 1 } }),
+    ...(method.name === "LoadPriceList" && {
+      data: Buffer.from('[{"id":"p","models":[{"id":"m","match":{"equals":"m"},"prices":{}}]}]'),
+    }),
     ...(method.name === "RemovePrices" && { model: "m" }),
     ...(method.name.endsWith("Consumer") && { name: "c", prefix: "followed/" }),
     ...(method.name.endsWith("Feedback") && { conversationId: "c", thumb: "up" }),

@@ -1,81 +1,77 @@
 import { expect, test } from "bun:test";
-import { calcPrice, waitForUpdate } from "@pydantic/genai-prices";
-import fc from "fast-check";
-import manifest from "../../package.json";
 import { providerOf } from "../../src/readers/formats/providers.ts";
+import { extrasOf, tokensOf } from "../../src/readers/formats/usage.ts";
 import type { Tokens } from "../../src/readers/message.ts";
 import { moneyText, spendNote } from "../../src/core/money.ts";
+import { ModelFinder } from "../../src/readers/prices/list/model-finder.ts";
 import { checkedPrice, ownPricesOf } from "../../src/readers/prices/own-price.ts";
-import { listedTariffs } from "../../src/readers/prices/price-list.ts";
-import { listDate, type PricedStep, Pricer } from "../../src/readers/prices/pricer.ts";
+import { builtInProviders, listedTariffs } from "../../src/readers/prices/price-list.ts";
+import { builtInDate as listDate } from "../../src/readers/prices/list/built-in-version.ts";
+import { type PricedStep, Pricer } from "../../src/readers/prices/pricer.ts";
 import { spendOf } from "../../src/readers/prices/spend-sum.ts";
-import { sized } from "../support/sized.ts";
 
 const pricer = new Pricer(listedTariffs);
 const noonMs = Date.UTC(2026, 9, 1, 12);
-const providers = (await waitForUpdate()) ?? [];
 
 function callOf(model: string, tokens: Tokens = { input: 1000, output: 100 }, timeMs = noonMs): PricedStep {
   return { kind: "model", model, tokens, timeMs, cost: undefined };
 }
 
-test("the list's date is that of the pinned version", () => {
-  expect([manifest.dependencies["@pydantic/genai-prices"], listDate]).toEqual(["0.1.13", "2026-10-15"]);
+/** A call and its cost by Python's genai-prices, as scripts/update-price-list.ts has recorded them. */
+type LibraryCall = [
+  provider: string,
+  model: string,
+  seconds: number,
+  tier: string,
+  usage: Record<string, number>,
+  cost: number,
+];
+
+test("an estimate equals the library's for every model, and for random times, tiers and counts", async () => {
+  const packed = await Bun.file(`${import.meta.dir}/library-costs.json.zst`).bytes();
+  const calls = JSON.parse(Bun.zstdDecompressSync(packed).toString()) as LibraryCall[];
+  const differing = calls.filter(([provider, model, seconds, tier, usage, cost]) => {
+    const counts =
+      tokensOf({ ...usage, reasoning_tokens: usage["output_reasoning_tokens"] }) ?? expect.unreachable();
+    const estimate = pricer.costOf(
+      callOf(model, { ...counts, provider, tier: tier || undefined }, 1000 * seconds),
+    );
+    return !(Math.abs((estimate ?? NaN) - cost) < 1e-10);
+  });
+  expect(differing).toEqual([]);
+  // The others are not billed by tokens, or no name finds them.
+  const finder = new ModelFinder(builtInProviders);
+  const compared = new Set(calls.map(([provider, model]) => finder.find(model.toLowerCase(), provider)));
+  expect(compared.size).toBeGreaterThan(0.97 * builtInProviders.flatMap(({ models }) => models).length);
 });
 
-test("an estimate equals the library's for any model, time and counts", () => {
-  const models = providers
-    .flatMap(({ id: provider, models }) =>
-      models.map(({ id, prices }) => ({ provider, id, rates: JSON.stringify(prices) })),
-    )
-    .filter(({ rates }) => rates.includes("_mtok"));
-  const intricate = models.filter(({ rates }) => /tiers|constraint|audio|reasoning|requests|1h/.test(rates));
-  const model = fc.oneof(fc.constantFrom(...models), fc.constantFrom(...intricate));
-  const count = fc.oneof(fc.constant(0), fc.nat(1000), fc.nat(200_000));
-  const halfHourMs = 1_800_000;
-  const time = fc.nat(40_000).map((halfHours) => Date.UTC(2025, 0) + halfHours * halfHourMs);
-  const counts = fc.record({
-    plain: count,
-    read: count,
-    written: count,
-    hour: count,
-    heard: count,
-    heardAgain: count,
-    said: count,
-    thought: count,
-    spoken: count,
-    searches: fc.nat(3),
-  });
-  const property = fc.property(model, time, counts, ({ provider, id }, timeMs, parts) => {
-    const cached = parts.read + parts.heardAgain;
-    const cacheWritten = parts.written + parts.hour;
-    const input = parts.plain + parts.heard + cached + cacheWritten;
-    const output = parts.said + parts.thought + parts.spoken;
-    const extras = {
-      writtenForAnHour: parts.hour,
-      audioInput: parts.heard + parts.heardAgain,
-      audioCached: parts.heardAgain,
-      audioOutput: parts.spoken,
-      webSearches: parts.searches,
-    };
-    const usage = {
-      input_tokens: input,
-      output_tokens: output,
-      cache_read_tokens: cached,
-      cache_write_tokens: cacheWritten,
-      cache_write_1h_tokens: parts.hour,
-      input_audio_tokens: extras.audioInput,
-      cache_audio_read_tokens: parts.heardAgain,
-      output_audio_tokens: parts.spoken,
-      output_reasoning_tokens: parts.thought,
-      web_searches: parts.searches,
-    };
-    const expected = calcPrice(usage, id, { providerId: provider, timestamp: new Date(timeMs) });
-    fc.pre(expected !== null && input + output > 0);
-    const tokens = { input, output, cached, cacheWritten, reasoning: parts.thought, extras, provider };
-    expect(pricer.costOf(callOf(id, tokens, timeMs))).toBeCloseTo(expected.total_price, 10);
-  });
-  fc.assert(property, { numRuns: sized(1000, 30_000) });
+test.each([
+  ["gpt-5.4", { tier: "flex" }, []],
+  ["gpt-5.4", { tier: "scale" }, ["@scale"]],
+  ["gpt-5.4", { tier: "flex", provider: "azure" }, ["@flex"]],
+  ["claude-opus-4-8", { tier: "fast" }, []],
+  ["claude-opus-4-8", { tier: "priority+fast" }, ["@priority+fast"]],
+  ["gpt-4", { cached: 5 }, ["cached"]],
+  ["gpt-4o", { extras: extrasOf({ imageInput: 5 }) }, []],
+  ["gpt-4o", { extras: extrasOf({ imageOutput: 5, audioInput: 5 }) }, ["audio_input", "image_output"]],
+  ["gpt-image-1", { extras: extrasOf({ imageOutput: 5 }) }, []],
+])("%s with %j lacks the rates %j", (model, facts, missingRates) => {
+  const call = callOf(model, { input: 1000, output: 100, ...facts }, Date.UTC(2026, 11, 1));
+  expect(spendOf(pricer, [call])).toMatchObject({ estimatedCalls: 1, missingRates });
+});
+
+test("a tier is named before the day from which the list has its rates", () => {
+  const spend = spendOf(pricer, [callOf("gpt-5.4", { input: 1000, output: 0, tier: "flex" })]);
+  expect([spend.total, spendNote(spend)]).toEqual([
+    0.0025,
+    `estimated with the price list of ${listDate}; no rate for the tier flex`,
+  ]);
+});
+
+test("a sum names the same few tiers in any order of its calls", () => {
+  const calls = "a b c d e f g h".split(" ").map((tier) => callOf("gpt-4o", { input: 1, output: 1, tier }));
+  for (const steps of [calls, calls.toReversed()])
+    expect(spendOf(pricer, steps).missingRates).toEqual(["@a", "@b", "@c", "@d", "@e"]);
 });
 
 test("a tier begins above its number of tokens", () => {
@@ -109,10 +105,9 @@ test.each([
   [`bedrock/${onBedrock}`, "", onBedrock, "aws"],
   ["claude-sonnet-4-5-20250929", "aws.bedrock", onBedrock, "aws"],
 ])("%s from %p has the price of %s at %s", (model, name, listedModel, providerId) => {
-  const options = { providerId, timestamp: new Date(noonMs) };
-  const expected = calcPrice({ input_tokens: 1000, output_tokens: 100 }, listedModel, options);
+  const expected = pricer.costOf(callOf(listedModel, { input: 1000, output: 100, provider: providerId }));
   const tokens = { input: 1000, output: 100, provider: providerOf({ name, model }) };
-  expect(pricer.costOf(callOf(model, tokens))).toBeCloseTo(expected?.total_price ?? NaN, 12);
+  expect(pricer.costOf(callOf(model, tokens))).toBeCloseTo(expected ?? NaN, 12);
 });
 
 test.each([

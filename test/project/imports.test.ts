@@ -38,7 +38,6 @@ const packageUsers: Readonly<Record<string, string>> = {
   "@connectrpc/connect-web": "client",
   "@langchain": "adapters",
   "@modelcontextprotocol": "api/mcp",
-  "@pydantic/genai-prices": "readers/prices",
   "@zip.js/zip.js/lib/zip-core-custom.js": "{api/rpc,cli}",
   aws4fetch: "record/backup",
   bun: "record/store",

@@ -43,7 +43,7 @@ from ._client.ledger import Ledger
 from ._client.named_causes import Causes, EntryLike
 from ._client.new_entry import NewEntry
 from ._client.notice import Notice
-from ._client.prices import Price, PriceList
+from ._client.prices import LoadedPriceList, Price, PriceList, PriceListLoad
 from ._client.prove_chain import ChainEvidence
 from ._client.rows_behind import RowsBehind
 from ._client.search import FoundEntry, SearchHit, SearchResult
@@ -95,6 +95,7 @@ __all__ = [
     "Ledger",
     "LedgerError",
     "LinkedEntry",
+    "LoadedPriceList",
     "MessagePlace",
     "NewEntry",
     "Notice",
@@ -104,6 +105,7 @@ __all__ = [
     "PlannedPart",
     "Price",
     "PriceList",
+    "PriceListLoad",
     "Receipt",
     "Remnant",
     "RowsBehind",

@@ -1,5 +1,6 @@
 """Sets the operator's own prices."""
 
+import json
 import math
 from datetime import date
 
@@ -30,3 +31,22 @@ def test_the_built_in_price_of_a_model(ledger: Ledger) -> None:
 def test_a_wrong_rate_is_refused(ledger: Ledger, rate: float) -> None:
     with pytest.raises(ValueError, match="output is"):
         ledger.set_price("support-7b", input=1, output=rate)
+
+
+def test_a_deployment_follows_a_loaded_list(ledger: Ledger, prefix: str) -> None:
+    model = {"id": "m-1", "match": {"equals": "m-1"}, "prices": {"input_mtok": 3, "output_image_mtok": 9}}
+    load = ledger.load_price_list(json.dumps([{"id": "acme", "models": [model]}]))
+    assert (load.added_models, ledger.prices().loaded) == (1, load.loaded)
+    price = ledger.set_price(prefix + "prod", like="acme/m-1")
+    assert (price.like, price.input, price.image_output) == ("acme/m-1", 3, 9)
+    ledger.remove_prices(prefix + "prod")
+    assert [ledger.unload_price_list(), ledger.unload_price_list()] == [load.loaded, None]
+
+
+def test_a_missing_rate_is_named(ledger: Ledger, prefix: str) -> None:
+    model = prefix + "support-7b"
+    usage = {"input_tokens": 10, "cache_read_input_tokens": 90, "output_tokens": 5}
+    ledger.append(prefix + "chat", "message", {"role": "assistant", "content": "Hi", "model": model, "usage": usage})
+    assert ledger.set_price(model, input=2, output=4, cache_write_1h=6).cache_write_1h == 6
+    (usage_of_model,) = ledger.usage(prefix).models
+    assert usage_of_model.needed_rates == usage_of_model.spend.missing_rates == ("cached",)

@@ -4,8 +4,10 @@
  * @module
  */
 
+import { missingRatesNote } from "../../core/money.ts";
 import { partialSumNotice } from "../../core/parsed-sentences.ts";
-import { isCall, listDate, type Pricer, reportedCostOf } from "../../readers/prices/pricer.ts";
+import { MissingRates } from "../../readers/prices/missing-rates.ts";
+import { isCall, type Pricer, reportedCostOf } from "../../readers/prices/pricer.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 
 interface Caveat {
@@ -13,21 +15,44 @@ interface Caveat {
   readonly appliesTo: (step: StepRow) => boolean;
 }
 
+/** Senders choose the names of tiers. */
+const noticesMax = 32;
+
 export class SumCaveats {
   readonly notices: string[] = [];
   /** Those that no step has raised yet. */
   #open: readonly Caveat[];
+  /** Set if a field has estimates. */
+  readonly #pricer: Pricer | undefined;
+  readonly #listDates = new Set<string | undefined>();
+  readonly #missing = new MissingRates();
 
   /** `measured` are the fields of percentiles. */
   constructor(summed: readonly string[], measured: readonly string[], pricer: Pricer) {
-    const hasEstimates = [...summed, ...measured].includes("step.spend");
-    this.#open = [...new Set(summed)]
-      .flatMap((field) => lackOf(field, pricer))
-      .concat(hasEstimates ? estimateCaveats(pricer) : []);
+    this.#pricer = [...summed, ...measured].includes("step.spend") ? pricer : undefined;
+    this.#open = [...new Set(summed)].flatMap((field) => lackOf(field, pricer));
   }
 
   check(step: StepRow): void {
     for (const caveat of this.#open) if (caveat.appliesTo(step)) this.#raise(caveat);
+    if (this.#pricer !== undefined) this.#checkEstimate(step, this.#pricer);
+  }
+
+  #checkEstimate(step: StepRow, pricer: Pricer): void {
+    if (step.tokens === undefined || reportedCostOf(step) !== undefined) return;
+    const tariff = pricer.tariffOf(step);
+    if (tariff === undefined) return;
+    const { listDate } = tariff;
+    if (!this.#listDates.has(listDate)) {
+      this.#listDates.add(listDate);
+      const prices = listDate === undefined ? "your own prices" : `the price list of ${listDate}`;
+      this.notices.push(`step.spend includes estimates from tokens, with ${prices}`);
+    }
+    if (!this.#missing.add(tariff, step.tokens)) return;
+    for (const name of this.#missing.names) {
+      const notice = `step.spend includes estimates with ${missingRatesNote([name])}: "converge-ledger usage" names the models`;
+      if (!this.notices.includes(notice) && this.notices.length < noticesMax) this.notices.push(notice);
+    }
   }
 
   #raise(caveat: Caveat): void {
@@ -75,14 +100,4 @@ function lacksTokens({ kind, status, tokens }: StepRow): boolean {
 function lacksDuration({ kind, status, durationMs }: StepRow): boolean {
   const hasRun = kind !== "user" && kind !== "run" && (status === "ok" || status === "error");
   return hasRun && durationMs === undefined;
-}
-
-function estimateCaveats(pricer: Pricer): Caveat[] {
-  return [false, true].map((isOwn) => ({
-    text: `step.spend includes estimates from tokens, with ${isOwn ? "your own prices" : `the price list of ${listDate}`}`,
-    appliesTo: (step) =>
-      step.tokens !== undefined &&
-      reportedCostOf(step) === undefined &&
-      pricer.tariffOf(step)?.isOwn === isOwn,
-  }));
 }

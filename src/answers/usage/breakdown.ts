@@ -74,7 +74,10 @@ export class Breakdown {
     const models = await this.#models.toMessages(slot);
     const totals = this.#days.totalsByModel();
     return {
-      models: models.map((model) => ({ ...model, ...totals.get(model.name)?.fields() })),
+      models: models.map((model) => {
+        const total = totals.get(model.name);
+        return { ...model, ...total?.fields(), neededRates: total?.neededRates ?? [] };
+      }),
       days: await this.#days.toMessages(slot),
       failures: this.#failures.toMessages(),
       tools: await this.#tools.toMessages(slot),

@@ -25,6 +25,10 @@ export class Consumption {
     return this.#spend.total || -1 / (1 + Math.max(0, this.#input + this.#output));
   }
 
+  get neededRates(): string[] {
+    return this.#spend.neededRates;
+  }
+
   add(step: StepRow): void {
     this.#spend.add(step);
     if (step.tokens === undefined) return;

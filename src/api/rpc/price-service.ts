@@ -17,5 +17,13 @@ export function createPriceService(prices: Prices): ServiceImpl<typeof PriceServ
     async removePrices(removal, context) {
       return { removed: await prices.remove(passOf(context), removal) };
     },
+
+    async loadPriceList({ data }, context) {
+      return await prices.loadList(passOf(context), data);
+    },
+
+    async unloadPriceList(_, context) {
+      return { removed: await prices.unloadList(passOf(context)) };
+    },
   };
 }

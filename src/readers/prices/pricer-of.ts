@@ -1,15 +1,23 @@
-import { ownPricesOf, ownTariffOf, type RecordedPrices } from "./own-price.ts";
-import { Pricer, type TariffFinder } from "./pricer.ts";
+import type { RecordedPrices } from "./own-price.ts";
+import type { PriceBook } from "./price-book.ts";
+import { Pricer } from "./pricer.ts";
 
-let last: Pricer | undefined;
+let last: { readonly own: RecordedPrices; readonly book: PriceBook; readonly pricer: Pricer } | undefined;
 
-/** Returns the pricer of the operator's prices and the built-in list. It is the same as last time for equal prices. */
+/** Returns the pricer of the operator's prices and the lists. It is the same as last time for equal prices. */
 export async function pricerOf(own: RecordedPrices): Promise<Pricer> {
-  const { listedTariffs, makerOf } = await import("./price-list.ts");
-  const find: TariffFinder = (model, provider) => [
-    ...ownPricesOf(own.byModel, model, provider ?? makerOf(model)).map(ownTariffOf),
-    ...listedTariffs(model, provider),
-  ];
-  if (last === undefined || !Bun.deepEquals(last.own, own)) last = new Pricer(find, own.version, own);
+  return (await opened(own)).pricer;
+}
+
+export async function priceBookOf(own: RecordedPrices): Promise<PriceBook> {
+  return (await opened(own)).book;
+}
+
+async function opened(own: RecordedPrices): Promise<NonNullable<typeof last>> {
+  const { PriceBook } = await import("./price-book.ts");
+  if (last !== undefined && Bun.deepEquals(last.own, own)) return last;
+  const book = new PriceBook(own);
+  const pricer = new Pricer((model, provider, tier) => book.tariffs(model, provider, tier), own.version, own);
+  last = { own, book, pricer };
   return last;
 }

@@ -6,16 +6,17 @@
 
 import { limits } from "../../core/limits.ts";
 import type { StepRow } from "../rows/step-rows.ts";
-import { appliesAt, costAt, type Tariff } from "./tariff.ts";
+import { costAt, type Tariff, tariffAt } from "./tariff.ts";
 import type { RecordedPrices } from "./own-price.ts";
-
-/** The day on which the pinned version of `@pydantic/genai-prices` was published. */
-export const listDate = "2026-10-15";
 
 export type PricedStep = Pick<StepRow, "kind" | "model" | "tokens" | "cost" | "isCostInTotal" | "timeMs">;
 
 /** Takes a model's name in lower case. The first tariff that applies at a time is the one in force. */
-export type TariffFinder = (model: string, provider: string | undefined) => readonly Tariff[];
+export type TariffFinder = (
+  model: string,
+  provider: string | undefined,
+  tier: string | undefined,
+) => readonly Tariff[];
 
 export interface PriceSource {
   /** Returns the same object while the prices stay the same. */
@@ -25,12 +26,12 @@ export interface PriceSource {
 const keptModelsMax = 4096;
 
 export class Pricer {
-  /** Changes with each change of an own price, and is equal on all servers of a ledger. */
+  /** Changes with each change of an own price or the list, and is equal on all servers of a ledger. */
   readonly version: number;
   /** The prices from which another thread makes an equal pricer; undefined if this one estimates nothing. */
   readonly own: RecordedPrices | undefined;
   readonly #find: TariffFinder;
-  /** By provider, then by model. */
+  /** By provider and tier, then by model. */
   readonly #kept = new Map<string | undefined, Map<string, readonly Tariff[]>>();
   #keptCount = 0;
 
@@ -51,23 +52,32 @@ export class Pricer {
   tariffOf({ model, tokens, timeMs }: Pick<PricedStep, "model" | "tokens" | "timeMs">): Tariff | undefined {
     if (model === undefined || model.length > limits.pricedModelLengthMax) return undefined;
     const provider = tokens?.provider;
-    const tariffs = this.#kept.get(provider)?.get(model) ?? this.#lookUp(model, provider);
-    for (const tariff of tariffs) if (appliesAt(tariff, timeMs)) return tariff;
-    return undefined;
+    const tier = tokens?.tier;
+    const tariffs =
+      this.#kept.get(termsOf(provider, tier))?.get(model) ?? this.#lookUp(model, provider, tier);
+    return tariffAt(tariffs, timeMs);
   }
 
-  #lookUp(model: string, provider: string | undefined): readonly Tariff[] {
+  #lookUp(model: string, provider: string | undefined, tier: string | undefined): readonly Tariff[] {
     if (this.#keptCount === keptModelsMax) {
       this.#kept.clear();
       this.#keptCount = 0;
     }
     // A name may be a slice that keeps its whole payload in memory.
-    const copy = JSON.parse(JSON.stringify({ model, provider })) as { model: string; provider?: string };
-    const tariffs = this.#find(copy.model.trim().toLowerCase(), copy.provider);
-    this.#kept.getOrInsert(copy.provider, new Map()).set(copy.model, tariffs);
+    const copy = JSON.parse(JSON.stringify({ model, provider, tier })) as {
+      model: string;
+      provider?: string;
+      tier?: string;
+    };
+    const tariffs = this.#find(copy.model.trim().toLowerCase(), copy.provider, copy.tier);
+    this.#kept.getOrInsert(termsOf(copy.provider, copy.tier), new Map()).set(copy.model, tariffs);
     this.#keptCount += 1;
     return tariffs;
   }
+}
+
+function termsOf(provider: string | undefined, tier: string | undefined): string | undefined {
+  return tier === undefined ? provider : `${provider ?? ""} ${tier}`;
 }
 
 /** A call whose cost is a part of another step's adds nothing to it. */

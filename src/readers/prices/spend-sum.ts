@@ -1,7 +1,9 @@
 import { create } from "@bufbuild/protobuf";
 import { type Spend, SpendSchema } from "../../gen/converge/ledger/v1/prices_pb.ts";
-import { isCall, listDate, type PricedStep, type Pricer, reportedCostOf, roundedCost } from "./pricer.ts";
+import { MissingRates } from "./missing-rates.ts";
+import { isCall, type PricedStep, type Pricer, reportedCostOf, roundedCost } from "./pricer.ts";
 import { costAt } from "./tariff.ts";
+import { kindsOf, rateNamesOf } from "./token-kinds.ts";
 
 /** Adds up the costs of steps, and counts the calls that are estimated or have no price. */
 export class SpendSum {
@@ -12,7 +14,10 @@ export class SpendSum {
   #estimatedCalls = 0;
   #unpricedCalls = 0;
   #callsInTotals = 0;
-  #usesList = false;
+  /** Of the newest list that an estimate comes from. */
+  #listDate = "";
+  #neededKinds = 0;
+  readonly #missing = new MissingRates();
 
   constructor(pricer: Pricer) {
     this.#pricer = pricer;
@@ -22,6 +27,11 @@ export class SpendSum {
   get total(): number | undefined {
     const hasPrice = this.#calls > this.#unpricedCalls + this.#callsInTotals;
     return hasPrice ? this.#reported + this.#estimated : undefined;
+  }
+
+  /** As `CallUsage.neededRates`. */
+  get neededRates(): string[] {
+    return rateNamesOf(this.#neededKinds);
   }
 
   /** Takes any step, and ignores those that are no calls. */
@@ -41,7 +51,9 @@ export class SpendSum {
     this.#estimatedCalls += other.#estimatedCalls;
     this.#unpricedCalls += other.#unpricedCalls;
     this.#callsInTotals += other.#callsInTotals;
-    this.#usesList ||= other.#usesList;
+    this.#neededKinds |= other.#neededKinds;
+    this.#missing.merge(other.#missing);
+    this.#useList(other.#listDate);
   }
 
   toSpend(): Spend {
@@ -52,20 +64,28 @@ export class SpendSum {
       calls: this.#calls,
       estimatedCalls: this.#estimatedCalls,
       unpricedCalls: this.#unpricedCalls,
-      listDate: this.#usesList ? listDate : "",
+      listDate: this.#listDate,
+      missingRates: this.#missing.names,
     });
   }
 
   #addEstimate(step: PricedStep): void {
     const tariff = this.#pricer.tariffOf(step);
-    const cost = tariff && step.tokens && costAt(tariff, step.tokens);
-    if (tariff === undefined || cost === undefined) {
+    const { tokens } = step;
+    const cost = tariff && tokens && costAt(tariff, tokens);
+    if (tokens !== undefined) this.#neededKinds |= kindsOf(tokens);
+    if (tariff === undefined || tokens === undefined || cost === undefined) {
       this.#unpricedCalls += 1;
       return;
     }
     this.#estimated += cost;
     this.#estimatedCalls += 1;
-    this.#usesList ||= !tariff.isOwn;
+    this.#missing.add(tariff, tokens);
+    this.#useList(tariff.listDate ?? "");
+  }
+
+  #useList(date: string): void {
+    if (date !== this.#listDate && date > this.#listDate) this.#listDate = date;
   }
 }
 

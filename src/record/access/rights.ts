@@ -127,6 +127,8 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     ListPrices: { first: "caller", of: ({ model }) => (model ? "caller" : onAll("operate")) },
     SetPrice: operate,
     RemovePrices: operate,
+    LoadPriceList: operate,
+    UnloadPriceList: operate,
   },
   "converge.ledger.v1.ErasureService": {
     Erase: on("erase"),
@@ -166,6 +168,7 @@ const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   [/^\/(?:v1\/contexts(?:$|\/)|tlog\/)/, anyCaller],
   // `readers/prices/prices.ts` asks for the scopes of PriceService.
   [/^\/v1\/prices$/, anyCaller],
+  [/^\/v1\/price-list$/, operate],
   // As the methods of ConsumerService.
   [/^\/v1\/consumers(?:$|\/)/, anyCaller],
   [/^\/v1\/(?:openapi\.json|session)$/, anyCaller],

@@ -35,3 +35,14 @@ test.each([true, false])("all nodes estimate alike, also with one dead; own pric
   prices.delete(leader);
   await expectEverywhere(isOwn ? 1 : 2.5);
 });
+
+test("a list that one node loads applies on all", async () => {
+  using cluster = new CatalogCluster();
+  const { ledger, parts } = (await cluster.begin()).outsider;
+  const pass = new Pass(anonymous, { ledger, reserved: new ReservedContexts(ledger) });
+  const models = [{ id: "gpt-4o", match: { equals: "gpt-4o" }, prices: { input_mtok: 7 } }];
+  const file = JSON.stringify([{ id: "openai", model_match: { contains: "gpt" }, models }]);
+  await new Prices(ledger, parts.clock).loadList(pass, Buffer.from(file));
+  for (const node of cluster.nodes)
+    expect((await new Prices(node.ledger, node.parts.clock).load()).costOf(call)).toBe(7);
+});

@@ -45,7 +45,17 @@ from .local_memory import LocalMemory
 from .named_causes import Causes, EntryLike, cause_of
 from .new_entry import NewEntry, encode_entry
 from .notice import OnNotice, erasure_warnings
-from .prices import Price, PriceList, list_prices, remove_prices, set_price
+from .prices import (
+    LoadedPriceList,
+    Price,
+    PriceList,
+    PriceListLoad,
+    list_prices,
+    load_price_list,
+    remove_prices,
+    set_price,
+    unload_price_list,
+)
 from .prove import WITNESS_WAIT_SECONDS, prove, verifier_keys
 from .prove_chain import ChainEvidence, prove_chain
 from .reads import Range, Reader
@@ -474,27 +484,61 @@ class AsyncLedger:
         )
 
     async def prices(self, model: str | None = None) -> PriceList:
-        """Returns all own prices, which needs the scope `operate`, or the own and built-in prices of one model."""
+        """Returns all own prices, which needs the scope `operate`, or the own and listed prices of one model."""
         return await list_prices(self._transport, model)
 
     async def set_price(
         self,
         model: str,
         *,
-        input: float,
-        output: float,
+        input: float | None = None,
+        output: float | None = None,
         cached: float | None = None,
         cache_write: float | None = None,
+        cache_write_1h: float | None = None,
+        audio_input: float | None = None,
+        audio_output: float | None = None,
+        image_input: float | None = None,
+        image_output: float | None = None,
+        video_output: float | None = None,
+        web_search: float | None = None,
+        like: str | None = None,
         from_day: date | str | None = None,
     ) -> Price:
-        """Sets a model's rates in US dollars for a million tokens, for past calls too. Needs the scope `operate`."""
+        """Sets a model's rates in US dollars for a million tokens, for past calls too. Needs the scope `operate`.
+
+        Give `input` and `output`, or the model that it is priced `like`. `web_search` is for a thousand searches.
+        `MODEL@TIER` names one tier.
+        """
         return await set_price(
-            self._transport, model, from_day, input=input, output=output, cached=cached, cache_write=cache_write
+            self._transport,
+            model,
+            from_day,
+            like,
+            input=input,
+            output=output,
+            cached=cached,
+            cache_write=cache_write,
+            cache_write_1h=cache_write_1h,
+            audio_input=audio_input,
+            audio_output=audio_output,
+            image_input=image_input,
+            image_output=image_output,
+            video_output=video_output,
+            web_search=web_search,
         )
 
     async def remove_prices(self, model: str, *, from_day: date | str | None = None) -> builtins.list[Price]:
         """Removes and returns a model's own prices, or the one that begins on `from_day`. Needs the scope `operate`."""
         return await remove_prices(self._transport, model, from_day)
+
+    async def load_price_list(self, data: bytes | str) -> PriceListLoad:
+        """Stores the contents of a data file of genai-prices as the price list. Needs the scope `operate`."""
+        return await load_price_list(self._transport, data)
+
+    async def unload_price_list(self) -> LoadedPriceList | None:
+        """Goes back to the built-in price list, and returns the one that was loaded. Needs the scope `operate`."""
+        return await unload_price_list(self._transport)
 
     async def add_feedback(
         self,

@@ -112,6 +112,8 @@ class Ledger:
     prices = _call(AsyncLedger.prices)
     set_price = _call(AsyncLedger.set_price)
     remove_prices = _call(AsyncLedger.remove_prices)
+    load_price_list = _call(AsyncLedger.load_price_list)
+    unload_price_list = _call(AsyncLedger.unload_price_list)
     add_feedback = _call(AsyncLedger.add_feedback)
     feedback = _call(AsyncLedger.feedback)
     senders = _call(AsyncLedger.senders)

@@ -1,7 +1,8 @@
-"""Lists, sets and removes the operator's own prices."""
+"""Lists, sets and removes the operator's own prices, and loads the price list."""
 
 from __future__ import annotations
 
+import base64
 import math
 from dataclasses import dataclass
 from datetime import date
@@ -13,6 +14,7 @@ from .arguments import checked_text, optional_text
 from .decode import decode
 
 _SERVICE = "/converge.ledger.v1.PriceService/"
+_FIRST_RATES = {"input", "output", "cached", "cache_write"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,6 +29,32 @@ class Price:
     cached: float | None
     """Of input that is read from the cache. None means the rate of `input`, also in `cache_write`."""
     cache_write: float | None
+    cache_write_1h: float | None = None
+    audio_input: float | None = None
+    audio_output: float | None = None
+    image_input: float | None = None
+    image_output: float | None = None
+    video_output: float | None = None
+    web_search: float | None = None
+    """For a thousand searches."""
+    like: str | None = None
+    """The model whose prices apply. The rates are then its current ones."""
+
+
+@dataclass(frozen=True, slots=True)
+class LoadedPriceList:
+    date: str
+    """The day on which it was loaded."""
+    models: int
+
+
+@dataclass(frozen=True, slots=True)
+class PriceListLoad:
+    loaded: LoadedPriceList
+    added_models: int
+    """The models that the built-in list lacks."""
+    lacked_models: int
+    """The models that only the built-in list has."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,8 +62,11 @@ class PriceList:
     prices: tuple[Price, ...]
     """The operator's own."""
     listed: Price | None
-    """The current rates of the built-in list for a small call, if a model was named and the list has it."""
+    """The current rates of the price list for a small call, if a model was named and the list has it."""
     list_date: str
+    """Of the newer of the two lists."""
+    built_in_date: str = ""
+    loaded: LoadedPriceList | None = None
 
 
 async def list_prices(transport: Transport, model: str | None) -> PriceList:
@@ -43,8 +74,17 @@ async def list_prices(transport: Transport, model: str | None) -> PriceList:
     return decode(PriceList, answer)
 
 
-async def set_price(transport: Transport, model: str, from_day: date | str | None, **rates: float | None) -> Price:
-    given = {name: _checked_rate(name, rate) for name, rate in rates.items() if rate is not None}
+async def set_price(
+    transport: Transport, model: str, from_day: date | str | None, like: str | None, **rates: float | None
+) -> Price:
+    given: Message = {name: _checked_rate(name, rate) for name, rate in rates.items() if rate is not None}
+    if like is not None:
+        given["like"] = checked_text("like", like)
+    elif not given.keys() >= {"input", "output"}:
+        raise TypeError("set_price() needs input and output, or like")
+    # Servers up to version 0.5.0 would drop any other field silently.
+    if not given.keys() <= _FIRST_RATES and not (await list_prices(transport, model)).built_in_date:
+        raise ValueError("the server knows only the rates input, output, cached and cache_write: update it")
     answer = await transport.call(_SERVICE + "SetPrice", {"price": {**_subject_of(model, from_day), **given}})
     return decode(Price, answer["price"])
 
@@ -52,6 +92,18 @@ async def set_price(transport: Transport, model: str, from_day: date | str | Non
 async def remove_prices(transport: Transport, model: str, from_day: date | str | None) -> list[Price]:
     answer = await transport.call(_SERVICE + "RemovePrices", _subject_of(model, from_day))
     return [decode(Price, each) for each in answer.get("removed", ())]
+
+
+async def load_price_list(transport: Transport, data: bytes | str) -> PriceListLoad:
+    if not isinstance(data, (bytes, str)):
+        raise TypeError(f"data is a {type(data).__name__}: give the contents of the file, as bytes or str")
+    encoded = base64.b64encode(data.encode() if isinstance(data, str) else data).decode()
+    return decode(PriceListLoad, await transport.call(_SERVICE + "LoadPriceList", {"data": encoded}))
+
+
+async def unload_price_list(transport: Transport) -> LoadedPriceList | None:
+    answer = await transport.call(_SERVICE + "UnloadPriceList", {})
+    return decode(LoadedPriceList, answer["removed"]) if "removed" in answer else None
 
 
 def _subject_of(model: str, from_day: date | str | None) -> Message:

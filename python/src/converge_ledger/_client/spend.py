@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 
 @dataclass(frozen=True, slots=True)
@@ -17,4 +17,6 @@ class Spend:
     estimated_calls: int
     unpriced_calls: int
     list_date: str
-    """Of the built-in price list; empty unless an estimate comes from it."""
+    """Of the price list; empty unless an estimate comes from one."""
+    missing_rates: tuple[str, ...] = field(default=(), repr=False)
+    """The rates that estimated calls need and their prices lack: fields of `Price`, and tiers such as `@flex`."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 
 from .._wire.protobuf import Message
@@ -64,6 +64,8 @@ class CallUsage:
     durations: Durations | None
     spend: Spend
     tokens: int | None
+    needed_rates: tuple[str, ...] = field(default=(), repr=False)
+    """The fields of `Price`, besides `input` and `output`, that the calls without a reported cost need."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -32,6 +32,7 @@ import { checkStrictBinary, checkStrictJson } from "./strict-messages.ts";
 import { ContextService } from "../../../gen/converge/context/v1/context_pb.ts";
 import { DiscoveryService } from "../../../gen/converge/ledger/v1/discovery_pb.ts";
 import { LedgerService } from "../../../gen/converge/ledger/v1/ledger_pb.ts";
+import { PriceService } from "../../../gen/converge/ledger/v1/prices_pb.ts";
 
 /** Returns the message. Throws INVALID_ARGUMENT if the bytes are no such message, or one of too many parts. */
 export function checkBinary(message: Uint8Array, desc: DescMessage): Message {
@@ -144,6 +145,7 @@ const bounds = new Map<DescMethod, number>([
   [LedgerService.method.appendStream, limits.requestBytesMax],
   [LedgerService.method.watchContexts, limits.requestBytesMax],
   [LedgerService.method.followContexts, limits.requestBytesMax],
+  [PriceService.method.loadPriceList, limits.requestBytesMax],
   [DiscoveryService.method.broadcast, limits.broadcastRequestBytesMax],
   [LedgerService.method.loadStream, limits.appendRequestBytesMax],
 ]);

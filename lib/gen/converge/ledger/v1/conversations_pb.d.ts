@@ -865,6 +865,18 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
      * @generated from field: repeated converge.ledger.v1.Feedback feedback = 19;
      */
     feedback: Feedback[];
+    /**
+     * Why its call of a model ended: stop, tool_calls, length, filtered, refused, error or other. Empty if the source does not tell.
+     *
+     * @generated from field: string finish = 21;
+     */
+    finish: string;
+    /**
+     * The tier or mode that served that call, such as priority, flex, batch or fast. Empty for the standard one.
+     *
+     * @generated from field: string tier = 22;
+     */
+    tier: string;
 };
 /**
  * Describes the message converge.ledger.v1.ConversationMessage.

@@ -11,7 +11,7 @@ export declare const file_converge_ledger_v1_prices: GenFile;
  */
 export type Price = Message<"converge.ledger.v1.Price"> & {
     /**
-     * A model's name, or PROVIDER/MODEL. It is kept in lower case.
+     * A model's name, or PROVIDER/MODEL; with @TIER at its end, the price is that of one tier. It is kept in lower case.
      *
      * @generated from field: string model = 1;
      */
@@ -23,7 +23,7 @@ export type Price = Message<"converge.ledger.v1.Price"> & {
      */
     from: string;
     /**
-     * Both are required.
+     * Both are required, unless like is set.
      *
      * @generated from field: optional double input = 3;
      */
@@ -42,6 +42,44 @@ export type Price = Message<"converge.ledger.v1.Price"> & {
      * @generated from field: optional double cache_write = 6;
      */
     cacheWrite?: number | undefined;
+    /**
+     * Missing means the rate of cache_write, input or output. Servers up to version 0.5.0 ignore these and the fields below.
+     *
+     * @generated from field: optional double cache_write_1h = 7;
+     */
+    cacheWrite1h?: number | undefined;
+    /**
+     * @generated from field: optional double audio_input = 8;
+     */
+    audioInput?: number | undefined;
+    /**
+     * @generated from field: optional double audio_output = 9;
+     */
+    audioOutput?: number | undefined;
+    /**
+     * @generated from field: optional double image_input = 10;
+     */
+    imageInput?: number | undefined;
+    /**
+     * @generated from field: optional double image_output = 11;
+     */
+    imageOutput?: number | undefined;
+    /**
+     * @generated from field: optional double video_output = 12;
+     */
+    videoOutput?: number | undefined;
+    /**
+     * US dollars for a thousand searches.
+     *
+     * @generated from field: optional double web_search = 13;
+     */
+    webSearch?: number | undefined;
+    /**
+     * The model whose prices apply. A request then has no rates, and a response has that model's current ones.
+     *
+     * @generated from field: optional string like = 14;
+     */
+    like?: string | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.Price.
@@ -75,23 +113,51 @@ export type ListPricesResponse = Message<"converge.ledger.v1.ListPricesResponse"
      */
     prices: Price[];
     /**
-     * With model: the current rates of the built-in list for a small call, if it has the model.
+     * With model: the current rates of the price list for a small call, if it has the model.
      *
      * @generated from field: converge.ledger.v1.Price listed = 2;
      */
     listed?: Price | undefined;
     /**
-     * The date of the built-in list.
+     * The date of the newer of the two lists. The other one prices only the models that it lacks.
      *
      * @generated from field: string list_date = 3;
      */
     listDate: string;
+    /**
+     * @generated from field: string built_in_date = 4;
+     */
+    builtInDate: string;
+    /**
+     * @generated from field: converge.ledger.v1.LoadedPriceList loaded = 5;
+     */
+    loaded?: LoadedPriceList | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.ListPricesResponse.
  * Use `create(ListPricesResponseSchema)` to create a new message.
  */
 export declare const ListPricesResponseSchema: GenMessage<ListPricesResponse>;
+/**
+ * @generated from message converge.ledger.v1.LoadedPriceList
+ */
+export type LoadedPriceList = Message<"converge.ledger.v1.LoadedPriceList"> & {
+    /**
+     * The day on which it was loaded, in UTC.
+     *
+     * @generated from field: string date = 1;
+     */
+    date: string;
+    /**
+     * @generated from field: uint32 models = 2;
+     */
+    models: number;
+};
+/**
+ * Describes the message converge.ledger.v1.LoadedPriceList.
+ * Use `create(LoadedPriceListSchema)` to create a new message.
+ */
+export declare const LoadedPriceListSchema: GenMessage<LoadedPriceList>;
 /**
  * @generated from message converge.ledger.v1.SetPriceRequest
  */
@@ -155,6 +221,71 @@ export type RemovePricesResponse = Message<"converge.ledger.v1.RemovePricesRespo
  */
 export declare const RemovePricesResponseSchema: GenMessage<RemovePricesResponse>;
 /**
+ * @generated from message converge.ledger.v1.LoadPriceListRequest
+ */
+export type LoadPriceListRequest = Message<"converge.ledger.v1.LoadPriceListRequest"> & {
+    /**
+     * The file's bytes: JSON in the form v1, v2 or v3 of genai-prices.
+     *
+     * @generated from field: bytes data = 1;
+     */
+    data: Uint8Array;
+};
+/**
+ * Describes the message converge.ledger.v1.LoadPriceListRequest.
+ * Use `create(LoadPriceListRequestSchema)` to create a new message.
+ */
+export declare const LoadPriceListRequestSchema: GenMessage<LoadPriceListRequest>;
+/**
+ * @generated from message converge.ledger.v1.LoadPriceListResponse
+ */
+export type LoadPriceListResponse = Message<"converge.ledger.v1.LoadPriceListResponse"> & {
+    /**
+     * @generated from field: converge.ledger.v1.LoadedPriceList loaded = 1;
+     */
+    loaded?: LoadedPriceList | undefined;
+    /**
+     * The models that only this list has, and those that only the built-in one has.
+     *
+     * @generated from field: uint32 added_models = 2;
+     */
+    addedModels: number;
+    /**
+     * @generated from field: uint32 lacked_models = 3;
+     */
+    lackedModels: number;
+};
+/**
+ * Describes the message converge.ledger.v1.LoadPriceListResponse.
+ * Use `create(LoadPriceListResponseSchema)` to create a new message.
+ */
+export declare const LoadPriceListResponseSchema: GenMessage<LoadPriceListResponse>;
+/**
+ * @generated from message converge.ledger.v1.UnloadPriceListRequest
+ */
+export type UnloadPriceListRequest = Message<"converge.ledger.v1.UnloadPriceListRequest"> & {};
+/**
+ * Describes the message converge.ledger.v1.UnloadPriceListRequest.
+ * Use `create(UnloadPriceListRequestSchema)` to create a new message.
+ */
+export declare const UnloadPriceListRequestSchema: GenMessage<UnloadPriceListRequest>;
+/**
+ * @generated from message converge.ledger.v1.UnloadPriceListResponse
+ */
+export type UnloadPriceListResponse = Message<"converge.ledger.v1.UnloadPriceListResponse"> & {
+    /**
+     * Missing if no list was loaded.
+     *
+     * @generated from field: converge.ledger.v1.LoadedPriceList removed = 1;
+     */
+    removed?: LoadedPriceList | undefined;
+};
+/**
+ * Describes the message converge.ledger.v1.UnloadPriceListResponse.
+ * Use `create(UnloadPriceListResponseSchema)` to create a new message.
+ */
+export declare const UnloadPriceListResponseSchema: GenMessage<UnloadPriceListResponse>;
+/**
  * The cost of some calls, in US dollars. A call has its reported cost, else an estimate from its tokens, else no price.
  *
  * @generated from message converge.ledger.v1.Spend
@@ -187,11 +318,18 @@ export type Spend = Message<"converge.ledger.v1.Spend"> & {
      */
     unpricedCalls: number;
     /**
-     * The date of the built-in price list, such as 2026-12-01; empty unless an estimate comes from it.
+     * The date of the price list, such as 2026-12-01; empty unless an estimate comes from one.
      *
      * @generated from field: string list_date = 6;
      */
     listDate: string;
+    /**
+     * The rates that estimated calls need and their prices lack: fields of Price, such as cached, and tiers, such as @flex. Such
+     * tokens have the rate of plain input or output, such searches add nothing, and such a tier has the standard rates.
+     *
+     * @generated from field: repeated string missing_rates = 7;
+     */
+    missingRates: string[];
 };
 /**
  * Describes the message converge.ledger.v1.Spend.
@@ -199,7 +337,7 @@ export type Spend = Message<"converge.ledger.v1.Spend"> & {
  */
 export declare const SpendSchema: GenMessage<Spend>;
 /**
- * Own prices win over the built-in list, and apply to past calls too. Servers up to version 0.4.0 return UNIMPLEMENTED.
+ * Own prices win over the price list, and apply to past calls too. Servers up to version 0.4.0 return UNIMPLEMENTED.
  *
  * @generated from service converge.ledger.v1.PriceService
  */
@@ -233,5 +371,26 @@ export declare const PriceService: GenService<{
         methodKind: "unary";
         input: typeof RemovePricesRequestSchema;
         output: typeof RemovePricesResponseSchema;
+    };
+    /**
+     * Stores a data file of genai-prices in place of the one before. A faulty file is refused, and changes nothing. Needs the scope
+     * operate. Servers up to version 0.5.0 return UNIMPLEMENTED, also for the next call.
+     *
+     * @generated from rpc converge.ledger.v1.PriceService.LoadPriceList
+     */
+    loadPriceList: {
+        methodKind: "unary";
+        input: typeof LoadPriceListRequestSchema;
+        output: typeof LoadPriceListResponseSchema;
+    };
+    /**
+     * Returns to the built-in list. Needs the scope operate.
+     *
+     * @generated from rpc converge.ledger.v1.PriceService.UnloadPriceList
+     */
+    unloadPriceList: {
+        methodKind: "unary";
+        input: typeof UnloadPriceListRequestSchema;
+        output: typeof UnloadPriceListResponseSchema;
     };
 }>;

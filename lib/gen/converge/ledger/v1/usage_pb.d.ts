@@ -330,6 +330,12 @@ export type CallUsage = Message<"converge.ledger.v1.CallUsage"> & {
      * @generated from field: optional uint64 tokens = 6;
      */
     tokens?: bigint | undefined;
+    /**
+     * The fields of Price, besides input and output, that the model's calls without a reported cost need.
+     *
+     * @generated from field: repeated string needed_rates = 7;
+     */
+    neededRates: string[];
 };
 /**
  * Describes the message converge.ledger.v1.CallUsage.

@@ -7,6 +7,7 @@
 import { type DescMessage, ScalarType } from "@bufbuild/protobuf";
 import { readableName } from "../../../../client/conversations.ts";
 import { limits } from "../../../../core/limits.ts";
+import { furtherRates } from "../../../../core/price-rates.ts";
 import * as wire from "../../../../gen/converge/ledger/v1/conversations_pb.ts";
 import {
   FeedbackSchema,
@@ -313,12 +314,21 @@ export const schemas = {
   Price: described("Rates are US dollars for a million tokens. An empty from means all time.", {
     model: text,
     from: text,
-    input: rate,
-    output: rate,
-    "cached?": rate,
-    "cacheWrite?": rate,
+    "input?": rate,
+    "output?": rate,
+    ...Object.fromEntries(furtherRates.map(({ field }) => [`${field}?`, rate])),
+    "like?": text,
   }),
-  Prices: object({ prices: list(ref("Price")), "listed?": ref("Price"), listDate: text }),
+  Prices: object({
+    prices: list(ref("Price")),
+    "listed?": ref("Price"),
+    listDate: text,
+    builtInDate: text,
+    "loaded?": ref("LoadedPriceList"),
+  }),
+  LoadedPriceList: described("The date is the day of loading.", { date: text, models: whole }),
+  PriceListLoad: object({ loaded: ref("LoadedPriceList"), addedModels: whole, lackedModels: whole }),
+  RemovedPriceList: object({ "removed?": ref("LoadedPriceList") }),
   RemovedPrices: object({ removed: list(ref("Price")) }),
   Contexts: object({
     contexts: list(ref("Context")),

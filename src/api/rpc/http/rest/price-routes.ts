@@ -1,15 +1,19 @@
 /**
- * The operator's own prices over plain HTTP.
+ * The operator's own prices and the price list over plain HTTP.
  *
  * @module
  */
 
+import { limits } from "../../../../core/limits.ts";
 import { amountIn } from "../../../../core/money.ts";
+import { furtherRates } from "../../../../core/price-rates.ts";
+import { announcedLength } from "../received-body.ts";
 import { answersJson, jsonAnswer } from "./answers.ts";
 import { refuseForeignPage } from "./append.ts";
 import type { Asked, Route } from "./routes.ts";
 
 const template = "/v1/prices";
+const listTemplate = "/v1/price-list";
 const modelParameter = { name: "model", description: "the model's name; required" };
 
 export const priceRoutes: readonly Route[] = [
@@ -20,7 +24,7 @@ export const priceRoutes: readonly Route[] = [
     name: "listPrices",
     summary: "List the operator's own prices, or look up those of one model",
     parameters: [
-      { name: "model", description: "only the prices of this model, with that of the built-in list" },
+      { name: "model", description: "only the prices of this model, with that of the price list" },
     ],
     answers: answersJson("Prices", "The prices."),
     answer: async ({ prices, pass, query }) => jsonAnswer(await prices.list(pass, query.text("model") ?? "")),
@@ -33,16 +37,16 @@ export const priceRoutes: readonly Route[] = [
     summary: "Set a model's price, in US dollars for a million tokens",
     parameters: [
       modelParameter,
-      { name: "input", description: "the rate of input tokens, such as 2.5; required" },
-      { name: "output", description: "the rate of output tokens; required" },
-      {
-        name: "cached",
-        description: "the rate of input that is read from the cache; by default that of input",
-      },
-      {
-        name: "cache_write",
-        description: "the rate of input that is written to the cache; by default that of input",
-      },
+      { name: "input", description: "the rate of input tokens, such as 2.5; required without like" },
+      { name: "output", description: "the rate of output tokens; required without like" },
+      ...furtherRates.map(({ name, unit }) => ({
+        name,
+        description:
+          name === "web_search"
+            ? "the rate of a thousand web searches"
+            : `the rate of ${unit}; by default that of the tokens that include them`,
+      })),
+      { name: "like", description: "the model whose prices apply, in place of the rates" },
       { name: "from", description: "the first day, in UTC, such as 2026-03-01; by default all time" },
     ],
     answers: answersJson("Price", "The price is on disk."),
@@ -58,6 +62,27 @@ export const priceRoutes: readonly Route[] = [
     answers: answersJson("RemovedPrices", "The prices that were removed."),
     answer: removePrices,
   },
+  {
+    method: "PUT",
+    template: listTemplate,
+    operation: "LoadPriceList",
+    name: "loadPriceList",
+    summary: "Load a data file of genai-prices as the price list",
+    parameters: [],
+    body: { "application/octet-stream": undefined },
+    answers: answersJson("PriceListLoad", "The list is on disk."),
+    answer: loadList,
+  },
+  {
+    method: "DELETE",
+    template: listTemplate,
+    operation: "UnloadPriceList",
+    name: "unloadPriceList",
+    summary: "Return to the built-in price list",
+    parameters: [],
+    answers: answersJson("RemovedPriceList", "The list that was removed, if one was loaded."),
+    answer: unloadList,
+  },
 ];
 
 async function setPrice({ prices, pass, query, request, corsOrigins }: Asked): Promise<Response> {
@@ -69,8 +94,8 @@ async function setPrice({ prices, pass, query, request, corsOrigins }: Asked): P
     from: query.text("from"),
     input: rate("input"),
     output: rate("output"),
-    cached: rate("cached"),
-    cacheWrite: rate("cache_write"),
+    like: query.text("like"),
+    ...Object.fromEntries(furtherRates.map(({ field, name }) => [field, rate(name)])),
   });
   return jsonAnswer(price);
 }
@@ -79,4 +104,30 @@ async function removePrices({ prices, pass, query, request, corsOrigins }: Asked
   refuseForeignPage(request, corsOrigins);
   const removal = { model: query.text("model") ?? "", from: query.text("from") ?? "" };
   return jsonAnswer({ removed: await prices.remove(pass, removal) });
+}
+
+async function loadList({
+  prices,
+  pass,
+  request,
+  corsOrigins,
+  bodies,
+  budget,
+  holder,
+}: Asked): Promise<Response> {
+  refuseForeignPage(request, corsOrigins);
+  const { bytes, rest } = await bodies.read(
+    request,
+    announcedLength(request),
+    limits.priceListBytesMax,
+    holder,
+  );
+  rest?.releaseLock();
+  if (rest !== undefined && bytes.length <= limits.priceListBytesMax) throw budget.exceeded();
+  return jsonAnswer(await prices.loadList(pass, bytes));
+}
+
+async function unloadList({ prices, pass, request, corsOrigins }: Asked): Promise<Response> {
+  refuseForeignPage(request, corsOrigins);
+  return jsonAnswer({ removed: await prices.unloadList(pass) });
 }

@@ -1,0 +1,41 @@
+/**
+ * The rates of a price besides those of input and output. The command, the API and the advice for a missing price share this table.
+ *
+ * @module
+ */
+
+/** `name` is the field in the API's messages, and with hyphens the flag. `key` is the price list's. */
+export const furtherRates = [
+  { field: "cached", name: "cached", key: "cache_read_mtok", unit: "cached input" },
+  { field: "cacheWrite", name: "cache_write", key: "cache_write_mtok", unit: "cache writes" },
+  {
+    field: "cacheWrite1h",
+    name: "cache_write_1h",
+    key: "cache_write_1h_mtok",
+    unit: "cache writes for an hour",
+  },
+  { field: "audioInput", name: "audio_input", key: "input_audio_mtok", unit: "audio input" },
+  { field: "audioOutput", name: "audio_output", key: "output_audio_mtok", unit: "audio output" },
+  { field: "imageInput", name: "image_input", key: "input_image_mtok", unit: "image input" },
+  { field: "imageOutput", name: "image_output", key: "output_image_mtok", unit: "image output" },
+  { field: "videoOutput", name: "video_output", key: "output_video_mtok", unit: "video output" },
+  { field: "webSearch", name: "web_search", key: "web_searches_kcount", unit: "web searches" },
+] as const;
+
+export type RateField = (typeof furtherRates)[number]["field"];
+
+/** Web searches are priced by the thousand, and all else by the million tokens. */
+export type FurtherRates = { readonly [Field in RateField]?: number | undefined };
+
+/** Begins a tier in a list of rates, and joins it to a model's name in a price: `gpt-5.4@flex`. */
+export const tierMark = "@";
+
+export function flagOf(name: string): string {
+  return `--${name.replaceAll("_", "-")}`;
+}
+
+/** Takes the name of a rate, or a marked tier. */
+export function rateText(name: string): string {
+  if (name.startsWith(tierMark)) return `the tier ${name.slice(tierMark.length)}`;
+  return furtherRates.find((rate) => rate.name === name)?.unit ?? name;
+}
