@@ -161,6 +161,7 @@ const longFiles = [
   "conversations/erase-related",
   "conversations/erase-shared-traces",
   "conversations/erase-traced-outside",
+  "conversations/erase-tracer-names",
   "conversations/erase-written-again",
   "conversations/evidence",
   "conversations/evidence-edits",

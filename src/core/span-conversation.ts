@@ -17,8 +17,8 @@ export const propertyPrefixes = [
   "ai.telemetry.metadata.",
   "ai.settings.context.",
 ];
-/** LangSmith and Langfuse pass on the metadata of a run, where LangGraph puts its thread. */
-export const metadataPrefixes = ["langsmith.metadata.", "langfuse.observation.metadata."];
+/** LangSmith and Langfuse pass on the metadata of a run, where LangGraph puts its thread. MLflow passes on the tags of a trace. */
+export const metadataPrefixes = ["langsmith.metadata.", "langfuse.observation.metadata.", "mlflow.traceTag."];
 const propertyNames = ["conversation", "session", "thread", "chat"].flatMap((name) => [
   `${name}_id`,
   `${name}Id`,
@@ -45,7 +45,8 @@ export function conversationOf(
   return (
     releasedConversationOf(record, resource) ??
     firstName(tracerAttributes, [record, resource]) ??
-    nameOf(codexThreadOf(record))
+    nameOf(codexThreadOf(record)) ??
+    nameOf(mlflowThreadOf(record, resource))
   );
 }
 
@@ -60,6 +61,13 @@ export function releasedConversationOf(
     firstName([genAiConversationAttribute], sources) ??
     firstName(otherAttributes, sources)
   );
+}
+
+/** MLflow takes LangGraph's thread as the session of a trace, and exports it only within the metadata of the runs. */
+function mlflowThreadOf(record: Attributes | undefined, resource: Attributes | undefined): unknown {
+  const metadata = record?.["metadata"];
+  if (resource?.["telemetry.sdk.name"] !== "mlflow" || typeof metadata !== "string") return undefined;
+  return unlessThrown(() => (JSON.parse(metadata) as Attributes)["thread_id"]);
 }
 
 function firstName(
@@ -78,10 +86,17 @@ function nameOf(value: unknown): string | undefined {
   return typeof value === "number" || (typeof value === "string" && value !== "") ? String(value) : undefined;
 }
 
-/** Langfuse writes the values of metadata as JSON. */
+/** Returns a text without its quotes, if the tracer writes that attribute as JSON. */
 export function attributeValue(attributes: Attributes | undefined, name: string): unknown {
   const value = attributes?.[name];
   const isQuoted =
-    typeof value === "string" && value.startsWith('"') && name.startsWith("langfuse.observation.metadata.");
+    typeof value === "string" && value.startsWith('"') && isWrittenAsJson(attributes ?? {}, name);
   return isQuoted ? (unlessThrown((): unknown => JSON.parse(value)) ?? value) : value;
+}
+
+/** MLflow writes all attributes of its spans so. The id of a conversation keeps its quotes, because stored pointers have them. */
+function isWrittenAsJson(attributes: Attributes, name: string): boolean {
+  if (name.startsWith("langfuse.observation.metadata.")) return true;
+  const namesConversation = name === genAiConversationAttribute || otherAttributes.includes(name);
+  return "mlflow.spanType" in attributes && !namesConversation && !name.startsWith("mlflow.traceTag.");
 }

@@ -16,6 +16,7 @@ export interface Setup extends Pick<Truth, "library" | "shapes" | "untold"> {
 
 const untracedSummary = "The call that summarises the history has no span.";
 const noReasoning = "The spans of model calls have no reasoning tokens.";
+const noCacheWrites = "The spans of model calls have no tokens written to the cache.";
 const untracedTools = "Tools have no spans, and a request does not mark the result of a failed one.";
 
 const allShapes = ["subagent", "side call", "parallel tools", "failure", "shortened history", "retrieval"];
@@ -28,6 +29,9 @@ const anthropicContent = { ANTHROPIC_OPEN_TELEMETRY_TRACES_CONTENT_MODE: "conten
 const logfire = {
   OTEL_RESOURCE_ATTRIBUTES: "host.name=shop,host.id=0,os.version=0,process.runtime.description=CPython",
 };
+const mlflow = { MLFLOW_DISABLE_TELEMETRY: "true", MLFLOW_MODEL_CATALOG_URI: "" };
+const mlflowGenAi = { ...mlflow, MLFLOW_ENABLE_OTEL_GENAI_SEMCONV: "true" };
+const openllmetry = { TRACELOOP_TELEMETRY: "false", TRACELOOP_METRICS_ENABLED: "false" };
 const langsmith = { LANGSMITH_TRACING: "true", LANGSMITH_TRACING_MODE: "otel" };
 
 function shapesWithout(...missing: string[]): string[] {
@@ -110,6 +114,20 @@ export const setups: Readonly<Record<string, Setup>> = {
     shapes: allShapes,
     env: langsmith,
   },
+  "langchain+mlflow": {
+    library: "LangChain with MLflow",
+    untold: { reasoning: noReasoning },
+    packages: ["langchain", "mlflow-skinny"],
+    shapes: allShapes,
+    env: mlflow,
+  },
+  "langchain+mlflow+genai": {
+    library: "LangChain with MLflow, GenAI conventions",
+    untold: { reasoning: noReasoning },
+    packages: ["langchain", "mlflow-skinny"],
+    shapes: allShapes,
+    env: mlflowGenAi,
+  },
   "openai-agents+openinference": {
     library: "OpenAI Agents with OpenInference",
     packages: ["openai-agents", "openinference-instrumentation-openai-agents"],
@@ -137,11 +155,76 @@ export const setups: Readonly<Record<string, Setup>> = {
     packages: ["openai", "openinference-instrumentation-openai"],
     shapes: shapesWithout("subagent"),
   },
+  "openai-sdk+logfire+stream": {
+    library: "OpenAI's SDK with Logfire",
+    untold: { toolFailures: untracedTools },
+    packages: ["openai", "logfire"],
+    shapes: streamShapes,
+    env: logfire,
+  },
+  "openai-sdk+logfire+responses+stream": {
+    library: "OpenAI's SDK with Logfire",
+    untold: { toolFailures: untracedTools },
+    packages: ["openai", "logfire"],
+    shapes: [...streamShapes, "Responses API"],
+    env: logfire,
+  },
+  "openai-sdk+langsmith+crash": {
+    library: "OpenAI's SDK with LangSmith",
+    packages: ["openai", "langsmith"],
+    shapes: sdkShapes,
+    env: langsmith,
+  },
+  "openai-sdk+mlflow": {
+    library: "OpenAI's SDK with MLflow",
+    packages: ["openai", "mlflow-skinny"],
+    shapes: sdkShapes,
+    env: mlflow,
+  },
+  "openai-sdk+mlflow+responses+stream": {
+    library: "OpenAI's SDK with MLflow",
+    packages: ["openai", "mlflow-skinny"],
+    shapes: [...streamShapes, "Responses API"],
+    env: mlflow,
+  },
+  "openai-sdk+mlflow+genai": {
+    library: "OpenAI's SDK with MLflow, GenAI conventions",
+    untold: { reasoning: noReasoning },
+    packages: ["openai", "mlflow-skinny"],
+    shapes: sdkShapes,
+    env: mlflowGenAi,
+  },
+  "openai-sdk+openllmetry+responses": {
+    library: "OpenAI's SDK with OpenLLMetry",
+    untold: { cacheWritten: noCacheWrites },
+    packages: ["openai", "traceloop-sdk"],
+    shapes: [...sdkShapes, "Responses API"],
+    env: openllmetry,
+  },
+  "openai-sdk+openllmetry+responses+chained+stream": {
+    library: "OpenAI's SDK with OpenLLMetry",
+    untold: { cacheWritten: noCacheWrites },
+    packages: ["openai", "traceloop-sdk"],
+    shapes: [...streamShapes, "Responses API", "stored history"],
+    env: openllmetry,
+  },
+  litellm: {
+    library: "LiteLLM",
+    untold: { toolFailures: untracedTools },
+    packages: ["litellm"],
+    shapes: ["parallel tools", "failure"],
+    // The spans of this callback name no chat.
+    env: {
+      LITELLM_LOCAL_MODEL_COST_MAP: "true",
+      OTEL_EXPORTER: "otlp_http",
+      OTEL_RESOURCE_ATTRIBUTES: "session.id=chat-7",
+    },
+  },
   "anthropic+openllmetry": {
     library: "Anthropic's SDK with OpenLLMetry",
     packages: ["anthropic", "traceloop-sdk"],
     shapes: shapesWithout("subagent", "retrieval"),
-    env: { TRACELOOP_TELEMETRY: "false", TRACELOOP_METRICS_ENABLED: "false" },
+    env: openllmetry,
   },
   "anthropic-sdk": {
     library: "Anthropic's SDK",
@@ -154,6 +237,12 @@ export const setups: Readonly<Record<string, Setup>> = {
     library: "Anthropic's SDK",
     packages: ["anthropic"],
     shapes: [...streamShapes, "tool runner"],
+    env: anthropicContent,
+  },
+  "anthropic-js": {
+    library: "Anthropic's SDK for TypeScript",
+    packages: ["@anthropic-ai/sdk"],
+    shapes: ["parallel tools", "failure", "shortened history", "streaming", "tool runner"],
     env: anthropicContent,
   },
   "anthropic-sdk+langsmith": {

@@ -63,16 +63,22 @@ def logfire(sdk: str) -> Tracer:
     return Tracer(turn)
 
 
-def mlflow(sdk: str) -> Tracer:
-    os.environ["OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"] = f"{os.environ['OTEL_EXPORTER_OTLP_ENDPOINT']}/v1/traces"
+def autolog_with_mlflow(library: str) -> None:
+    os.environ["OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"] = f"{os.environ.pop('OTEL_EXPORTER_OTLP_ENDPOINT')}/v1/traces"
     import mlflow
 
-    getattr(mlflow, sdk).autolog()
+    getattr(mlflow, library).autolog()
+
+
+def mlflow(sdk: str) -> Tracer:
+    autolog_with_mlflow(sdk)
+    import mlflow
 
     def turn(function: Callable[[str], str]) -> Callable[[str], str]:
         @mlflow.trace(name="turn")
         def traced(question: str) -> str:
-            mlflow.update_current_trace(metadata={"mlflow.trace.session": CHAT, "mlflow.trace.user": USER})
+            # OTLP has the tags of a trace, but not its session and user.
+            mlflow.update_current_trace(session_id=CHAT, user=USER, tags={"session_id": CHAT, "user_id": USER})
             return function(question)
 
         return traced

@@ -72,5 +72,9 @@ with ExitStack() as stack:
         config["callbacks"] = [CallbackHandler()]
         stack.callback(get_client().flush)
         stack.enter_context(propagate_attributes(session_id=CHAT, user_id=USER))
+    if "mlflow" in OPTIONS:
+        from tracers import autolog_with_mlflow
+
+        autolog_with_mlflow("langchain")
     stack.callback(wait_for_all_tracers)
     converse(turn)

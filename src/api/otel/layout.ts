@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
 import { type NameTable, noNames } from "../../core/attribute-names.ts";
 import { conversationNameOf, ownDialectOf } from "../../readers/formats/otel/own-dialect.ts";
 import { pointerPayloadOf } from "../../readers/formats/otel/pointers.ts";
-import { userOf } from "../../readers/formats/otel/span.ts";
+import { requestUserOf, userOf } from "../../readers/formats/otel/span.ts";
 import { quote } from "../../core/errors.ts";
 import { conversationOf, genAiConversationAttribute } from "../../core/span-conversation.ts";
 import { programOf } from "../../core/telemetry-program.ts";
@@ -111,7 +111,8 @@ export function* layOut(
       attributes: record.attributes ?? {},
       resourceAttributes: source.attributes ?? {},
     });
-    const user = userOf(read);
+    // Only for a root is it certain that no span around it names another user.
+    const user = userOf(read) ?? (signal.key === "span" && !parentId ? requestUserOf(read) : undefined);
     // A log record without a trace may name a conversation in which it is not stored.
     const named = segmentOf(conversationNameOf(read));
     const place = { service, conversation: named && `${service}/${named}`, user, parentId };

@@ -52,11 +52,15 @@ export function factList(attributes: JsonObject, fact: Fact, except?: Fact): unk
   for (const name of namesOf(fact)) {
     const isWhole = attributes[name] !== undefined && !(except && namesOf(except).includes(name));
     if (isWhole) return decodedAttribute(attributes, name);
-    const members = spreadNamesOf(attributes).get(name);
-    if (members !== undefined)
-      return withKnownItems(attributes, name, members) ?? gathered(attributes, name, members);
+    const spread = spreadListOf(attributes, name);
+    if (spread !== undefined) return spread;
   }
   return undefined;
+}
+
+export function spreadListOf(attributes: JsonObject, name: string): unknown {
+  const members = spreadNamesOf(attributes).get(name);
+  return members && (withKnownItems(attributes, name, members) ?? gathered(attributes, name, members));
 }
 
 export function hasSpreadList(attributes: JsonObject): boolean {

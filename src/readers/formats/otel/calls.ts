@@ -5,6 +5,7 @@
  */
 
 import type { SpanFacts } from "./span.ts";
+import { OpenStreams } from "./stream-halves.ts";
 
 /** The spans of one call. The first is the one that counts. */
 export type Call<Span> = [Span, ...Span[]];
@@ -44,9 +45,14 @@ export function repeatingSpans<Span extends SpanFacts>(spans: readonly Span[]): 
 export function callsOf<Span extends SpanFacts>(spans: readonly Span[]): Call<Span>[] {
   const calls: Call<Span>[] = [];
   const byKey = new Map<string, Call<Span>[]>();
+  const streams = new OpenStreams<Call<Span>>();
   let modelCallNs = 0n;
   for (const call of nestedCalls(spans).toSorted(([one], [other]) => byTime(one, other))) {
     const [span] = call;
+    const stream = streams.close(call);
+    // The outcome counts even if it has no tokens.
+    stream?.unshift(...call);
+    if (stream !== undefined) continue;
     const keys = [
       `${span.kind} id ${idOf(call) ?? span.id}`,
       `${span.kind} ${span.tool ?? span.tokens?.output}`,
@@ -55,6 +61,7 @@ export function callsOf<Span extends SpanFacts>(spans: readonly Span[]): Call<Sp
       .flatMap((key) => byKey.get(key) ?? [])
       .find((other) => isTracedTwice(other, call, modelCallNs));
     for (const layer of call) earlier?.push(layer);
+    streams.open(earlier ?? call, call);
     if (earlier !== undefined) continue;
     if (span.kind === "llm") modelCallNs = span.startNs;
     for (const key of keys) byKey.set(key, [...(byKey.get(key) ?? []).slice(1 - candidatesMax), call]);

@@ -23,6 +23,8 @@ interface Dialect {
   readonly user?: Names;
   /** Stands in for a missing `user`. */
   readonly pseudonym?: Names;
+  /** The user in the request to a provider, which may be a hash. It counts only in a trace that names no other. */
+  readonly requestUser?: Names;
   /** A JSON object with the metadata of a run, which may have one of `runUserNames`. */
   readonly runMetadata?: Names;
   readonly inputTokens?: Names;
@@ -58,6 +60,8 @@ interface Dialect {
   readonly cost?: Names;
   readonly inputCost?: Names;
   readonly outputCost?: Names;
+  /** An object with `total_cost`. */
+  readonly costs?: Names;
   readonly instructions?: Names;
   /** Lists: as JSON, or spread over attributes such as `NAME.0.role`. */
   readonly inputMessages?: Names;
@@ -271,7 +275,31 @@ const dialects: Readonly<Record<string, Dialect>> = {
     input: ["langfuse.observation.input", "langfuse.trace.input"],
     output: ["langfuse.observation.output", "langfuse.trace.output"],
   },
-  LiteLLM: { cost: ["litellm.cost.total", "gen_ai.cost.total_cost"] },
+  LiteLLM: {
+    // The owner of a key, `user_api_key_user_id`, is no end user.
+    requestUser: [
+      "litellm.end_user.id",
+      "litellm.metadata.user_api_key_end_user_id",
+      "metadata.user_api_key_end_user_id",
+      "llm.user",
+    ],
+    usage: ["metadata.usage_object"],
+    cost: ["litellm.cost.total", "gen_ai.cost.total_cost"],
+  },
+  MLflow: {
+    kind: ["mlflow.spanType"],
+    requestedModel: ["mlflow.llm.model"],
+    provider: ["mlflow.llm.provider"],
+    usage: ["mlflow.chat.tokenUsage"],
+    costs: ["mlflow.llm.cost"],
+    input: ["mlflow.spanInputs"],
+    output: ["mlflow.spanOutputs"],
+  },
+  "Anthropic's SDK": {
+    hourCacheTokens: ["anthropic.usage.cache_creation.ephemeral_1h_input_tokens"],
+    tier: ["anthropic.response.service_tier"],
+    output: ["anthropic.tool_result.content"],
+  },
   Mastra: {
     user: ["mastra.metadata.userId", "mastra.metadata.resourceId"],
     input: mastraSpanTypes.map((type) => `mastra.${type}.input`),

@@ -37,6 +37,7 @@ export function assignConversations(
   logs: readonly PlacedRecord[],
   apart?: string,
 ): Map<string, string> {
+  dropRequestUsers(spans, logs);
   dropDerivedUsers(spans);
   const namings = namingsOf(spans);
   const outerIds = outerIdsOf(namings, apart);
@@ -46,6 +47,13 @@ export function assignConversations(
   for (const span of spans) span.conversation = resolved(span.conversation);
   inheritConversations(spans, records, namings);
   return outerIds;
+}
+
+/** An application may give the provider a hash of its user, or its own name. That is no second user. */
+function dropRequestUsers(spans: readonly Span[], logs: readonly PlacedRecord[]): void {
+  const namesUser = ({ user, isRequestUser }: PlacedRecord): boolean => user !== undefined && !isRequestUser;
+  if (!spans.some(namesUser) && !logs.some(namesUser)) return;
+  for (const span of spans) if (span.isRequestUser) span.user = undefined;
 }
 
 /** Mastra runs a subagent for the user `USER-AGENT`, in the thread `THREAD-UUID`. */

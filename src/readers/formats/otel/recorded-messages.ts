@@ -7,7 +7,15 @@
 import { asList, asObject, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { dataPart, type Message, type Part } from "../../message.ts";
 import { prose } from "../parts.ts";
-import { decoded, decodedAttribute, factList, factName, factValue, hasSpreadList } from "./attributes.ts";
+import {
+  decoded,
+  decodedAttribute,
+  factList,
+  factName,
+  factValue,
+  hasSpreadList,
+  spreadListOf,
+} from "./attributes.ts";
 import {
   asChoices,
   choicesIn,
@@ -89,7 +97,21 @@ function listIn(attributes: JsonObject, direction: Direction): MessageList {
   if (direction === "input") return items === undefined ? noMessages : listOf(items, "user");
   if (items === undefined) return aiSdkAnswerOf(attributes);
   const list = listOf(items, "assistant");
-  return areChoices(asList(items), list, attributes) ? asChoices(list) : list;
+  return areChoices(asList(items), list, attributes) ? asChoices(list) : withSpreadCalls(list, attributes);
+}
+
+/** LiteLLM lists only the text of an answer, and has its tool calls in the attributes of the earlier conventions. */
+function withSpreadCalls(list: MessageList, attributes: JsonObject): MessageList {
+  const [answer, ...others] = list.messages;
+  if (answer === undefined || others.length > 0 || answer.parts.some(({ kind }) => kind === "call"))
+    return list;
+  const calls = asList(spreadListOf(attributes, "gen_ai.completion"))
+    .map((item) => asObject(item)["function_call"])
+    .filter(isJsonObject)
+    .map(callOf);
+  return calls.length === 0
+    ? list
+    : { ...list, messages: [{ ...answer, parts: [...answer.parts, ...calls] }] };
 }
 
 /** Several messages may also be the pieces of one answer: its reasoning, its text and its calls. */

@@ -39,7 +39,8 @@ export function argumentsIn(value: unknown): unknown {
 export function resultIn(value: unknown, attributes: JsonObject): unknown {
   const { output, outputs, kwargs, ...rest } = asObject(value);
   const mayWrap = kwargs !== undefined || "langsmith.span.kind" in attributes;
-  return mayWrap && Object.keys(rest).length === 0 ? (output ?? outputs ?? value) : value;
+  if (!mayWrap || Object.keys(rest).length > 0) return value;
+  return output ?? outputs ?? (output === null ? undefined : value);
 }
 
 /** Removes the message that LangChain, ADK, LlamaIndex and MCP put around a tool's result. */

@@ -155,6 +155,7 @@ const byScope: readonly (readonly [RegExp, Remedies])[] = [
     /^litellm$/,
     {
       text: `set LITELLM_OTEL_V2=true and ${capture}=span_only`,
+      user: "pass user= to the call; with LITELLM_OTEL_V2=true, set the attribute user.id on a span around the turn",
       "conversation-id": "set LITELLM_OTEL_V2=true, and pass litellm_session_id= to acompletion",
     },
   ],
@@ -164,6 +165,23 @@ const byScope: readonly (readonly [RegExp, Remedies])[] = [
       text: "remove gen_ai_unredacted_attributes from OTEL_SEMCONV_STABILITY_OPT_IN",
       user: 'give the Agent trace_attributes={"user.id": ...}',
       "conversation-id": 'give the Agent trace_attributes={"session.id": ...}',
+    },
+  ],
+  [/^com\.anthropic\.sdk\./, { text: "set ANTHROPIC_OPEN_TELEMETRY_TRACES_CONTENT_MODE=content" }],
+  [
+    /^logfire\./,
+    {
+      user: 'run the turn within logfire.span("turn", **{"user.id": ...})',
+      "conversation-id": 'run the turn within logfire.span("turn", **{"gen_ai.conversation.id": ...})',
+    },
+  ],
+  [
+    /^mlflow\./,
+    {
+      text: "unset MLFLOW_ENABLE_OTEL_GENAI_SEMCONV, and remove the span processors that mask inputs and outputs",
+      user: 'call mlflow.update_current_trace(tags={"user_id": ...}), since MLflow does not export the user of a trace',
+      "conversation-id":
+        'call mlflow.update_current_trace(tags={"session_id": ...}), since MLflow does not export the session of a trace',
     },
   ],
   [/^agent_framework$/, { text: "set ENABLE_SENSITIVE_DATA=true" }],

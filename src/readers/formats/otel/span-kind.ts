@@ -6,14 +6,15 @@
 
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
 import { lastResult } from "../../../core/last-result.ts";
+import { attributeValue } from "../../../core/span-conversation.ts";
 import { decodedAttribute, factName, factText } from "./attributes.ts";
 import { namesOf } from "./dialects.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 
 const kindNames = [...namesOf("kind"), ...namesOf("operation")];
 const kindPatterns = Object.entries({
-  llm: /^(?:llm|model|generation|chat|(?:text_)?completion|generate_content|call_llm|ai\.\w+\.do(?:generate|stream))$/,
-  embedding: /^(?:embeddings?|embedder|ai\.\w+\.doembed)$/,
+  llm: /^(?:llm|model|generation|chat(?:_model)?|a?(?:text_)?completion|a?responses|generate_content|call_llm|ai\.\w+\.do(?:generate|stream))$/,
+  embedding: /^(?:a?embeddings?|embedder|ai\.\w+\.doembed)$/,
   tool: /^(?:tool|tool_call|execute_tool|ai\.toolcall)$/,
   agent: /^(?:agent|invoke_agent|create_agent|chat_client|ai\.(?:generate|stream)(?:text|object))$/,
   chain:
@@ -50,7 +51,7 @@ function namedKindOf(attributes: JsonObject): string | undefined {
   // OpenLLMetry calls a retriever a task.
   if (attributes["gen_ai.operation.name"] === "vector_db_retrieve") return "retriever";
   for (const name of kindNames) {
-    const value = attributes[name];
+    const value = attributeValue(attributes, name);
     if (typeof value !== "string") continue;
     const word = value.toLowerCase();
     const known = kindPatterns.find(([, pattern]) => pattern.test(word));
@@ -68,5 +69,8 @@ function impliedKindOf(attributes: JsonObject): string {
     return "gen_ai.tool.name" in attributes && !("gen_ai.operation.name" in attributes) ? "tool" : "other";
   const facts = ["inputTokens", "outputTokens", "inputMessages", "outputMessages"] as const;
   const hasCalled = facts.some((fact) => factName(attributes, fact) !== undefined);
-  return hasCalled || !namesKind(attributes) ? "llm" : "other";
+  // The current conventions name the operation of each call. Anthropic's SDK also has spans for requests that only count tokens.
+  const wouldNameKind =
+    namesKind(attributes) || ("gen_ai.provider.name" in attributes && "http.route" in attributes);
+  return hasCalled || !wouldNameKind ? "llm" : "other";
 }

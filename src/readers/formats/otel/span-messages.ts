@@ -111,13 +111,11 @@ function conventionalMessageOf(outer: JsonObject, defaultRole: string): Message 
     parts ?? contents ?? asObject(content)["parts"] ?? content ?? blocks ?? text ?? message ?? refusal;
   const said = partsOf(blocksIn(body));
   const callId = firstText(fields["tool_call_id"], fields["toolCallId"], role === "tool" && fields["id"]);
-  const isResult = (callId !== undefined || role === "tool") && parts === undefined;
+  // LiteLLM has the result as a part of text, and the id of its call beside the parts.
+  const isResult =
+    callId !== undefined ? role === "tool" || parts === undefined : role === "tool" && parts === undefined;
   if (isResult && !said.some(({ kind }) => kind === "result")) {
-    const result =
-      contents === undefined
-        ? body
-        : asList(contents).map((item) => asObject(item)["message_content"] ?? item);
-    return { role, parts: resultOf({ ...fields, id: callId }, result) };
+    return { role, parts: resultOf({ ...fields, id: callId }, resultValueOf(fields, body)) };
   }
   const calls = callsOf(fields);
   if (body === undefined && calls.length === 0 && fields["role"] === undefined)
@@ -129,6 +127,19 @@ function conventionalMessageOf(outer: JsonObject, defaultRole: string): Message 
     contents === undefined || said.some(({ kind }) => kind === "text") ? [] : partsOf(content);
   const unlisted = said.filter((part) => part.kind !== "call" || !listed.has(part.id));
   return { role, parts: [...reasoning, ...unlisted, ...besideBlocks, ...calls] };
+}
+
+function resultValueOf({ parts, contents }: JsonObject, body: unknown): unknown {
+  if (parts !== undefined) {
+    const blocks = asList(parts).map(asObject);
+    const isText =
+      blocks.length > 0 &&
+      blocks.every(({ type, content }) => type === "text" && typeof content === "string");
+    return isText ? blocks.map(({ content }) => content).join("\n") : body;
+  }
+  return contents === undefined
+    ? body
+    : asList(contents).map((item) => asObject(item)["message_content"] ?? item);
 }
 
 function isEmptyChoice(choice: JsonObject): boolean {

@@ -6,8 +6,10 @@
 
 import { asList, asObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
 import { lastResult } from "../../../core/last-result.ts";
+import { attributeValue } from "../../../core/span-conversation.ts";
 import type { ExtraCounts, Finish, TokenKind, Tokens } from "../../message.ts";
 import { providerOf } from "../providers.ts";
+import { estimateIn } from "../response/cost.ts";
 import { finishNamed } from "../response/finish.ts";
 import { billedTokens, readResponse, type ResponseFacts } from "../response/response.ts";
 import { tierIn } from "../response/tier.ts";
@@ -15,7 +17,7 @@ import { extrasOf, joinedExtras } from "../usage.ts";
 import { factName, factText, factValue } from "./attributes.ts";
 import { type Fact, namesOf } from "./dialects.ts";
 import { langfuseSum } from "./langfuse-usage.ts";
-import { parsedRepr } from "./python-repr.ts";
+import { parsedRepr, printedValueOf } from "./python-repr.ts";
 import { modelOf, spanKindOf } from "./span-kind.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 
@@ -96,7 +98,10 @@ function requestedTierOf(attributes: JsonObject): string | undefined {
 function calculatedCostOf({ attributes }: TelemetryRecord): number | undefined {
   const input = amountOf(attributes, "inputCost") ?? langfuseSum(attributes, "cost", "input");
   const output = amountOf(attributes, "outputCost") ?? langfuseSum(attributes, "cost", "output");
-  const total = amountOf(attributes, "cost") ?? langfuseSum(attributes, "cost", "total");
+  const total =
+    amountOf(attributes, "cost") ??
+    langfuseSum(attributes, "cost", "total") ??
+    estimateIn({ cost: asObject(factValue(attributes, "costs"))["total_cost"] });
   return total ?? (input === undefined ? output : input + (output ?? 0));
 }
 
@@ -122,13 +127,13 @@ function providerOfSpan({ attributes }: TelemetryRecord): string | undefined {
   let provider = providerOf({ address: host && `${host}:${scalarText(attributes["server.port"]) ?? ""}` });
   for (const attribute of namesOf("provider"))
     if (attribute in attributes)
-      provider ??= providerOf({ name: attributes[attribute], model: modelOf(attributes) });
+      provider ??= providerOf({ name: attributeValue(attributes, attribute), model: modelOf(attributes) });
   return provider;
 }
 
 const responseOf = lastResult((span: TelemetryRecord): ResponseFacts => {
   const { attributes } = span;
-  const usage = factValue(attributes, "usage");
+  const usage = printedValueOf(factValue(attributes, "usage"));
   if (spanKindOf(span) !== "llm") return readResponse({ usage });
   const providerMetadata = factValue(attributes, "providerMetadata");
   return readResponse({ usage, response: factValue(attributes, "output"), providerMetadata }, parsedRepr);

@@ -19,6 +19,7 @@ import { modelOf, spanKindOf } from "./span-kind.ts";
 import { hasFailed, isWaiting } from "./span-status.ts";
 import { costOfSpan, enclosingKinds, finishOfSpan, tokensOfSpan } from "./span-usage.ts";
 import { asksForApproval, isRefusal } from "./stock-texts.ts";
+import { type StreamHalf, withStreamHalf } from "./stream-halves.ts";
 import { nanosecondsOf, type TelemetryRecord } from "./telemetry-record.ts";
 import { guessOf, isUnknownModelCall } from "./unknown-dialect.ts";
 
@@ -51,6 +52,7 @@ export interface SpanFacts {
   readonly project: string | undefined;
   /** The response id of a model call, or the id of a tool call. */
   readonly callId: string | undefined;
+  readonly half?: StreamHalf;
   /** Set for the records of Claude Code and Codex. */
   readonly agentEvent?: AgentEvent;
 }
@@ -91,6 +93,7 @@ function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
     project: firstText(span.resourceAttributes["openinference.project.name"]),
     callId: callIdOf(kind, attributes),
   };
+  if (kind === "llm") return withStreamHalf(facts, span);
   return isUnknownModelCall(span) ? asGuessedCall(facts, attributes) : facts;
 }
 
@@ -101,6 +104,12 @@ export function userOf(stored: TelemetryRecord): string | undefined {
   return (
     personOf(stored) ?? userIn(attributes) ?? userIn(resourceAttributes) ?? userInRunMetadata(attributes)
   );
+}
+
+/** Returns the user whom a span has passed on to the provider, unless it names one of its own. */
+export function requestUserOf(span: TelemetryRecord): string | undefined {
+  const user = factText(span.attributes, "requestUser");
+  return user === undefined || user === "None" || userOf(span) !== undefined ? undefined : user;
 }
 
 function userInRunMetadata(attributes: JsonObject): string | undefined {

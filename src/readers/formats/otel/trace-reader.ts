@@ -20,7 +20,7 @@ import { withRepeatedItems } from "./repeated-items.ts";
 import { type ReadContents, SharedContents } from "./shared-contents.ts";
 import { contentsOf, type SpanContents } from "./span-contents.ts";
 import { eventOf } from "./span-events.ts";
-import { factsOf, type SpanFacts, userOf } from "./span.ts";
+import { factsOf, requestUserOf, type SpanFacts, userOf } from "./span.ts";
 import { recordIn, type TelemetryRecord } from "./telemetry-record.ts";
 
 /** A span or a log record. */
@@ -37,6 +37,8 @@ export interface ParsedRecord extends Source {
   readonly name: string;
   /** The user, the conversation and the service that the record itself names. */
   readonly user: string | undefined;
+  /** Set if `user` is only that of the request to a provider. */
+  readonly isRequestUser?: true;
   readonly conversationName: string | undefined;
   readonly serviceName: unknown;
   readonly instrumentation: { readonly name: string | undefined; readonly version: string | undefined };
@@ -188,6 +190,7 @@ function headOf(stored: TelemetryRecord, { key, sequence, alsoIn, timeNs }: Stor
   const { record, attributes, resourceAttributes } = stored;
   const scope = objectAt(record, "scope");
   const isSpan = key === "span";
+  const requestUser = isSpan ? requestUserOf(stored) : undefined;
   const conversationName = conversationNameOf(stored);
   const isNamedByOperator = stored.ownConversation?.name !== undefined;
   return {
@@ -199,7 +202,8 @@ function headOf(stored: TelemetryRecord, { key, sequence, alsoIn, timeNs }: Stor
     evaluations: evaluationsIn(record, isSpan),
     spanId: firstText(record["spanId"]) ?? "",
     name: isSpan ? (scalarText(record["name"]) ?? "") : eventOf(record).name,
-    user: userOf(stored),
+    user: requestUser ?? userOf(stored),
+    ...(requestUser !== undefined && { isRequestUser: true }),
     conversationName,
     serviceName: resourceAttributes["service.name"],
     instrumentation: { name: firstText(scope["name"]), version: firstText(scope["version"]) },

@@ -210,10 +210,12 @@ export class Inputs {
     if (message.role === "assistant") return message;
     for (const part of message.parts) {
       if (part.kind !== "result" || transcript.addResultOfInput(part, place)) continue;
-      // A result stands alone only if the history was trimmed between it and its call.
+      // A result stands alone only if the history was trimmed between it and its call. Otherwise an unknown id is the sender's
+      // fault: OpenLLMetry gives a call of the Responses API the id of its item, and the result that of the call.
       const isAlone =
         !isKnown &&
         transcript === this.#chat &&
+        !transcript.awaitsResults &&
         part.callId !== "" &&
         !transcript.knows([callKeyOf(part.callId)]) &&
         history.find((each) => each === message || hasPart(each, "call")) === message;

@@ -71,7 +71,9 @@ export class SpanTree {
 export function operationOf(layers: Call<Span>): Operation {
   const [span] = layers;
   const error = layers.some(({ isError }) => isError) ? errorOf(layers) : undefined;
-  return { layers, span, startNs: span.startNs, error };
+  const request =
+    span.half?.side === "outcome" ? layers.find(({ half }) => half?.side === "request") : undefined;
+  return { layers, span, startNs: (request ?? span).startNs, error };
 }
 
 export function byStart(one: { readonly startNs: bigint }, other: { readonly startNs: bigint }): number {
@@ -125,7 +127,10 @@ export function placeOf(layers: Call<Span>): Place {
 }
 
 /** Returns the time and the duration of an operation's outcome. */
-export function endOf({ startNs, endNs }: Span): Pick<Place, "timeNs" | "durationMs"> {
+export function endOf({
+  startNs,
+  endNs,
+}: Pick<Span, "startNs" | "endNs">): Pick<Place, "timeNs" | "durationMs"> {
   return endNs > startNs
     ? { timeNs: endNs, durationMs: Number((endNs - startNs) / 1000n) / 1000 }
     : { timeNs: startNs };

@@ -40,10 +40,10 @@ export function failureOf({ error }: Operation): readonly Part[] {
 
 /** Returns the place and the facts of a model's answer or an embedding. */
 export function modelFactsOf(operation: Operation): Place {
-  const { layers, span } = operation;
+  const { layers, span, startNs } = operation;
   return {
     ...placeOf(layers),
-    ...endOf(span),
+    ...endOf({ startNs, endNs: span.endNs }),
     tokens: tokensOf(operation),
     cost: layers.find(({ tokens }) => tokens?.isBilled)?.cost ?? firstOf(layers, ({ cost }) => cost),
     finish: firstOf(layers, ({ finish }) => finish),

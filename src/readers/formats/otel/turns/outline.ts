@@ -161,6 +161,7 @@ function nameOf({ first, calls }: Exchange, below: ReadonlyMap<Span, CallsBelow>
     own.push(span);
   return (
     firstOf(own, ({ kind, agentName }) => (kind === "agent" ? agentName : undefined)) ??
-    (own.at(-1) ?? first.span).name
+    // Logfire names a span by the template of its message.
+    (own.at(-1) ?? first.span).name.replace(/ (?:with|from) \{.*/s, "")
   );
 }

@@ -16,6 +16,8 @@ export type Speaker = Pick<Message, "agent" | "isSideCall">;
 /** Several transcripts add to the same list. */
 export class Transcript {
   readonly speaker: Speaker;
+  /** True while its latest answer asks for tools. */
+  awaitsResults = false;
   readonly #messages: PlacedMessage[];
   /** The keys of the messages that it has met. */
   readonly #known = new Set<string>();
@@ -48,6 +50,7 @@ export class Transcript {
       requests.push({ call, askedAt, keys: [...callKeysOf(part.id, part.name, part.arguments), "name "] });
       return call;
     });
+    if (role === "assistant" || role === "user") this.awaitsResults = requests.length > 0;
     this.remember(message);
     this.#messages.push({ ...place, ...this.speaker, role, parts });
     this.#withoutSpan.put(requests);
