@@ -12,9 +12,7 @@ export function MissingPrices({ models }: { readonly models: readonly CallUsage[
   const unpriced = models
     .filter((model) => unpricedCallsOf(model) > 0)
     .sort((a, b) => unpricedCallsOf(b) - unpricedCallsOf(a));
-  const unrated = models.flatMap((model) =>
-    missingPrices(model.name, model.spend?.missingRates ?? []).map((price) => ({ model, ...price })),
-  );
+  const unrated = models.flatMap((model) => missingPrices(model).map((price) => ({ model, ...price })));
   return (
     <>
       {unpriced.length > 0 && (
@@ -48,7 +46,7 @@ function MissingRate({
         </strong>
         : no rate for {lack}.{" "}
         <span class="muted">
-          The estimate may be too high or too low. Set the rates in {rateUnits(model.neededRates)}.
+          Without it the cost is not right. Set the rates in {rateUnits(model.neededRates)}.
         </span>
       </p>
       <Command name="the command" words={priceCommand(name, model.neededRates)} />

@@ -18,8 +18,11 @@ export function rateFlags(neededRates) {
     const further = furtherRates.map(({ name }) => name).filter((name) => neededRates.includes(name));
     return ["input", "output", ...further].flatMap((name) => [flagOf(name), "N"]);
 }
-export function missingPrices(model, missingRates) {
-    const tiers = missingRates.filter((name) => name.startsWith(tierMark));
+export function missingPrices({ name: model, spend, neededRates }) {
+    const missingRates = spend?.missingRates ?? [];
+    const tiers = [...new Set([...missingRates, ...neededRates])].filter((name) => name.startsWith(tierMark));
+    if (model === "")
+        return [];
     const units = missingRates.filter((name) => !tiers.includes(name));
     return [
         ...(units.length === 0 ? [] : [{ name: model, lack: units.map(rateText).join(", ") }]),

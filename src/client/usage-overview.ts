@@ -82,10 +82,10 @@ export function priceHints({ models, notices }: UsageReport): string[] {
 function rateHints(models: UsageReport["models"]): string[] {
   const hints = models
     .toSorted((a, b) => (b.spend?.estimated ?? 0) - (a.spend?.estimated ?? 0))
-    .flatMap(({ name: model, spend, neededRates }) =>
-      missingPrices(model, spend?.missingRates ?? []).map(
+    .flatMap((model) =>
+      missingPrices(model).map(
         ({ name, lack }) =>
-          `${shortModelName(model)} has no rate for ${lack}; ${priceRemedy(name, neededRates)}`,
+          `${shortModelName(model.name)} has no rate for ${lack}; ${priceRemedy(name, model.neededRates)}`,
       ),
     );
   return hints.length <= hintsMax

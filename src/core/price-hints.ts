@@ -33,12 +33,22 @@ export function rateFlags(neededRates: readonly string[]): string[] {
   return ["input", "output", ...further].flatMap((name) => [flagOf(name), "N"]);
 }
 
-/** Takes `Spend.missingRates`. Returns each price that would supply some of them: the model's own, and one for each tier. */
-export function missingPrices(
-  model: string,
-  missingRates: readonly string[],
-): { name: string; lack: string }[] {
-  const tiers = missingRates.filter((name) => name.startsWith(tierMark));
+/** The fields of the message `CallUsage`. */
+interface ModelUsage {
+  readonly name: string;
+  readonly spend?: { readonly missingRates: readonly string[] } | undefined;
+  readonly neededRates: readonly string[];
+}
+
+/** Returns each price that would supply a rate which a model lacks: its own, and one for each tier. */
+export function missingPrices({
+  name: model,
+  spend,
+  neededRates,
+}: ModelUsage): { name: string; lack: string }[] {
+  const missingRates = spend?.missingRates ?? [];
+  const tiers = [...new Set([...missingRates, ...neededRates])].filter((name) => name.startsWith(tierMark));
+  if (model === "") return [];
   const units = missingRates.filter((name) => !tiers.includes(name));
   return [
     ...(units.length === 0 ? [] : [{ name: model, lack: units.map(rateText).join(", ") }]),

@@ -115,6 +115,26 @@ describe.skipIf(lacksChromium)("Usage in Chromium", () => {
     await expectAccessible(page, "usage-long");
   });
 
+  test("a missing rate is named beside the cost, with a command that asks for all rates", async () => {
+    const [call] = spansOf({ day: "2025-12-05", model: "gpt-4o" }, 98);
+    const attributes = {
+      "gen_ai.operation.name": "chat",
+      "gen_ai.request.model": "gpt-4o",
+      "gen_ai.conversation.id": "scaled",
+      "gen_ai.usage.input_tokens": 1000,
+      "gen_ai.usage.cache_read.input_tokens": 500,
+      "openai.response.service_tier": "scale",
+    };
+    await send(server.url, [{ ...call, attributes }]);
+    await using tab = await open(`${server.url}/console/usage?during=2025-12`);
+    const { page } = tab;
+    expect(await page.getByRole("list", { name: "Totals" }).innerText()).toContain(
+      "no rate for the tier scale",
+    );
+    await page.getByText("prices set gpt-4o@scale --input N --output N --cached N").waitFor();
+    await expectAccessible(page, "usage-missing-rate");
+  });
+
   test("a refused call is not taken for an application that sends no tokens", async () => {
     const [call] = spansOf({ day: "2025-11-05", model: "gpt-4o" }, 99);
     const attributes = {

@@ -11,6 +11,7 @@ import {
   traceContext,
   type WrittenSpan,
 } from "../conversations/written-traces.ts";
+import written from "./library-responses.json";
 
 const usage = { prompt_tokens: 100, completion_tokens: 20 };
 const ofClaude = { input_tokens: 100, output_tokens: 20 };
@@ -245,4 +246,29 @@ test("a traced call takes the bill and the tier that only its stored copy has", 
   expect(completed({ tokens: { ...tokens, tier: "flex" } }, { tokens })).toEqual({
     tokens: { ...tokens, tier: "flex" },
   });
+});
+
+test("a run's billed total is not added to the traced costs of its calls", () => {
+  const tokens = { input: 100, output: 20 };
+  const standIns = new Map<CostedStep, CostedStep>([
+    [
+      { tokens, isCostInTotal: true },
+      { tokens, cost: 1 },
+    ],
+    [
+      { tokens: { ...tokens, isBilled: true }, cost: 2 },
+      { tokens, cost: 1 },
+    ],
+  ]);
+  expect(withCopiedUsage(standIns).size).toBe(0);
+});
+
+/** Pydantic AI 2.81, ADK 2.17, google-genai 3.12 and openai 3.76 wrote these from one response of OpenRouter, and one of Vertex AI. */
+test.each(Object.entries(written))("the form of %s", async (name, value) => {
+  const message =
+    typeof value === "string"
+      ? await answerIn({ id: 1, attributes: { ...said, "output.value": value } })
+      : (messagesOf(value)[0] ?? expect.unreachable());
+  const own = name.includes("open") ? billed(5.25) : { audioInput: 40, imageOutput: 20 };
+  expect(factsOf(message)).toMatchObject({ tier: "flex", finish: "length", ...own });
 });

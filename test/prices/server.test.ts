@@ -177,7 +177,10 @@ test("following the advice gives the bill, and every view names a missing rate u
   const model = "new-model";
   await chat("advice/1", { model, usage: counts }, { model, usage: { ...counts, speed: "fast" } });
   const flags = "--input N --output N --cached N --web-search N";
-  expect(await adviceIn("advice/")).toEqual([`prices set new-model ${flags}`]);
+  expect(await adviceIn("advice/")).toEqual([
+    `prices set new-model ${flags}`,
+    `prices set new-model@fast ${flags}`,
+  ]);
 
   await run("prices set new-model --input 1 --output 2");
   const note = "no rate for cached input, web searches, the tier fast";

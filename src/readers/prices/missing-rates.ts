@@ -23,16 +23,16 @@ export class MissingRates {
     if (rates === undefined || rates.input + rates.output === 0) return false;
     const [kinds, tiers] = [this.#kinds, this.#tiers];
     this.#kinds |= kindsOf(tokens) & rates.unrated;
-    if (tokens.tier !== undefined && tariff.hasTier !== true) this.#addTier(tokens.tier);
+    if (tokens.tier !== undefined && tariff.hasTier !== true) this.addTier(tokens.tier);
     return kinds !== this.#kinds || tiers !== this.#tiers;
   }
 
   merge(other: MissingRates): void {
     this.#kinds |= other.#kinds;
-    for (const tier of other.#tiers) this.#addTier(tier);
+    for (const tier of other.#tiers) this.addTier(tier);
   }
 
-  #addTier(tier: string): void {
+  addTier(tier: string): void {
     const last = this.#tiers[limits.unratedTiersMax - 1];
     if (this.#tiers.includes(tier) || (last !== undefined && tier > last)) return;
     this.#tiers = [...this.#tiers, tier].sort().slice(0, limits.unratedTiersMax);

@@ -18,6 +18,8 @@ export class SpendSum {
   #listDate = "";
   #neededKinds = 0;
   readonly #missing = new MissingRates();
+  /** The tiers of calls without a tariff. */
+  #neededTiers: MissingRates | undefined;
 
   constructor(pricer: Pricer) {
     this.#pricer = pricer;
@@ -31,7 +33,7 @@ export class SpendSum {
 
   /** As `CallUsage.neededRates`. */
   get neededRates(): string[] {
-    return rateNamesOf(this.#neededKinds);
+    return [...rateNamesOf(this.#neededKinds), ...(this.#neededTiers?.names ?? [])];
   }
 
   /** Takes any step, and ignores those that are no calls. */
@@ -52,6 +54,8 @@ export class SpendSum {
     this.#unpricedCalls += other.#unpricedCalls;
     this.#callsInTotals += other.#callsInTotals;
     this.#neededKinds |= other.#neededKinds;
+    if (other.#neededTiers !== undefined)
+      (this.#neededTiers ??= new MissingRates()).merge(other.#neededTiers);
     this.#missing.merge(other.#missing);
     this.#useList(other.#listDate);
   }
@@ -74,6 +78,8 @@ export class SpendSum {
     const { tokens } = step;
     const cost = tariff && tokens && costAt(tariff, tokens);
     if (tokens !== undefined) this.#neededKinds |= kindsOf(tokens);
+    if (tariff === undefined && tokens?.tier !== undefined)
+      (this.#neededTiers ??= new MissingRates()).addTier(tokens.tier);
     if (tariff === undefined || tokens === undefined || cost === undefined) {
       this.#unpricedCalls += 1;
       return;

@@ -37,16 +37,21 @@ export function withCopiedUsage<Step extends CostedStep>(standIns: ReadonlyMap<S
       completed.set(standIn, changed(completed.get(standIn) ?? standIn, { tokens: copy.tokens }));
   for (const [copy, standIn] of standIns) {
     const step = completed.get(standIn) ?? standIn;
-    const billing = billingOf(copy, step);
+    const billing = billingOf(copy, step, hasTotals);
     if (billing !== undefined) completed.set(standIn, changed(step, billing));
   }
   return completed;
 }
 
 /** Returns the changes that give a step the bill, the tier and the kinds of tokens that only its copy tells. */
-function billingOf({ tokens: told, cost }: CostedStep, step: CostedStep): CostedStep | undefined {
+function billingOf(
+  { tokens: told, cost }: CostedStep,
+  step: CostedStep,
+  hasTotals: boolean,
+): CostedStep | undefined {
   if (told === undefined || step.tokens === undefined) return undefined;
-  if (told.isBilled === true && step.tokens.isBilled !== true && step.isCostInTotal !== true)
+  // The total of a run cannot stand beside the costs of its calls.
+  if (!hasTotals && told.isBilled === true && step.tokens.isBilled !== true && step.isCostInTotal !== true)
     return { cost, tokens: { ...withDetailsOf(step.tokens, told), isBilled: true } };
   const lacksDetails = (told.tier && !step.tokens.tier) || (told.extras && !step.tokens.extras);
   return lacksDetails ? { tokens: withDetailsOf(step.tokens, told) } : undefined;

@@ -65,7 +65,7 @@ class CallUsage:
     spend: Spend
     tokens: int | None
     needed_rates: tuple[str, ...] = field(default=(), repr=False)
-    """The fields of `Price`, besides `input` and `output`, that the calls without a reported cost need."""
+    """The further fields of `Price` that calls without a reported cost need, and the tiers of unpriced calls."""
 
 
 @dataclass(frozen=True, slots=True)

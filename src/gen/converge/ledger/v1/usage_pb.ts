@@ -407,7 +407,8 @@ export type CallUsage = Message<"converge.ledger.v1.CallUsage"> & {
   tokens?: bigint | undefined;
 
   /**
-   * The fields of Price, besides input and output, that the model's calls without a reported cost need.
+   * The fields of Price, besides input and output, that the model's calls without a reported cost need. Then the tiers of
+   * its calls without a price, such as @flex.
    *
    * @generated from field: repeated string needed_rates = 7;
    */
