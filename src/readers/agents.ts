@@ -34,6 +34,11 @@ export function offeredAgentsOf(half: AgentHalf): Set<string> {
   return names;
 }
 
+/** Takes a traced conversation. The id of a lone trace lacks its service, which is then the first of its agents. */
+export function serviceOf(half: AgentHalf): string {
+  return applicationOf(half) || (half.agents?.[0] ?? "");
+}
+
 /** Returns the value of `Row.agents`. */
 export function tracedAgentsOf({ id, source, spans = [] }: Conversation): string[] | undefined {
   const segment = conversationSegmentOf(id);

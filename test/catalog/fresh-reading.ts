@@ -6,6 +6,7 @@
 
 import type { CatalogView, ViewQuery, ViewRequest } from "../../src/indexes/catalog/catalog-port.ts";
 import { decodeLine, encodeLine } from "../../src/indexes/catalog/line.ts";
+import { LiveOverlaps } from "../../src/indexes/catalog/live-overlaps.ts";
 import { readRow } from "../../src/indexes/catalog/read-row.ts";
 import { chatNameOf, relativesAmong } from "../../src/indexes/catalog/relatives.ts";
 import { copyOf, decodeBody, encodeBody } from "../../src/indexes/catalog/row-body.ts";
@@ -44,10 +45,11 @@ export async function rowsIn(view: CatalogView, query: Partial<ViewQuery> = {}):
 
 export async function freshRows(call: CatalogCall): Promise<ListedRow[]> {
   const rows: ListedRow[] = [];
+  const overlaps = new LiveOverlaps({ ...call, readers: undefined });
   for (const { contextId } of (await call.ledger.list({ prefix: "", startAfter: "", limit: 1000 }))
     .contexts) {
     const { row } = await readRow({ ...call, readers: undefined }, contextId);
-    if (row.kind === "conversation") rows.push(row);
+    if (row.kind === "conversation") rows.push(await overlaps.add(row));
   }
   const namesakes = Map.groupBy(rows, ({ id }) => chatNameOf(id)).values();
   const relatives = new Map(namesakes.flatMap((group) => relativesAmong(group)));

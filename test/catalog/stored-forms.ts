@@ -87,6 +87,20 @@ const sample: Required<Omit<ListedRow, "standIn" | "isOutdated">> = {
   twins: ["otel/app/thread-1"],
   doubtful: ["otel/other/thread-1"],
   agents: ["support"],
+  history: { lastAnswer: 5, repeated: [{ mark: 2 ** 32 - 1, stepCount: 2 }] },
+  overlaps: [
+    {
+      id: "otel/gateway/thread-1",
+      contexts: [trace],
+      copies: [1, 2],
+      additions: [{ position: 0, copy: fullStep }],
+      isSameCall: true,
+      isWhole: true,
+      hasOwnUser: true,
+      isSameService: true,
+      distanceMs: 40,
+    },
+  ],
   notices: ["tokens are lacking"],
   gap: { cause: "too-large", text: "only its beginning was read" },
   steps: [

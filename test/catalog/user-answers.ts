@@ -52,5 +52,12 @@ export async function rowsOfUser(
     [row, ...all.filter(({ id }) => row.twins.includes(id))].some(
       (half) => isUsed(half) && (half.source !== "langgraph" || half.users.includes(user)),
     );
-  return { narrow, whole: all.filter(isListed) };
+  // The narrow wait leaves the rows of others stale, and with them the overlaps that they give.
+  const withOwnOverlaps = (row: ListedRow): ListedRow => ({
+    ...row,
+    overlaps: (row.overlaps ?? []).filter(({ id }) =>
+      all.some((other) => other.id === id && other.users.includes(user)),
+    ),
+  });
+  return { narrow: narrow.map(withOwnOverlaps), whole: all.filter(isListed).map(withOwnOverlaps) };
 }

@@ -57,6 +57,7 @@ export function callWithRows(count: number, valuesAt: (at: number) => Partial<Li
     rowsOf,
     listedRowsOf: rowsOf,
     listedRowsWith: rowsOf,
+    rowsAround: rowsOf,
     tally: () => Promise.resolve([]),
   };
   const call = catalogWorld().call();

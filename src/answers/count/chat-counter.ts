@@ -10,6 +10,7 @@ import { flagsOfSummary } from "../../indexes/catalog/line.ts";
 import type { Row } from "../../readers/rows/row.ts";
 import { limits } from "../../core/limits.ts";
 import { offeredAgentsOf } from "../../readers/agents.ts";
+import { isDuplicate, wholeLedger } from "../../readers/overlaps/overlap.ts";
 import { catalogSource } from "../list/catalog-source.ts";
 import { liveSource } from "../list/live-source.ts";
 import { type Question, usersOf } from "../list/question.ts";
@@ -119,7 +120,7 @@ export class ChatCounter {
   }
 
   #noteAgents(rows: readonly Row[]): void {
-    for (const row of rows.filter(({ steps }) => steps.length > 0))
+    for (const row of rows.filter((each) => each.steps.length > 0 && !isDuplicate(each, wholeLedger)))
       for (const name of offeredAgentsOf(row)) this.#agents.set(name, (this.#agents.get(name) ?? 0) + 1);
   }
 }

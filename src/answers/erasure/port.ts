@@ -11,6 +11,7 @@ import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import type { ConversationPort } from "../../readers/conversation.ts";
 import type { EntrySelection } from "../../readers/formats/format.ts";
 import type { HalfLinks } from "./halves/note.ts";
+import type { Start } from "./plan.ts";
 
 /** Both ends are inclusive. */
 export interface Range {
@@ -120,6 +121,8 @@ export interface ErasurePort {
   quotableAmong?(contextIds: ReadonlySet<string>): Promise<string[]>;
   /** Takes a traced conversation. Only a server has it. */
   questionsOf?(id: string): Promise<Question[]>;
+  /** Returns the other conversations with text that have a record of a model call of these. Only a server has it. */
+  duplicatesOf?(halves: readonly Start[]): Promise<Map<string, string[]>>;
   /** Answers for any context, whatever the caller's scopes. Only a server has it. */
   hasFeedback?(contextId: string): Promise<boolean>;
   /** Only a server has it. */

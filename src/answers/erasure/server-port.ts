@@ -32,8 +32,10 @@ import { type ConversationCall, conversationCall } from "../conversation-call.ts
 import { ScanReader } from "../scan-reader.ts";
 import { listHalves } from "../list-halves.ts";
 import { stateIn } from "./context-states.ts";
+import { duplicatesOf } from "./duplicates.ts";
 import type { NoteParts } from "./halves/note-taker.ts";
 import { ServerHalfLinks } from "./halves/server-links.ts";
+import type { Start } from "./plan.ts";
 import {
   allRecords,
   announcing,
@@ -255,6 +257,10 @@ export class ServerErasurePort implements ErasurePort {
 
   questionsOf(id: string): Promise<Question[]> {
     return questionsOf(this.call, id);
+  }
+
+  duplicatesOf(halves: readonly Start[]): Promise<Map<string, string[]>> {
+    return duplicatesOf(this.call, halves);
   }
 
   async hasFeedback(contextId: string): Promise<boolean> {

@@ -1,6 +1,7 @@
 /**
  * A framework may do a part of a turn in a trace that names neither the chat nor the user, as AutoGen's runtime and Agno's memory
  * manager do. Such a trace repeats the question. Another person may have asked the same, so it is named and not erased.
+ * So is a second record of the chat's calls, because any sender can copy a response id.
  *
  * @module
  */
@@ -15,11 +16,14 @@ import type { Erasure } from "./request.ts";
 const probesMax = 6;
 const hitsMax = 100;
 const why = "names no conversation, and repeats a question of the chat at its time";
+const duplicateWhy = "has a second record of a model call of the chat, with its text";
 
 export async function withStrayTraces({ port, notices }: Erasure, chats: readonly Chat[]): Promise<Chat[]> {
   const search = new StraySearch(port, chats);
+  const duplicates = await duplicatesAmong({ port, notices }, chats);
   return await Array.fromAsync(chats, async (chat) => {
-    const stays: Stay[] = [...chat.stays];
+    const named = chat.plans.flatMap(({ id }) => duplicates.get(id) ?? []).filter((id) => search.isNew(id));
+    const stays: Stay[] = [...chat.stays, ...named.map((contextId) => ({ contextId, why: duplicateWhy }))];
     try {
       for (const { id, source, keepsTraces } of chat.plans)
         if (source === "otel" && keepsTraces !== true)
@@ -32,6 +36,22 @@ export async function withStrayTraces({ port, notices }: Erasure, chats: readonl
   });
 }
 
+async function duplicatesAmong(
+  { port, notices }: Pick<Erasure, "port" | "notices">,
+  chats: readonly Chat[],
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const halves = chats
+    .flatMap(({ plans }) => plans)
+    .filter(({ source, keepsTraces }) => source !== undefined && keepsTraces !== true);
+  try {
+    return (halves.length === 0 ? undefined : await port.duplicatesOf?.(halves)) ?? new Map();
+  } catch {
+    port.signal.throwIfAborted();
+    notices.add('other records of the chat\'s model calls were not searched; "dump --text WORDS" finds them');
+    return new Map();
+  }
+}
+
 class StraySearch {
   readonly #port: ErasurePort;
   readonly #seen: Set<string>;
@@ -41,7 +61,16 @@ class StraySearch {
   constructor(port: ErasurePort, chats: readonly Chat[]) {
     const parts = chats.flatMap(({ plans }) => plans.flatMap((plan) => plan.parts));
     this.#port = port;
-    this.#seen = new Set(parts.map(({ contextId }) => contextId));
+    this.#seen = new Set(
+      [...parts, ...chats.flatMap(({ stays }) => stays)].map(({ contextId }) => contextId),
+    );
+  }
+
+  /** Returns true once for each context that the erasure neither takes nor names. */
+  isNew(contextId: string): boolean {
+    if (this.#seen.has(contextId)) return false;
+    this.#seen.add(contextId);
+    return true;
   }
 
   async *straysOf(id: string): AsyncGenerator<string, void> {
@@ -62,8 +91,7 @@ class StraySearch {
   }
 
   async #isNewStray(contextId: string): Promise<boolean> {
-    if (this.#seen.has(contextId)) return false;
-    this.#seen.add(contextId);
+    if (!this.isNew(contextId)) return false;
     const { conversations, spans } = await this.#port.read((outlines) => readTrace(outlines, contextId));
     return conversations.length === 0 && spans.every(({ user }) => user === undefined);
   }

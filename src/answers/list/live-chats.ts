@@ -4,6 +4,7 @@
  * @module
  */
 
+import { LiveOverlaps } from "../../indexes/catalog/live-overlaps.ts";
 import { readRow } from "../../indexes/catalog/read-row.ts";
 import { RelatedRows } from "../../indexes/catalog/related-rows.ts";
 import type { ListedRow } from "../../readers/rows/row.ts";
@@ -20,6 +21,7 @@ export class LiveChats {
   readonly #call: ListCall;
   readonly #question: Question;
   readonly #related: RelatedRows;
+  readonly #overlaps: LiveOverlaps;
   /** The main contexts that `newAround` has met. */
   readonly #met = new Set<string>();
   /** The members of the conversations that were read, unless they may belong to another too. */
@@ -30,6 +32,7 @@ export class LiveChats {
     this.#question = question;
     // A catalog that is being built would make each batch wait.
     this.#related = new RelatedRows(call, undefined);
+    this.#overlaps = new LiveOverlaps(call);
   }
 
   /** Returns the chats that are listed under these ids. It reads them side by side. */
@@ -101,7 +104,8 @@ export class LiveChats {
     try {
       const { row, ownsMembers } = await readRow(this.#call, id);
       if (ownsMembers) for (const member of row.members.slice(1)) this.#owned.add(member);
-      return row.kind === "conversation" ? row : undefined;
+      if (row.kind !== "conversation") return undefined;
+      return row.source === "otel" ? await this.#overlaps.add(row) : row;
     } catch (error) {
       this.#call.gaps.add(undecidedText(id, gapTextOf(this.#call, error)));
       return undefined;

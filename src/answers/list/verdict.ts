@@ -4,11 +4,12 @@
  * @module
  */
 
-import { isWorthListing, summaryOfRows } from "../../indexes/catalog/line.ts";
+import { isListedElsewhere, isWorthListing, summaryOfRows } from "../../indexes/catalog/line.ts";
 import { quote } from "../../core/errors.ts";
 import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { isCodingAgent } from "../../readers/formats/coding-agents.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
+import type { OverlapScope } from "../../readers/overlaps/overlap.ts";
 import { hasFailed, hasTimeIn, hasWantedSteps, stepsOfChat } from "./chat-steps.ts";
 import { unknownFilesOf } from "./file-filter.ts";
 import { undecidedText } from "./gaps.ts";
@@ -30,6 +31,9 @@ export async function verdictOf(call: ReadingCall, chat: Chat, question: Questio
   if (files !== undefined && !halves.some((half) => half.source === undefined || isCodingAgent(half.source)))
     return {};
   if (source !== "" && !halves.some((half) => (half.source ?? source) === source)) return {};
+  // An erasure or an export of a user is planned from the list by id.
+  const needsAll = user !== "" && question.order === "id";
+  if (!needsAll && isListedElsewhere(halves, overlapScopeOf(question))) return {};
   const changedFile = files?.matchIn(chat);
   const whole = changedFile === undefined ? summaryOfChat(chat) : { ...summaryOfChat(chat), changedFile };
   const isDivided = user !== "" && hasSeveralUsers(halves);
@@ -60,6 +64,12 @@ export async function verdictOf(call: ReadingCall, chat: Chat, question: Questio
   if (fault !== undefined) return { summary, gap: `${quote(listed.id)} could not be read whole: ${fault}` };
   // An erasure by user must also find the traces and threads that have no messages.
   return isWorthListing(halves) || user !== "" ? { summary } : {};
+}
+
+function overlapScopeOf({ prefix, prefixes, user }: Question): OverlapScope {
+  const includes = (id: string): boolean =>
+    id.startsWith(prefix) && (prefixes.length === 0 || prefixes.some((each) => id.startsWith(each)));
+  return { includes, isByUser: user !== "" };
 }
 
 /** With a period, the failure must be within it. */

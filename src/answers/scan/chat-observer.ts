@@ -21,6 +21,8 @@ export interface ChatObserver {
   addStep(step: StepRow): void;
   /** Takes a selected step that has been counted in a fork. */
   addCopy(step: StepRow): void;
+  /** Takes a selected step that counts in a conversation with which this one overlaps. */
+  addRepeat(step: StepRow): void;
   /** Ends the chats that have begun so far, whose lines can be read now. */
   settle(linesOf: LineReader): Promise<void>;
 }

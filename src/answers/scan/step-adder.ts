@@ -13,6 +13,7 @@ import { refused } from "../../core/reasons.ts";
 import { fieldValues } from "../../indexes/search/documents/fields.ts";
 import { isStepField } from "../../indexes/search/documents/step-fields.ts";
 import type { Comparison, StepMatcher } from "../steps/step-matcher.ts";
+import { countedStepsOf, isDuplicate, type OverlapScope } from "../../readers/overlaps/overlap.ts";
 import type { StepCursor, StepRow } from "../../readers/rows/step-rows.ts";
 import { type Chat, type Half, stepReader, timeNsOf } from "../../readers/rows/step-values.ts";
 import type { CountPart } from "./count-part.ts";
@@ -27,6 +28,7 @@ export class StepAdder {
   readonly #matcher: StepMatcher;
   readonly #origins: CountedOrigins;
   readonly #needsEntry: boolean;
+  readonly #scope: OverlapScope;
   readonly #packed = new PackedCursor();
 
   constructor(part: CountPart, matcher: StepMatcher, origins: CountedOrigins) {
@@ -34,13 +36,18 @@ export class StepAdder {
     this.#matcher = matcher;
     this.#origins = origins;
     this.#needsEntry = matcher.needsEntry || part.options.counter.fields.some(isOfEntry);
+    this.#scope = matcher.filter.overlapScope(part.options.observer?.narrowing.users !== undefined);
+  }
+
+  /** Tells if all steps of a conversation count in others. */
+  isDuplicate(half: Half): boolean {
+    return isDuplicate(half, this.#scope);
   }
 
   /** With `contextId`, it adds only the steps of that member. Returns a promise only if it reads entries or must pause. */
-  add(half: Half, comparison: Comparison, contextId?: string): Promise<void> | undefined {
-    const { filter } = this.#matcher;
-    const { chat } = comparison;
-    if (!filter.passesChat(chat)) return undefined;
+  add(half: Half, ofHalves: Comparison, contextId?: string): Promise<void> | undefined {
+    if (!this.#matcher.filter.passesChat(ofHalves.chat)) return undefined;
+    const comparison = half.overlaps === undefined ? ofHalves : this.#withOverlaps(half, ofHalves);
     this.#addNotices(half);
     const cursor = stepCursorOf(contextId === undefined ? half : stepsIn(half, contextId), this.#packed);
     for (let left = this.#needsEntry ? 0 : stepsAtOnceMax; left > 0; left -= 1) {
@@ -60,6 +67,11 @@ export class StepAdder {
       if (step.origin !== undefined && this.#passes(step, chat)) this.#origins.add(step.origin);
   }
 
+  #withOverlaps(half: Half, comparison: Comparison): Comparison {
+    const { copies, completed } = countedStepsOf(half, this.#scope, comparison.costed);
+    return { ...comparison, copies, costed: completed };
+  }
+
   #addNotices(half: Half): void {
     const { notices } = this.#part;
     // The test of the period decodes all steps, and many conversations have the same notice.
@@ -74,7 +86,7 @@ export class StepAdder {
       if (!this.#selects(step, comparison)) continue;
       if (this.#needsEntry) {
         const entry = await this.#matcher.matchingEntry(step);
-        if (entry !== undefined && this.#claims(step, comparison))
+        if (entry !== undefined && comparison.copies?.has(step) !== true && this.#claims(step, comparison))
           this.#part.add(this.#counted(withCost(step, comparison), comparison.chat, entry));
       } else this.#addSelected(step, comparison);
     }
@@ -82,7 +94,8 @@ export class StepAdder {
 
   #addSelected(step: StepRow, comparison: Comparison): void {
     const { counter, observer } = this.#part.options;
-    if (!this.#claims(step, comparison)) observer?.addCopy(step);
+    if (comparison.copies?.has(step) === true) observer?.addRepeat(step);
+    else if (!this.#claims(step, comparison)) observer?.addCopy(step);
     else if (observer === undefined) counter.addStep(withCost(step, comparison), comparison.chat);
     else observer.addStep(withCost(step, comparison));
   }

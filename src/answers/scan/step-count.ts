@@ -6,11 +6,13 @@
  */
 
 import type { Backlog, CatalogView, ViewQuery } from "../../indexes/catalog/catalog-port.ts";
+import { LiveOverlaps } from "../../indexes/catalog/live-overlaps.ts";
 import { chatIdOf } from "../../indexes/catalog/relatives.ts";
 import { openRows, type RowSource } from "../../indexes/catalog/row-source.ts";
 import type { ListedRow, Row, RowGap } from "../../readers/rows/row.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import { reservedPrefix } from "../../core/own-contexts.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { isInPart } from "../../indexes/search/selection.ts";
 import { halvesOf, neededRelatives } from "../../readers/rows/chat-pairing.ts";
 import type { StepMatcher } from "../steps/step-matcher.ts";
@@ -25,6 +27,8 @@ const catalogWaitMs = 5000;
 const pageRows = 1024;
 const datedAheadNotice =
   "steps that are dated more than an hour after their append may be lacking, since this count could not use the catalog: filter by step.time in place of since to have them";
+const uncomparedNotice =
+  'events that several traces tell may count twice, since this count could not use the catalog: "converge-ledger status" shows its state';
 
 export class StepCount {
   readonly #part: CountPart;
@@ -32,6 +36,9 @@ export class StepCount {
   readonly #from: CountPlace;
   readonly #origins: CountedOrigins;
   readonly #adder: StepAdder;
+  readonly #overlaps: LiveOverlaps;
+  /** The folder of the first traced conversation that was read from its entries. */
+  #firstService: string | undefined;
   readonly #observer: ChatObserver | undefined;
   /** True if the count uses a field that a half may take from its twin. */
   readonly #usesUser: boolean;
@@ -52,6 +59,7 @@ export class StepCount {
       slot.reading.hold,
     );
     this.#adder = new StepAdder(part, matcher, this.#origins);
+    this.#overlaps = new LiveOverlaps({ ...slot.reading, ledger: call.ledger });
     this.#usesUser = fields.includes("step.user");
     this.#usesId = fields.includes("step.conversation");
     this.#changedFromNs = request.selection.contexts.isPrefix ? part.reader.times.fromNs : 0n;
@@ -144,7 +152,7 @@ export class StepCount {
   }
 
   #addRow(row: Row, relatives: ReadonlyMap<string, Row>): Promise<void> | undefined {
-    if (this.#countsWithTwin(row)) return undefined;
+    if (this.#countsWithTwin(row) || this.#adder.isDuplicate(row)) return undefined;
     if (this.#observer?.beginChat(this.#halvesOf(row, relatives)) === false) return undefined;
     return hasRelatives(row) ? this.#addChat(row, relatives) : this.#adder.add(row, { chat: row });
   }
@@ -226,6 +234,7 @@ export class StepCount {
     // An earlier part has taken it from the catalog.
     if (compareCodePoints(contextId, this.#from.afterRow ?? "") <= 0) return;
     const rows = await this.#matcher.rowsAround(contextId);
+    for (const [id, half] of rows) rows.set(id, await this.#withOverlaps(half));
     const row = rows.get(contextId);
     if (row === undefined) return;
     await this.#countRow(row, rows);
@@ -250,8 +259,23 @@ export class StepCount {
         : half;
       // An earlier part has taken it from the catalog.
       if (compareCodePoints(id, this.#from.afterRow ?? "") <= 0) continue;
-      await this.#adder.add(half, comparison, half.id === contextId ? undefined : contextId);
+      await this.#adder.add(
+        await this.#withOverlaps(half),
+        comparison,
+        half.id === contextId ? undefined : contextId,
+      );
     }
+  }
+
+  /** The count of one context has no other conversation in it. */
+  async #withOverlaps<Found extends Half>(half: Found): Promise<Found> {
+    if (!this.#part.reader.selection.contexts.isPrefix) return half;
+    if (half.source === "otel") {
+      const service = half.id.slice(0, half.id.lastIndexOf("/"));
+      const mayOverlap = tracePrefixOf(half.id) !== undefined || service !== (this.#firstService ??= service);
+      if (mayOverlap && (await this.#overlaps.isTooLarge())) this.#part.notices.add(uncomparedNotice);
+    }
+    return await this.#overlaps.add(half);
   }
 
   #mayNeedRelatives({ source, users }: Half): boolean {

@@ -8,6 +8,7 @@ import type { ViewQuery } from "../../indexes/catalog/catalog-port.ts";
 import { rowFlags } from "../../record/store/catalog-store.ts";
 import type { Row } from "../../readers/rows/row.ts";
 import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
+import type { OverlapScope } from "../../readers/overlaps/overlap.ts";
 import type { Pricer } from "../../readers/prices/pricer.ts";
 import { isStepField } from "../../indexes/search/documents/step-fields.ts";
 import { isNegated, valueTest } from "../../indexes/search/documents/value-test.ts";
@@ -85,7 +86,25 @@ export class StepFilter {
   passesStep(step: StepRow, chat: Chat): boolean {
     if (this.#kinds?.includes(step.kind) === false) return false;
     for (const test of this.#stepTests) if (!test(step, chat)) return false;
-    return this.hasContextOf(step);
+    return this.hasTracesOf(chat) || this.hasContextOf(step);
+  }
+
+  /** Tells if the id of a traced conversation is selected. So are its steps then, although its traces have other ids. */
+  hasTracesOf({ id, source, twins }: Chat): boolean {
+    if (this.#contexts === undefined) return true;
+    return source === "otel" && (this.includes(id) || twins.some((twin) => this.includes(twin)));
+  }
+
+  includes(contextId: string): boolean {
+    return this.#contexts === undefined || isInPart(this.#contexts, contextId);
+  }
+
+  /** `isByUser` is true if something else than the filters selects a user. */
+  overlapScope(isByUser: boolean): OverlapScope {
+    return {
+      includes: (id) => this.includes(id),
+      isByUser: isByUser || this.#valuesOf("step.user") !== undefined,
+    };
   }
 
   hasContextOf(step: StepRow): boolean {

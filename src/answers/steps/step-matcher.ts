@@ -52,6 +52,8 @@ export interface Comparison {
   readonly costed?: ReadonlyMap<StepRow, StepRow> | undefined;
   /** The stored steps that a selected traced step may repeat, although they do not match. */
   readonly overlapping?: ReadonlySet<StepRow> | undefined;
+  /** The steps that count in other conversations. */
+  readonly copies?: ReadonlySet<StepRow> | undefined;
 }
 
 /** A conversation that was read from its entries. Its relatives are looked up by `comparisonOf`. */
@@ -199,8 +201,14 @@ export class StepMatcher {
     const { standIns, suspects } = pairing;
     const costed = completedSteps([stored, ...halvesOf(stored.twins, relatives)], standIns);
     const words = this.#wordMatcher;
+    const selected = halvesOf([...stored.twins, ...stored.doubtful], relatives).filter(({ id }) =>
+      this.filter.includes(id),
+    );
+    let selectedSteps: ReadonlySet<StepRow> | undefined;
     standIns.forEach((standIn, step) => {
-      if (!this.filter.hasContextOf(standIn)) standIns.delete(step);
+      if (this.filter.hasContextOf(standIn)) return;
+      selectedSteps ??= new Set(selected.flatMap(({ steps }) => steps));
+      if (!selectedSteps.has(standIn)) standIns.delete(step);
     });
     if (words !== undefined)
       for (const [step, standIn] of standIns)

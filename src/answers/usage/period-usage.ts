@@ -107,6 +107,10 @@ export class PeriodUsage implements ChatObserver {
     this.#parts.breakdown?.addCopy(step);
   }
 
+  addRepeat(step: StepRow): void {
+    if (!this.#isOfOthers(step)) this.#noteActivity(step);
+  }
+
   #isOfOthers({ user }: StepRow): boolean {
     return user !== undefined && this.#user !== "" && user !== this.#user;
   }

@@ -75,6 +75,8 @@ export interface CatalogView {
   listedRowsOf(ids: readonly string[]): Promise<ListedRow[]>;
   /** Returns the rows that have one of the contexts as a member, whatever the prefix is. */
   listedRowsWith(contextIds: readonly string[]): Promise<ListedRow[]>;
+  /** Returns the rows of the ids, and those on the other side of their overlaps in either direction, whatever the prefix is. */
+  rowsAround(ids: readonly string[]): Promise<Row[]>;
   /** Finds nothing unless the view has all rows of the ledger. */
   tally(query: TallyQuery): Promise<RowGroup[]>;
 }

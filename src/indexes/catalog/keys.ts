@@ -6,6 +6,8 @@
 
 import { orderedHalves } from "../../readers/twins/step-pairs.ts";
 import { feedbackOwnerOf, isSessionFeedbackContext } from "../../readers/feedback/contexts.ts";
+import { isDuplicate, wholeLedger } from "../../readers/overlaps/overlap.ts";
+import { keysOfTelling, tellingOf } from "../../readers/overlaps/telling.ts";
 import type { WrittenMark } from "../../record/store/catalog-store.ts";
 import { idsInLabels, isStoreContext } from "./labels.ts";
 import { chatNameOf } from "./relatives.ts";
@@ -59,6 +61,16 @@ export class Keys {
   /** Of the row that has the row of `id` as its stand-in. */
   standIn(id: string): number {
     return this.#hash("stand-in", id);
+  }
+
+  /** Takes a key of `keysOfTelling`. */
+  event(key: string): number {
+    return this.#hash("event", key);
+  }
+
+  /** Of the rows that have an overlap with the row of `id`. */
+  overlap(id: string): number {
+    return this.#hash("overlap", id);
   }
 
   /** Of the conversations on one side that have the name of `id`. */
@@ -126,7 +138,14 @@ export class Keys {
       ...([row, ...twins].some(mayLackUsers) ? [this.undecided] : []),
       ...labels,
       ...this.#ofMissingUsers(row, orderedHalves([row, ...twins])),
+      ...this.#ofEvents(row),
     ]);
+  }
+
+  #ofEvents(row: Row): number[] {
+    const telling = tellingOf(row);
+    const events = telling === undefined ? [] : keysOfTelling(telling).held.map((key) => this.event(key));
+    return events.concat(row.overlaps?.map(({ id }) => this.overlap(id)) ?? []);
   }
 
   /** A chat is listed under its first half that has the prefix. So a half counts for the prefixes that all earlier ones lack. */
@@ -137,7 +156,7 @@ export class Keys {
     if (row.users.length > 0) return decidingFor(unnamed);
     const isListed =
       row.source !== undefined && halves.some(({ line }) => line.hasTalk || line.summary.problem !== "");
-    if (!isListed || unnamed.length < halves.length) return [];
+    if (!isListed || isDuplicate(row, wholeLedger) || unnamed.length < halves.length) return [];
     const place = halves.indexOf(row);
     const branches = halves.slice(0, place).map(({ id }) => branchOf(row.id, id));
     const longest = branches.toSorted((a, b) => b.length - a.length)[0] ?? "";

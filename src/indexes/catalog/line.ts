@@ -8,6 +8,7 @@ import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { joinedSummary, latestOf, ownTimesOf } from "../../readers/summary.ts";
 import { joinedSteps, orderedHalves } from "../../readers/twins/step-pairs.ts";
+import { isDuplicate, type OverlapScope, wholeLedger } from "../../readers/overlaps/overlap.ts";
 import { isFlagged } from "../../readers/feedback/summary.ts";
 import {
   type ConversationSummary,
@@ -46,9 +47,13 @@ export function columnsOf(halves: readonly ListedRow[]): RowColumns {
   const firstMs = hasGap ? 0 : timesMs.reduce((a, b) => Math.min(a, b), lastMs);
   const summaryFlags = summaries.reduce((flags, summary) => flags | flagsOfSummary(summary), 0);
   const mayHaveErrors = halves.some(
-    ({ steps, notices }) => notices.length > 0 || steps.some(({ status }) => status === "error"),
+    ({ steps, notices, overlaps = [] }) =>
+      notices.length > 0 ||
+      steps.some(({ status }) => status === "error") ||
+      overlaps.some(({ additions }) => additions.some(({ copy }) => copy.status === "error")),
   );
-  const isListed = joined.id === halves[0]?.id && isWorthListing(halves);
+  const isListed =
+    joined.id === halves[0]?.id && isWorthListing(halves) && !isListedElsewhere(halves, wholeLedger);
   const isUnsure = summaryFlags !== flagsOfSummary(joined) || joined.endedAtNs === 0n;
   return {
     flags:
@@ -77,6 +82,11 @@ export function flagsOfSummary({ failed, waitsFor, feedback }: ConversationSumma
 
 export function isWorthListing(halves: readonly ListedRow[]): boolean {
   return halves.some(({ line }) => line.hasTalk || line.summary.problem !== "");
+}
+
+/** A duplicate with feedback is listed, or no list would have that. */
+export function isListedElsewhere(halves: readonly ListedRow[], scope: OverlapScope): boolean {
+  return halves.every((half) => isDuplicate(half, scope) && half.line.summary.feedback === undefined);
 }
 
 export function totalTokensOf({ inputTokens, outputTokens }: ConversationSummary): number {

@@ -19,6 +19,7 @@ import {
   unlessDenied,
 } from "../../readers/members.ts";
 import { noUser } from "../../readers/message.ts";
+import { historyMarksOf } from "../../readers/overlaps/history-marks.ts";
 import type { ContextReads } from "../../readers/read-context.ts";
 import { stepsOf } from "../../readers/steps.ts";
 import { LedgerError } from "../../core/errors.ts";
@@ -110,6 +111,8 @@ async function rowOf(port: RowPort, conversation: Conversation, reads?: ContextR
     members: members.map(({ contextId }) => contextId),
     steps: rows,
     agents: tracedAgentsOf(conversation),
+    // The marks count steps, so they do not fit a row that leaves some to another service.
+    history: rows.length === steps.length ? historyMarksOf(conversation, steps) : undefined,
     notices,
     line: copyOfData(
       lineOf(await withFeedback(port, conversation, { acceptsGaps: port.acceptsGaps }), steps),

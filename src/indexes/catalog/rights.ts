@@ -53,8 +53,16 @@ export class Rights {
     // Traced halves belong together only through the stored one.
     const twins = this.mayRead(chatIdOf(row)) ? row.twins.filter((id) => this.mayRead(id)) : [];
     const doubtful = row.doubtful.filter((id) => this.mayRead(id));
-    const isSame = twins.length === row.twins.length && doubtful.length === row.doubtful.length;
+    const overlaps = row.overlaps?.filter(({ id, contexts }) =>
+      [id, ...contexts].every((each) => this.mayRead(each)),
+    );
+    const isSame =
+      twins.length === row.twins.length &&
+      doubtful.length === row.doubtful.length &&
+      overlaps?.length === row.overlaps?.length;
     const mayReadStandIn = row.standIn === undefined || this.mayReadWhole(row.standIn);
-    return isSame && mayReadStandIn ? row : { ...copyOf(row), twins, doubtful };
+    return isSame && mayReadStandIn
+      ? row
+      : { ...copyOf(row), twins, doubtful, overlaps: overlaps?.length ? overlaps : undefined };
   }
 }

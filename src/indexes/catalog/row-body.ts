@@ -16,6 +16,7 @@ import {
   unpackMarks,
   unpackSteps,
 } from "./packed-steps.ts";
+import { packHistory, packOverlaps, unpackHistory, unpackOverlaps } from "./packed-overlaps.ts";
 import { Packer, Unpacker } from "./packing.ts";
 import type { Row, RowGap } from "../../readers/rows/row.ts";
 
@@ -32,12 +33,14 @@ const hasRelatives = 1 << 4;
 const hasNotices = 1 << 5;
 const hasStandIn = 1 << 6;
 const hasAgents = 1 << 7;
+const hasHistory = 1 << 8;
+const hasOverlaps = 1 << 9;
 /** The bits from here on are the revision that has read the row, or 0 for an earlier one. */
 const revisionShift = 14;
 const none: readonly string[] = [];
 
 export function encodeBody(row: Row, standIn?: Row): Uint8Array {
-  const { id, source, gap, twins, doubtful, notices, agents, members, steps } = row;
+  const { id, source, gap, twins, doubtful, notices, agents, history, overlaps, members, steps } = row;
   const isRelated = twins.length + doubtful.length > 0;
   const packer = new Packer();
   packer.varint(
@@ -48,6 +51,8 @@ export function encodeBody(row: Row, standIn?: Row): Uint8Array {
       (notices.length === 0 ? 0 : hasNotices) |
       (standIn === undefined ? 0 : hasStandIn) |
       (agents === undefined ? 0 : hasAgents) |
+      (history === undefined ? 0 : hasHistory) |
+      (overlaps === undefined ? 0 : hasOverlaps) |
       (row.isOutdated === true ? 0 : catalogRevision << revisionShift),
   );
   if (source !== undefined) packer.text(source);
@@ -55,6 +60,8 @@ export function encodeBody(row: Row, standIn?: Row): Uint8Array {
   if (isRelated) for (const ids of [twins, doubtful]) packer.ids(ids, id);
   if (notices.length > 0) packer.texts(notices);
   if (agents !== undefined) packer.texts(agents);
+  if (history !== undefined) packer.section((section) => packHistory(section, history));
+  if (overlaps !== undefined) packOverlaps(packer, overlaps, id);
   if (standIn !== undefined) packer.sized(encodeBody(standIn));
   const others = [...new Set(steps.map(({ contextId }) => contextId)).difference(new Set(members))];
   packer.section((section) => section.texts(row.users));
@@ -76,8 +83,8 @@ export function decodeBody(id: string, bytes: Uint8Array): Row {
 
 /** Returns the row as plain objects, with any further fields that it was given, and without its stand-in. */
 export function copyOf<Copied extends Row>(row: Copied): Copied {
-  const { users, members, probed, listed, steps } = row;
-  return { ...row, users, members, probed, listed, steps: steps.map(copyOfStep) };
+  const { users, members, probed, listed, history, steps } = row;
+  return { ...row, users, members, probed, listed, history, steps: steps.map(copyOfStep) };
 }
 
 /** Is faster than `steps` for a stored row, to which it moves `packed`. Once `steps` has been used, it gives those objects. */
@@ -107,9 +114,11 @@ class PackedRow implements Row, StepDetails {
   readonly doubtful: readonly string[];
   readonly notices: readonly string[];
   readonly agents: Row["agents"];
+  readonly overlaps: Row["overlaps"];
   readonly isOutdated: true | undefined;
   readonly #bytes: Uint8Array;
   readonly #standIn: Row | undefined;
+  readonly #historyAt: number | undefined;
   readonly #usersAt: number;
   readonly #contextsAt: number;
   readonly #stepsAt: number;
@@ -131,6 +140,8 @@ class PackedRow implements Row, StepDetails {
     this.doubtful = bits & hasRelatives ? unpacker.ids(id) : none;
     this.notices = bits & hasNotices ? unpacker.texts() : none;
     this.agents = bits & hasAgents ? unpacker.texts() : undefined;
+    this.#historyAt = bits & hasHistory ? unpacker.skipSection() : undefined;
+    this.overlaps = bits & hasOverlaps ? unpackOverlaps(unpacker, id) : undefined;
     this.isOutdated = bits >> revisionShift < catalogRevision ? true : undefined;
     this.#bytes = bytes;
     this.#standIn =
@@ -143,6 +154,10 @@ class PackedRow implements Row, StepDetails {
 
   get standIn(): Row | undefined {
     return this.#standIn;
+  }
+
+  get history(): Row["history"] {
+    return this.#historyAt === undefined ? undefined : unpackHistory(this.#from(this.#historyAt));
   }
 
   get users(): readonly string[] {

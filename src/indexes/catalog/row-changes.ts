@@ -1,5 +1,5 @@
 /**
- * The rows that one transaction replaces and deletes, together with those whose relatives or joined columns change by that.
+ * The rows that one transaction replaces and deletes, together with those whose relatives, overlaps or joined columns change by that.
  *
  * @module
  */
@@ -10,6 +10,7 @@ import type { CatalogStore, WrittenRow } from "../../record/store/catalog-store.
 import type { Edit, OutdatedRows } from "./catalog-writer.ts";
 import { rangeOf } from "./id-ranges.ts";
 import { foldersOf, type Keys, sideOf } from "./keys.ts";
+import { OverlapChanges } from "./overlap-changes.ts";
 import { chatNameOf, relativesAmong } from "./relatives.ts";
 import { copyOf } from "./row-body.ts";
 import { type ListedRow, noRelatives, relativeIdsOf, type Row } from "../../readers/rows/row.ts";
@@ -40,7 +41,7 @@ export class RowChanges {
     return this.#changed.has(id) ? this.#changed.get(id) : this.#stored.get(id);
   }
 
-  /** Takes a row without relatives. */
+  /** Takes a row without relatives and overlaps. */
   set(row: ListedRow): void {
     this.#changed.set(row.id, row);
   }
@@ -50,6 +51,9 @@ export class RowChanges {
   }
 
   async edit(): Promise<Edit> {
+    const overlaps = new OverlapChanges(this.#store, this.#keys, this.#pause, this.#changed);
+    const replacedIds = [...this.#changed.keys()].filter((id) => this.#stored.has(id));
+    for (const row of await overlaps.rows(replacedIds)) this.#changed.set(row.id, row);
     for (const row of await this.#mayHaveRelatives()) await this.#relate(row);
     for (const row of await this.#twinsOfDamagedRows()) await this.#relate(row);
     const rows: WrittenRow[] = [];

@@ -21,6 +21,8 @@ export function standInOf(stored: Row, [traced]: readonly Row[]): Row | undefine
     return undefined;
   if ([stored, traced].some(({ gap, steps }) => gap !== undefined || steps.length > stepsMax))
     return undefined;
+  // An overlap names steps by their positions in the whole row.
+  if ((stored.overlaps ?? traced.overlaps) !== undefined) return undefined;
   const { standIns, storedOrigins } = pairingOf(stored, new Map([[traced.id, traced]]));
   if (!stored.steps.every((step) => standIns.has(step))) return undefined;
   const completed = completedSteps([stored, traced], standIns);
@@ -31,5 +33,5 @@ export function standInOf(stored: Row, [traced]: readonly Row[]): Row | undefine
       marks: [],
       origin: storedOrigins.get(step),
     }));
-  return { ...copyOf(traced), listed: [], steps };
+  return { ...copyOf(traced), listed: [], history: undefined, steps };
 }

@@ -109,6 +109,17 @@ export class View implements CatalogView {
     return [...found.values()];
   }
 
+  async rowsAround(ids: readonly string[]): Promise<Row[]> {
+    const { store, snapshot } = this.#parts;
+    const filter = { keys: ids.map((id) => snapshot.keys.overlap(id)), withLines: false };
+    const [own, dependents] = await Promise.all([
+      this.rowsOf(ids),
+      findStored(store, filter).catch(rethrowFailedRead),
+    ]);
+    const others = [...dependents, ...own.flatMap(({ overlaps = [] }) => overlaps)].map(({ id }) => id);
+    return [...own, ...(await this.rowsOf(others))];
+  }
+
   async tally(query: TallyQuery): Promise<RowGroup[]> {
     const { store, rights, ranges } = this.#parts;
     if (!rights.readsAll || ranges !== undefined) return [];

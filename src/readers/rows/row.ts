@@ -6,6 +6,8 @@
 
 import type { ConversationSource } from "../conversation.ts";
 import type { ConversationSummary } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import type { HistoryMarks } from "../overlaps/history-marks.ts";
+import type { Overlap } from "../overlaps/overlap.ts";
 import type { StepRow } from "./step-rows.ts";
 
 /** The conversations of the same name on the other side: traced ones for a stored one, and the reverse. */
@@ -48,6 +50,9 @@ export interface Row extends Relatives {
   readonly steps: readonly StepRow[];
   /** The agents and applications that its spans name, and its id does not. */
   readonly agents?: readonly string[] | undefined;
+  readonly history?: HistoryMarks | undefined;
+  /** Missing if there are none, and in a row that was just read. */
+  readonly overlaps?: readonly Overlap[] | undefined;
   /** Why steps or their tokens may be lacking. */
   readonly notices: readonly string[];
   readonly gap?: RowGap | undefined;

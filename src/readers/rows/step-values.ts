@@ -22,7 +22,10 @@ export interface Chat {
 }
 
 /** A conversation as questions about steps use it: a row of the catalog, or one that was read just now. */
-export type Half = Pick<Row, "id" | "source" | "users" | "twins" | "doubtful" | "steps" | "notices">;
+export type Half = Pick<
+  Row,
+  "id" | "source" | "users" | "twins" | "doubtful" | "steps" | "notices" | "overlaps"
+>;
 
 export type StepTime = Pick<StepRow, "timeMs" | "restNs">;
 /** Undefined if the step lacks the field. */

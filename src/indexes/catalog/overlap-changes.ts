@@ -1,0 +1,149 @@
+/**
+ * The overlaps of the rows that one transaction changes, and of the stored rows that tell the same events. Both sides change in one
+ * write, so no sum has an event twice or lacks it, and an erasure leaves nothing of a row in another.
+ *
+ * @module
+ */
+
+import { bestOverlaps, overlapOf } from "../../readers/overlaps/compare.ts";
+import type { Overlap } from "../../readers/overlaps/overlap.ts";
+import { candidatesPerKeyMax, TellingIndex } from "../../readers/overlaps/telling-index.ts";
+import { keysOfTelling, type Telling, tellingOf } from "../../readers/overlaps/telling.ts";
+import type { ListedRow, Row } from "../../readers/rows/row.ts";
+import type { CatalogStore } from "../../record/store/catalog-store.ts";
+import type { Keys } from "./keys.ts";
+import { copyOf } from "./row-body.ts";
+import { findRows, findStored, rowOf } from "./stored-rows.ts";
+
+export class OverlapChanges {
+  readonly #store: CatalogStore;
+  readonly #keys: Keys;
+  readonly #pause: () => Promise<void> | undefined;
+  readonly #changed: ReadonlyMap<string, ListedRow | undefined>;
+  readonly #index = new TellingIndex();
+  /** Those of the changed rows, and of the stored rows that were looked up. */
+  readonly #tellings = new Map<string, Telling>();
+
+  /** `changed` has undefined for a deleted row. */
+  constructor(
+    store: CatalogStore,
+    keys: Keys,
+    pause: () => Promise<void> | undefined,
+    changed: ReadonlyMap<string, ListedRow | undefined>,
+  ) {
+    this.#store = store;
+    this.#keys = keys;
+    this.#pause = pause;
+    this.#changed = changed;
+  }
+
+  /** Returns the rows whose overlaps change, with the new ones. `replacedIds` are the changed rows that were stored before. */
+  async rows(replacedIds: readonly string[]): Promise<ListedRow[]> {
+    const changed: Telling[] = [];
+    for (const row of this.#changed.values()) {
+      await this.#pause();
+      const telling = row && this.#add(row);
+      if (telling !== undefined) changed.push(telling);
+    }
+    await this.#loadCandidates(
+      changed,
+      replacedIds.map((id) => this.#keys.overlap(id)),
+    );
+    const overlaps = await this.#ofStoredRows(changed);
+    const rows = await findRows(this.#store, { ids: [...overlaps.keys()] });
+    for (const telling of changed) {
+      await this.#pause();
+      const [row, found] = [this.#changed.get(telling.row.id), this.#index.overlapsOf(telling)];
+      if (row === undefined || found === undefined) continue;
+      rows.push(row);
+      overlaps.set(row.id, found);
+    }
+    return rows.map((row) => ({ ...copyOf(row), overlaps: overlaps.get(row.id) }));
+  }
+
+  /** Returns the new overlaps of the stored rows in which they differ from the old. */
+  async #ofStoredRows(changed: readonly Telling[]): Promise<Map<string, Overlap[] | undefined>> {
+    const added = new Map<Telling, Overlap[]>();
+    for (const telling of changed) {
+      await this.#pause();
+      for (const other of this.#index.candidatesOf(telling)) {
+        const overlap = this.#changed.has(other.row.id) ? undefined : overlapOf(other, telling);
+        if (overlap !== undefined) added.getOrInsert(other, []).push(overlap);
+      }
+    }
+    const results = new Map<string, Overlap[] | undefined>();
+    const bereft: Telling[] = [];
+    for (const telling of this.#tellings.values()) {
+      const { id, overlaps: before = [] } = telling.row;
+      if (this.#changed.has(id)) continue;
+      const kept = before.filter((overlap) => !this.#changed.has(overlap.id));
+      const after = bestOverlaps([...kept, ...(added.get(telling) ?? [])]);
+      if (isSame(before, after ?? [])) continue;
+      results.set(id, after);
+      // Another conversation may tell what a changed one has lost.
+      if (kept.length < before.length) bereft.push(telling);
+    }
+    await this.#loadCandidates(bereft);
+    for (const telling of bereft) results.set(telling.row.id, this.#index.overlapsOf(telling));
+    return results;
+  }
+
+  /** Also loads all rows with one of `dependentKeys`. It asks for all keys at once, unless one has very many rows. */
+  async #loadCandidates(tellings: readonly Telling[], dependentKeys: readonly number[] = []): Promise<void> {
+    const lists = tellings.map((telling) => this.#soughtBy(telling));
+    const keys = [...new Set([...lists.flat(), ...dependentKeys])];
+    const limitOf = ({ length }: readonly number[]): number => candidatesPerKeyMax + 2 * length;
+    if (await this.#load(keys, limitOf(keys))) return;
+    await this.#load(dependentKeys);
+    for (const list of new Map(lists.map((each) => [each.join(), each])).values())
+      await this.#load(list, limitOf(list));
+  }
+
+  /** Returns false if there may be more rows than the limit. */
+  async #load(keys: readonly number[], limit = Infinity): Promise<boolean> {
+    const found = await findStored(this.#store, { keys, withLines: false }, limit);
+    for (const stored of found) {
+      if (this.#changed.has(stored.id) || this.#tellings.has(stored.id)) continue;
+      await this.#pause();
+      this.#add(rowOf(stored));
+    }
+    return found.length < limit;
+  }
+
+  #add(row: Row): Telling | undefined {
+    const telling = tellingOf(row);
+    if (telling === undefined) return undefined;
+    this.#tellings.set(row.id, telling);
+    this.#index.add(telling);
+    return telling;
+  }
+
+  #soughtBy(telling: Telling): number[] {
+    return keysOfTelling(telling).sought.map((key) => this.#keys.event(key));
+  }
+}
+
+function isSame(overlaps: readonly Overlap[], others: readonly Overlap[]): boolean {
+  const textOf = (overlap: Overlap): string =>
+    JSON.stringify({
+      ...overlap,
+      additions: overlap.additions.map(({ position, copy }) => [
+        position,
+        ...[
+          copy.status,
+          copy.error,
+          copy.cost,
+          copy.model,
+          copy.durationMs,
+          copy.tokens?.input,
+          copy.tokens?.output,
+        ],
+      ]),
+    });
+  return (
+    overlaps.length === others.length &&
+    overlaps.every(
+      (overlap, at) => overlap === others[at] || textOf(overlap) === textOf(others[at] ?? overlap),
+    )
+  );
+}

@@ -1,0 +1,110 @@
+/**
+ * Decides if two conversations have a record of the same call of a model, and which of them counts. Caches and mock models repeat
+ * ids, so the time, the tokens and the model must agree too.
+ *
+ * @module
+ */
+
+import type { StepRow } from "../rows/step-rows.ts";
+import { haveOtherIds } from "../twins/step-pairs.ts";
+import { apartMsMax, type Telling, type ToldCall } from "./telling.ts";
+
+export interface CallPair {
+  readonly own: ToldCall;
+  readonly other: ToldCall;
+  /** True if `own` counts. */
+  readonly isOwnRicher: boolean;
+}
+
+/** Tracers round their times. */
+const roundingMs = 2;
+
+/** Each call is in at most one pair. */
+export function callPairsOf(own: Telling, other: Telling): CallPair[] {
+  const pairs: CallPair[] = [];
+  if (!mayShareCalls(own, other)) return pairs;
+  const paired = new Set<ToldCall>();
+  for (const name of (own.calls.size <= other.calls.size ? own : other).calls.keys())
+    for (const call of own.calls.get(name) ?? []) {
+      const isSame = (each: ToldCall): boolean => !paired.has(each) && isSameCall(own, call, other, each);
+      const copy = paired.has(call) ? undefined : other.calls.get(name)?.find(isSame);
+      if (copy === undefined) continue;
+      paired.add(call).add(copy);
+      pairs.push({ own: call, other: copy, isOwnRicher: isRicher(own, call, other, copy) });
+    }
+  return pairs;
+}
+
+/** One service tells a call in one of its conversations. */
+function mayShareCalls(one: Telling, other: Telling): boolean {
+  if (one.side === "stored" || other.side === "stored") return one.side === "lone" || other.side === "lone";
+  if (one.tracePrefix !== other.tracePrefix) return false;
+  return one.side === "lone" || other.side === "lone" || one.service !== other.service;
+}
+
+function isSameCall(one: Telling, call: ToldCall, other: Telling, copy: ToldCall): boolean {
+  const [a, b] = [call.step, copy.step];
+  // While a trace is joining its conversation, both have a row.
+  if (a.contextId === b.contextId || haveOtherIds(a, b)) return false;
+  if (call.id === undefined || copy.id === undefined) {
+    const [inner, outer] = call.layer === "inner" ? [a, b] : [b, a];
+    return call.layer !== copy.layer && isWithin(inner, outer) && haveSameModel(a, b);
+  }
+  const isStored = one.side === "stored" || other.side === "stored";
+  if (isStored ? Math.abs(a.timeMs - b.timeMs) > apartMsMax : !runTogether(a, b)) return false;
+  // A gateway's clients know a model by another name.
+  const isRenamed = one.service !== other.service && agreeingCounts(a, b) === 2;
+  return agreeingCounts(a, b) !== 0 && (isRenamed || haveSameModel(a, b));
+}
+
+function runTogether(a: StepRow, b: StepRow): boolean {
+  if (a.timeMs === b.timeMs) return true;
+  return startOf(a) < b.timeMs && startOf(b) < a.timeMs && Math.abs(a.timeMs - b.timeMs) <= apartMsMax;
+}
+
+function isWithin(inner: StepRow, outer: StepRow): boolean {
+  const lateMs = outer.timeMs - inner.timeMs;
+  return startOf(inner) >= startOf(outer) - roundingMs && lateMs >= -roundingMs && lateMs <= apartMsMax;
+}
+
+/** The time of a call is that of its end. */
+function startOf({ timeMs, restNs, durationMs = 0 }: StepRow): number {
+  return Math.floor(timeMs + restNs / 1e6 - durationMs + 1e-3);
+}
+
+/** Tracers differ in whether they count cached and reasoning tokens. Returns undefined if one has no tokens. */
+function agreeingCounts({ tokens: a }: StepRow, { tokens: b }: StepRow): number | undefined {
+  if (a === undefined || b === undefined || a.input + a.output === 0 || b.input + b.output === 0)
+    return undefined;
+  const hasSameInput = a.input === b.input;
+  const hasSameOutput = a.output === b.output;
+  if (hasSameInput && hasSameOutput) return 2;
+  const hasOtherCache = [a, b].some(
+    ({ input, cached, cacheWritten }) => input === 0 || cached || cacheWritten,
+  );
+  const hasOtherReasoning = [a, b].some(({ output, reasoning }) => output === 0 || reasoning);
+  return Number((hasSameOutput && hasOtherCache) || (hasSameInput && hasOtherReasoning));
+}
+
+function haveSameModel({ model: a }: StepRow, { model: b }: StepRow): boolean {
+  return a === undefined || b === undefined || plainNameOf(a) === plainNameOf(b);
+}
+
+/** Returns a model's name without its provider and its date. */
+function plainNameOf(model: string): string {
+  return model
+    .toLowerCase()
+    .replace(/^.*[/:](?=[a-z].*-)/, "")
+    .replace(/[-@](?:\d{4}-?\d\d-?\d\d|\d{4}|latest)$/, "");
+}
+
+/** Among equals the outer span counts, which is the application's. */
+function isRicher(one: Telling, call: ToldCall, other: Telling, copy: ToldCall): boolean {
+  const rankOf = ({ side, hasText, row }: Telling, { step }: ToldCall): number[] =>
+    [side !== "lone", hasText, row.users.length > 0, step.durationMs ?? 0].map(Number);
+  const ofOther = rankOf(other, copy);
+  const lead = rankOf(one, call)
+    .map((value, at) => value - (ofOther[at] ?? 0))
+    .find((difference) => difference !== 0);
+  return lead === undefined ? one.row.id < other.row.id : lead > 0;
+}

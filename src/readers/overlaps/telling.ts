@@ -1,0 +1,125 @@
+/**
+ * A conversation as it is compared with others, and the keys by which those that may tell the same events find each other.
+ *
+ * @module
+ */
+
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import { serviceOf } from "../agents.ts";
+import { isCodingAgent } from "../formats/coding-agents.ts";
+import type { Row } from "../rows/row.ts";
+import type { StepRow } from "../rows/step-rows.ts";
+import { prefixWordsOf } from "../twins/prefixes.ts";
+import { isDistinctive, markAt } from "../twins/step-marks.ts";
+
+export interface Telling {
+  readonly row: Row;
+  /** `lone` is a trace without a conversation id. */
+  readonly side: "stored" | "named" | "lone";
+  /** The prefix that its spans were sent with. Undefined for a stored conversation. */
+  readonly tracePrefix: string | undefined;
+  /** The words of its prefix. All keys have them, so no tenant's rows are among the candidates of another. */
+  readonly tenant: string;
+  readonly service: string;
+  readonly hasText: boolean;
+  /** The calls of models, by their response ids and by their tokens. */
+  readonly calls: ReadonlyMap<string, readonly ToldCall[]>;
+}
+
+export interface ToldCall {
+  readonly step: StepRow;
+  readonly position: number;
+  /** The mark of its response id, if that is random. */
+  readonly id: number | undefined;
+  /** For the comparison by tokens: `inner` may be the span of an SDK or a gateway, and `outer` one without an id around it. */
+  readonly layer: "inner" | "outer" | undefined;
+}
+
+export interface TellingKeys {
+  readonly held: readonly string[];
+  /** If one telling seeks a key of another, the other seeks one of its keys too. */
+  readonly sought: readonly string[];
+}
+
+/** A framework may store an answer only at the end of its turn. */
+export const apartMsMax: number = 5 * 60_000;
+/** A key has the period of its call, because a cache gives one id for months. */
+const periodMs = 60 * 60_000;
+
+/** Returns undefined for a row that can have no overlaps. A coding agent's traces have the id of its session. */
+export function tellingOf(row: Row): Telling | undefined {
+  const { id, source, kind, gap } = row;
+  if (kind !== "conversation" || source === undefined || gap?.cause === "damaged" || isCodingAgent(source))
+    return undefined;
+  const side = source !== "otel" ? "stored" : tracePrefixOf(id) === undefined ? "named" : "lone";
+  const hasText = hasTextIn(row);
+  const calls = new Map<string, ToldCall[]>();
+  for (const [position, step] of row.steps.entries()) {
+    if (step.kind !== "model") continue;
+    const mark = step.marks[markAt.responseId] ?? 0;
+    const callId = isDistinctive(mark) ? mark : undefined;
+    const call = { step, position, id: callId, layer: layerOf(step, callId, side, hasText) };
+    if (callId !== undefined) calls.getOrInsert(idNameOf(callId), []).push(call);
+    if (call.layer !== undefined) calls.getOrInsert(usageNameOf(step), []).push(call);
+  }
+  return {
+    row,
+    side,
+    tracePrefix: side === "stored" ? undefined : sentPrefixOf(id),
+    tenant: [...prefixWordsOf(row).chosen].sort().join("/"),
+    service: side === "stored" ? "" : serviceOf(row),
+    hasText,
+    calls,
+  };
+}
+
+/** Returns the prefix that the spans of a traced conversation were sent with. */
+export function sentPrefixOf(id: string): string {
+  return tracePrefixOf(id) ?? id.replace(/[^/]+\/[^/]+$/, "");
+}
+
+/** Tells if a conversation has words of a person or a model. */
+export function hasTextIn({ steps }: Pick<Row, "steps">): boolean {
+  return steps.some(({ marks }) => Boolean(marks[markAt.text]));
+}
+
+export function keysOfTelling({ row, side, tenant, calls }: Telling): TellingKeys {
+  const [held, sought] = [new Set<string>(), new Set<string>()];
+  const add = (name: string, own: string, others: readonly string[], timeMs?: number): void => {
+    const keyAt = (kind: string, shiftMs: number): string =>
+      `${tenant} ${kind} ${name} ${timeMs === undefined ? "" : Math.floor((timeMs + shiftMs) / periodMs)}`;
+    held.add(keyAt(own, 0));
+    for (const other of others) sought.add(keyAt(other, -apartMsMax)).add(keyAt(other, apartMsMax));
+  };
+  // A stored conversation and a traced one with an id are joined by their names.
+  const otherSides = side === "lone" ? ["traced", "stored"] : ["traced"];
+  for (const [name, named] of calls)
+    for (const { step, id, layer } of named)
+      if (id !== undefined && name === idNameOf(id))
+        add(name, side === "stored" ? "stored" : "traced", otherSides, step.timeMs);
+      else if (layer !== undefined) add(name, layer, [layer === "inner" ? "outer" : "inner"], step.timeMs);
+  const { lastAnswer, repeated = [] } = row.history ?? {};
+  if (lastAnswer !== undefined) add(String(lastAnswer), "answer", ["history"]);
+  for (const { mark } of repeated) add(String(mark), "history", ["answer"]);
+  return { held: [...held], sought: [...sought] };
+}
+
+function layerOf(
+  { tokens, status, durationMs }: StepRow,
+  id: number | undefined,
+  side: Telling["side"],
+  hasText: boolean,
+): ToldCall["layer"] {
+  const isComparable = (tokens?.input ?? 0) > 0 || status === "error";
+  if (side === "stored" || durationMs === undefined || !isComparable) return undefined;
+  if (side === "lone" && (id !== undefined || !hasText)) return "inner";
+  return id === undefined ? "outer" : undefined;
+}
+
+function idNameOf(id: number): string {
+  return `id ${id}`;
+}
+
+function usageNameOf({ tokens, status }: StepRow): string {
+  return status === "error" ? "failed" : `tokens ${tokens?.input} ${tokens?.output}`;
+}

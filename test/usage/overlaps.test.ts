@@ -1,0 +1,306 @@
+/** An event counts once, in whichever traces and conversations it is told. Each figure is taken with and without the catalog. */
+
+import { create } from "@bufbuild/protobuf";
+import { expect, test } from "bun:test";
+import fc from "fast-check";
+import { countConversations } from "../../src/answers/count/count-conversations.ts";
+import { listConversations } from "../../src/answers/list.ts";
+import { countEntries } from "../../src/answers/scan/count.ts";
+import { limits } from "../../src/core/limits.ts";
+import { ListConversationsRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
+import { type CatalogWorld, catalogWorld } from "../catalog/catalog-world.ts";
+import { eraseAll } from "../catalog/chats.ts";
+import { viewOf } from "../catalog/fresh-reading.ts";
+import { traceContext } from "../conversations/written-traces.ts";
+import { loadRecording } from "../recordings/recordings.ts";
+import { selection } from "../search/scan/scanning.ts";
+import { append } from "../support/ledger-world.ts";
+import { sized } from "../support/sized.ts";
+import { recordedWorld, reportOf } from "./reporting.ts";
+import { type Call, exchange, refundChat, responseId, send } from "./told-calls.ts";
+
+interface Asked {
+  readonly prefix?: string;
+  readonly user?: string;
+  readonly scopes?: readonly string[];
+}
+
+interface Figures {
+  readonly listed: string[];
+  /** By kind and status. */
+  readonly steps: Record<string, number>;
+  readonly inputTokens: number;
+  /** Only the reported part. */
+  readonly cost: number | undefined;
+}
+
+const app: Call = { trace: 1, session: "chat-1", user: "user-1", messages: exchange };
+const sdk: Call = { trace: 2, startMs: 20, endMs: 405 };
+const gateway: Call = {
+  trace: 3,
+  startMs: 30,
+  endMs: 400,
+  service: "gateway",
+  cost: 0.5,
+  messages: exchange,
+};
+const chatId = "otel/shop/chat-1";
+const once = { listed: [chatId], steps: { "user ok": 1, "model ok": 1 }, inputTokens: 500 };
+const randomCallId = "call_Qm7Lx2Vd9RtB4nHs8KcW1e";
+
+/** The catalog reads each call before the next arrives. */
+async function worldWith(...calls: readonly Call[]): Promise<CatalogWorld> {
+  const world = catalogWorld();
+  for (const call of calls) {
+    await send(world.ledger, call);
+    await viewOf(world.call());
+  }
+  return world;
+}
+
+function countOf(
+  call: Parameters<typeof countEntries>[0],
+  prefix = "",
+  user = "",
+): ReturnType<typeof countEntries> {
+  const filters = user === "" ? [] : [{ field: "step.user", values: [user] }];
+  return countEntries(call, {
+    selection: selection({ contexts: { id: prefix, isPrefix: true }, filters }),
+    groupBy: ["step.kind", "step.status"],
+    sums: [],
+    timeZone: "",
+    allowGaps: false,
+    pageToken: "",
+  });
+}
+
+async function figuresOf(
+  world: CatalogWorld,
+  { prefix = "", user = "", scopes = [] }: Asked = {},
+): Promise<Figures> {
+  const calls = [world.call(...scopes), { ...world.call(...scopes), catalog: undefined }];
+  const [stored, read] = await Array.fromAsync(calls, async (call) => {
+    const request = create(ListConversationsRequestSchema, { prefix, user, joinTwins: true });
+    const listed = (await listConversations(call, request)).conversations.map(({ id }) => id).sort();
+    const { totals, models } = await reportOf([call], { prefix, user });
+    const groups = [...(await countOf(call, prefix, user)).tally.groups()];
+    const steps = Object.fromEntries(
+      groups.map(({ values, totals: { count } }) => [values.join(" "), count]),
+    );
+    expect(Number((await countConversations(call, request)).all?.count)).toBe(listed.length);
+    expect(totals?.conversations).toBe(listed.length);
+    expect(models.reduce((sum, model) => sum + model.calls, 0)).toBe(
+      (steps["model ok"] ?? 0) + (steps["model error"] ?? 0),
+    );
+    const { total = 0, estimated = 0 } = totals?.spend ?? {};
+    const cost = Number((total - estimated).toFixed(6)) || undefined;
+    return { listed, steps, inputTokens: Number(totals?.inputTokens ?? 0), cost };
+  });
+  expect(read).toEqual(stored);
+  return stored ?? expect.unreachable();
+}
+
+test.each(["anthropic-sdk+langsmith", "anthropic-sdk+openinference", "anthropic-sdk+logfire"])(
+  "the recorded calls of %s count once",
+  async (name) => {
+    const recording = { scenario: "refunds", name };
+    const { head } = loadRecording(recording);
+    const { listed, steps } = await figuresOf(await recordedWorld(recording));
+    expect(listed).toEqual([head.context]);
+    expect([steps["model ok"], steps["model error"]]).toEqual([10, 1]);
+  },
+);
+
+test("tellings count once in any order of arrival, with the gateway's bill", async () => {
+  const calls = [app, sdk, gateway, ...refundChat(10, randomCallId)];
+  const property = fc.asyncProperty(
+    fc.shuffledSubarray(calls, { minLength: calls.length }),
+    async (order) => {
+      expect(await figuresOf(await worldWith(...order))).toEqual({
+        listed: [chatId, ...[10, 11, 12, 13].map((trace) => traceContext(trace))],
+        steps: { "user ok": 4, "model ok": 5, "tool ok": 1 },
+        inputTokens: 2500,
+        cost: 0.5,
+      });
+    },
+  );
+  await fc.assert(property, { numRuns: sized(10, 200) });
+});
+
+test.each<[string, Call, Call]>([
+  ["a gateway's own conversation", app, { ...gateway, session: "request-9" }],
+  ["a gateway that has the model's real name", { ...app, model: "prod-chat" }, gateway],
+  [
+    "a model's name with its provider and date",
+    app,
+    { ...sdk, model: "anthropic/claude-sonnet-4-6-20260217" },
+  ],
+  ["a tracer that records no response id", { ...app, responseId: null }, sdk],
+  ["a tracer that records no tokens", { ...app, tokens: null }, sdk],
+])("%s is no second call", async (_, first, second) => {
+  expect(await figuresOf(await worldWith(first, second))).toMatchObject(once);
+});
+
+test.each<[string, Partial<Call>, Partial<Call>?]>([
+  ["a cached answer just afterwards", { startMs: 411, endMs: 415 }],
+  ["other input tokens", { tokens: [501, 9] }],
+  ["other output tokens", { tokens: [500, 10] }],
+  ["another model", { model: "claude-haiku-4-5" }],
+  ["another response id", { responseId: "msg_01Zq8Lm3Xw6Tb2Rv7Kc5Nd" }],
+  ["another conversation of the same service", { session: "chat-2" }],
+  [
+    "a counter as the id of two chats' calls",
+    { responseId: "chatcmpl-1", messages: exchange },
+    { responseId: "chatcmpl-1" },
+  ],
+  ["equal tokens beyond the end of a span without an id", { endMs: 500 }, { responseId: null }],
+])("%s is a call of its own", async (_, second, first = {}) => {
+  const { steps } = await figuresOf(await worldWith({ ...app, ...first }, { ...sdk, ...second }));
+  expect(steps["model ok"]).toBe(2);
+});
+
+test("a failed call counts once", async () => {
+  const failed = { error: "overloaded", responseId: null, tokens: null };
+  const { listed, steps } = await figuresOf(await worldWith({ ...app, ...failed }, { ...sdk, ...failed }));
+  expect([listed, steps["model error"]]).toEqual([[chatId], 1]);
+});
+
+test("a call that is stored, and traced without an id, counts once with the tokens of its span", async () => {
+  const world = await worldWith(sdk);
+  const timestamp = new Date(1_750_000_001_000).toISOString();
+  const messages = [
+    { role: "user", content: "My boiler is leaking." },
+    {
+      role: "assistant",
+      type: "message",
+      id: responseId,
+      model: "claude-sonnet-4-6",
+      content: "Close the valve.",
+    },
+  ];
+  for (const id of ["chats/1", "globex/chats/1"])
+    for (const message of messages)
+      await append(world.ledger, id, { key: "message", payload: JSON.stringify({ ...message, timestamp }) });
+  expect(await figuresOf(world)).toMatchObject({
+    listed: ["chats/1", "globex/chats/1"],
+    steps: { "model ok": 2 },
+    inputTokens: 500,
+  });
+});
+
+test("after an erasure the next telling counts, and nothing is left of the erased one", async () => {
+  const world = await worldWith(app, sdk, gateway, { ...sdk, trace: 4, startMs: 25 });
+  for (const id of [traceContext(1), chatId]) await eraseAll(world.ledger, id);
+  expect(await figuresOf(world)).toEqual({ ...once, listed: [traceContext(3)], cost: 0.5 });
+  await eraseAll(world.ledger, traceContext(3));
+  expect(await figuresOf(world)).toEqual({
+    ...once,
+    listed: [traceContext(2)],
+    steps: { "model ok": 1 },
+    cost: undefined,
+  });
+});
+
+test("a bill goes with the trace that has it", async () => {
+  const world = await worldWith(app, gateway);
+  await eraseAll(world.ledger, traceContext(3));
+  expect(await figuresOf(world)).toEqual({ ...once, cost: undefined });
+});
+
+test("a token that may read one telling gets that one whole", async () => {
+  const world = await worldWith(app, gateway);
+  const scopes = [traceContext(3)];
+  expect(await figuresOf(world, { scopes })).toEqual({ ...once, listed: scopes, cost: 0.5 });
+  expect(await figuresOf(world, { scopes: ["otel/shop/*", traceContext(1)] })).toEqual({
+    ...once,
+    cost: undefined,
+  });
+});
+
+test.each(["acme/otel/", "traces/"])("the same response under %s changes no sum", async (prefix) => {
+  const world = await worldWith(sdk, ...refundChat(10, randomCallId).slice(1));
+  const before = await figuresOf(world, { prefix: "otel/" });
+  for (const call of [app, gateway, ...refundChat(10, randomCallId)]) await send(world.ledger, call, prefix);
+  expect(await figuresOf(world, { prefix: "otel/" })).toEqual(before);
+  expect(await figuresOf(world)).toMatchObject({ steps: { "model ok": 9, "tool ok": 2 } });
+});
+
+test("a service's prefix has the calls of its chats, and no other service's", async () => {
+  const other = { ...app, trace: 5, service: "desk", startMs: 5000, tokens: [120, 9] } as const;
+  const world = await worldWith({ ...app, tokens: null }, sdk, { ...gateway, session: "request-9" }, other);
+  expect(await figuresOf(world, { prefix: "otel/shop/" })).toEqual({ ...once, cost: undefined });
+  expect(await figuresOf(world, { prefix: "otel/gateway/" })).toMatchObject({ inputTokens: 500, cost: 0.5 });
+  expect(await figuresOf(world, { prefix: "otel/" })).toMatchObject({ inputTokens: 620 });
+  const withoutTraces = await reportOf([world.call("otel/desk/*")], { prefix: "otel/desk/" });
+  expect(withoutTraces.totals?.inputTokens).toBeUndefined();
+});
+
+test("a user gets a call once, whichever telling names the user", async () => {
+  const world = await worldWith(app, { ...gateway, user: "user-1" }, { ...sdk, user: "key-7" });
+  expect(await figuresOf(world, { user: "user-1" })).toMatchObject(once);
+  expect(await figuresOf(world, { user: "key-7" })).toMatchObject({
+    listed: [traceContext(2)],
+    inputTokens: 500,
+  });
+  const request = create(ListConversationsRequestSchema, { user: "user-1", byId: true });
+  expect((await listConversations(world.call(), request)).conversations).toHaveLength(2);
+});
+
+test.each([randomCallId, "call_0"])(
+  "a history repeats the call %s, and unrelated chats each have it",
+  async (id) => {
+    const world = await worldWith(...refundChat(10, id), ...refundChat(20, id, 7), ...refundChat(30, id));
+    expect((await figuresOf(world)).steps).toEqual({ "user ok": 9, "model ok": 12, "tool ok": 3 });
+  },
+);
+
+test("a call that no trace has recorded counts in the first history that has it", async () => {
+  const world = await worldWith(
+    ...refundChat(10, "call_0").slice(0, 1),
+    ...refundChat(20, "call_0", 7).slice(2),
+  );
+  expect((await figuresOf(world)).steps).toEqual({
+    "user ok": 3,
+    "model ok": 3,
+    "tool pending": 1,
+    "tool ok": 1,
+  });
+});
+
+test.each([10, 11, 12])(
+  "a chat without an id counts its refund once after the erasure of trace %d",
+  async (trace) => {
+    const world = await worldWith(...refundChat(10, randomCallId));
+    await eraseAll(world.ledger, traceContext(trace));
+    expect((await figuresOf(world)).steps).toMatchObject({ "model ok": 3, "tool ok": 1 });
+  },
+);
+
+test.each([
+  ["user-1", 1],
+  ["user-2", 2],
+])("a history of %s after a chat of user-1 gives %d refunds", async (user, refunds) => {
+  const calls = refundChat(10, "call_0").map((call, nth) => ({ ...call, user: nth < 2 ? "user-1" : user }));
+  expect((await figuresOf(await worldWith(...calls))).steps["tool ok"]).toBe(refunds);
+});
+
+test("many calls with one id do not hide another pair in their write", async () => {
+  const world = catalogWorld();
+  const mock = (trace: number): Call => ({ trace, startMs: 1000 * trace, responseId: "chatcmpl-9aB3xK7mQ2" });
+  for (let trace = 100; trace < 200; trace += 1) await send(world.ledger, mock(trace));
+  await send(world.ledger, { ...sdk, trace: 300 });
+  await viewOf(world.call());
+  await send(world.ledger, { ...mock(200), session: "chat-2" });
+  await send(world.ledger, app);
+  expect((await reportOf([world.call()])).models[0]?.calls).toBe(102);
+});
+
+test("a large count without the catalog says that it has not compared its traces", async () => {
+  const world = await worldWith(app, sdk);
+  const call = { ...world.call(), catalog: undefined };
+  expect((await countOf(call, "otel/")).notices).toEqual([]);
+  await Promise.all(
+    Array.from({ length: limits.listContextsMax }, (_, at) => append(world.ledger, `other/${at}`)),
+  );
+  expect((await countOf(call, "otel/")).notices).toEqual([expect.stringContaining("may count twice")]);
+});
