@@ -87,7 +87,10 @@ async function record(setup: string): Promise<void> {
 
 /** Unlike its transcript, its events have the call that writes a summary. */
 function sentByClaude(log: Log): Log {
-  const modelCalls = log.modelCalls.map(({ untold: _, ...call }) => call);
+  const modelCalls = log.modelCalls.map((call) => {
+    const { untold: _, ...told } = call;
+    return told;
+  });
   return { ...log, modelCalls: [...modelCalls, { input: 0, output: 0, failed: true }], failedRuns: 0 };
 }
 

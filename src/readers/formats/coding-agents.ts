@@ -35,6 +35,7 @@ const missingSubagents: Caveat = {
 };
 /** A shorter id may be a counter, which unrelated conversations share. */
 const globalIdLengthMin = 20;
+const threadMark = "thread ";
 
 /** Splits off the elements with one of the program's `tags`. One within a line is a part of the person's sentence. */
 export function sectionsOf(text: string, tags: RegExp): Section[] {
@@ -159,6 +160,19 @@ export function caveatsOfSubagents(subagents: readonly string[], contextIds: rea
 /** Returns the first id that is fit to be an `originId`. */
 export function globalId(...ids: unknown[]): string | undefined {
   return ids.find((id): id is string => typeof id === "string" && id.length >= globalIdLengthMin);
+}
+
+/**
+ * The `originId` of the calls in a thread of Codex. A subagent's or reviewer's telemetry is a conversation apart from its transcript,
+ * and the two have only the thread and the tokens of each call in common.
+ */
+export function threadOriginOf(thread: unknown): string | undefined {
+  const id = globalId(thread);
+  return id && threadMark + id;
+}
+
+export function isThreadOrigin(originId: string): boolean {
+  return originId.startsWith(threadMark);
 }
 
 /** Tells if only the copies of a line have this id. Gemini CLI gives the first message of every session the same hash. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { isThreadOrigin } from "../formats/coding-agents.ts";
 import type { Conversation } from "../conversation.ts";
 import { copyOfData } from "../formats/otel/plain-data.ts";
 import { conversationSegmentOf } from "../formats/otel/pointers.ts";
@@ -119,7 +120,8 @@ function originOf(
 ): number | undefined {
   if (originId === undefined) return undefined;
   // The provider's id identifies an answer, of which a copy may have only a part.
-  const contents = kind === "model" && id === originId ? [] : [tool, tokens?.output, ...marks];
+  const compared = kind === "model" && isThreadOrigin(originId) ? [] : marks;
+  const contents = kind === "model" && id === originId ? [] : [tool, tokens?.output, ...compared];
   const key = [originId, kind, tokens?.input, ...contents].join();
   const nth = (occurrences.get(key) ?? 0) + 1;
   occurrences.set(key, nth);

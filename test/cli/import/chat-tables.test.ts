@@ -258,6 +258,8 @@ test.each([
   ["Input tokens,Output tokens,Total tokens", ",,", "90,10,150", 'cells of "Total tokens" are'],
   ["Input tokens,Output tokens", "90,", ",10", 'line 2: cells of "Input tokens" are'],
   ["Input tokens,Output tokens", ",", "1.2k,10", 'cells of "Input tokens" are'],
+  ["Input tokens,Cost", ",", "９０,about 0.01", 'cells of "Input tokens" are'],
+  ["Input tokens,Cost", ",", "90,about 0.01", 'cells of "Cost" are'],
   ["Input tokens,usage", ",", "90,private", 'cells of "Input tokens" are'],
   ["usage", "", cell({ prompt_tokens: 90 }), 'cells of "usage" are'],
   ["Cost", "", "0.01", 'cells of "Cost" are stored but not used, so sums of costs'],

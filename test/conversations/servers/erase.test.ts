@@ -18,7 +18,7 @@ setDefaultTimeout((isReleaseTier ? 120 : 4) * patienceMs);
 
 test("no file has a word of an erased recording, and the others are whole", async () => {
   await using server = await startServerProcess();
-  const files = recordingsWith("review.codex", "refunds.mastra", "twins.openai-agents");
+  const files = recordingsWith("review.codex", "refunds.mastra", "ferry.claude-otel", "twins.openai-agents");
   await forgetRecordings(server.url, files, () => [server.data]);
 });
 

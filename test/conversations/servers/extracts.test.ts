@@ -29,7 +29,7 @@ const say = (id: string, role: string, content: unknown, more: object = {}) =>
   client.append(id, "message", { role, content, ...more });
 /** The other instrumentations repeat these. */
 const usualTraces =
-  /^traced\/(?:adk\.schema-1|ai-sdk\.legacy|langgraph\.langsmith|openai\.openinference\.trimmed|pydantic-ai)\//;
+  /^traced\/(?:adk\.schema-1|ai-sdk\.legacy|ferry\.c\w+-otel(?:\.traces)?|langgraph\.langsmith|openai\.openinference\.trimmed|pydantic-ai)\//;
 const samples = new Map(
   [...allSamples()].filter(([id]) => isReleaseTier || !id.startsWith("traced/") || usualTraces.test(id)),
 );

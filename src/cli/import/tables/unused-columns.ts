@@ -24,7 +24,7 @@ const meaningsOfNames: readonly (readonly [RegExp, Meaning | undefined])[] = [
   [/(?<![a-z])(?:model|engine|deployment)(?![a-z])/, "model"],
 ];
 /** A number other than 0, with a currency or a unit; or the JSON of a provider's usage. An access token is neither. */
-const amount = /^(?=.*[1-9])(?:[^\d]{0,4}\d[\d.,'\s]*(?:e-?\d+)?\D{0,8}$|\{.*token)/is;
+const amount = /^(?=.*[1-9])(?:\D{0,16}\d[\d.,'\s]*(?:e-?\d+)?\D{0,16}$|\{.*token)/is;
 const namedColumnsMax = 10;
 
 const advice: Readonly<Record<Meaning, string>> = {
@@ -56,7 +56,7 @@ export class UnusedColumns {
       const meaning = this.#meanings.getOrInsertComputed(column, meaningOf);
       const cell = meaning && row.text(column)?.trim();
       if (meaning === undefined || cell === undefined) continue;
-      if ((meaning === "tokens" || meaning === "cost") && !amount.test(cell)) continue;
+      if ((meaning === "tokens" || meaning === "cost") && !amount.test(cell.normalize("NFKC"))) continue;
       messages ??= this.#table.messagesOf(row).flatMap(({ json }) => messagesIn(encodeUtf8(json ?? rowJson)));
       if (isUsed(meaning, cell, messages) || cell === column) continue;
       this.#meanings.set(column, undefined);

@@ -12,7 +12,7 @@ import { recordIn } from "../../../readers/formats/otel/telemetry-record.ts";
 /** Returns undefined unless the record is a line of `dump`. Returns an item of `resourceLogs` for an event of a session, and else "". */
 export function resourceLogsOfDumped(json: string): string | undefined {
   const line = asObject(JSON.parse(json));
-  if (!("context" in line && "sequence" in line)) return undefined;
+  if (!("sequence" in line && "hash" in line)) return undefined;
   const stored = line["key"] === "log" ? recordIn(line["json"]) : undefined;
   if (stored === undefined) return "";
   const { record, attributes, resourceAttributes } = stored;

@@ -7,7 +7,7 @@
 
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
 import type { Message } from "../../message.ts";
-import { globalId } from "../coding-agents.ts";
+import { globalId, threadOriginOf } from "../coding-agents.ts";
 import { contentKeyOf } from "../history-order.ts";
 import { copyOfData } from "../otel/plain-data.ts";
 
@@ -40,7 +40,8 @@ export class Thread {
 
   /** A copy gets a new time, and older versions give ids neither to items nor to turns. */
   originOf(message: Message, position: number): string | undefined {
-    if (this.#turn !== undefined) return `${this.#turn} ${this.agent ?? ""}`;
+    if (this.#turn !== undefined)
+      return this.agent === undefined ? `${this.#turn} ` : threadOriginOf(this.#own?.["id"]);
     if (this.#ancestor === undefined) return undefined;
     return copyOfData(`${this.#ancestor} ${position} ${contentKeyOf(message).slice(0, contentKeyLength)}`);
   }

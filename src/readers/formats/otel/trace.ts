@@ -80,12 +80,19 @@ export function traceOf(contextId: string, stored: readonly PlacedRecord[], apar
 
 /** In a trace without any span of a model, the log records of whole calls take their place. The events of coding agents always do. */
 function withLoggedCalls(records: readonly PlacedRecord[]): readonly PlacedRecord[] {
+  // A coding agent that was only started has no conversation to list for its user.
+  if (records.every(({ facts, loggedCall }) => facts === undefined && isStartOrNothing(loggedCall)))
+    return records;
   const hasCalls = records.some(({ facts }) => facts?.kind === "llm");
   return records.map((record) =>
     record.loggedCall === undefined || (hasCalls && record.loggedCall.agentEvent === undefined)
       ? record
       : { ...record, facts: record.loggedCall },
   );
+}
+
+function isStartOrNothing(loggedCall: SpanFacts | undefined): boolean {
+  return loggedCall === undefined || loggedCall.agentEvent?.kind === "start";
 }
 
 function spanOf(record: PlacedRecord, facts: SpanFacts, own: Pick<Span, "conversation" | "logs">): Span {

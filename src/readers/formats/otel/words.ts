@@ -6,6 +6,7 @@
 
 import type { Entry } from "../../../core/entry.ts";
 import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
+import { programOf } from "../../../core/telemetry-program.ts";
 import { unquoted } from "../../../core/payload.ts";
 import { decoded } from "./attributes.ts";
 import { isRepr, unescaped } from "./python-repr.ts";
@@ -37,6 +38,11 @@ const property =
 const messageMember =
   /^(llm\.(?:in|out)put_messages|gen_ai\.(?:prompt|completion))\.(\d+)\.(?:message\.)?(.+)/;
 
+/** Claude Code and Codex put these on each event, or repeat the prompt in them. */
+const agentBookkeeping =
+  /^(?:event\.(?:timestamp|sequence)|anthropic\.|auth[._]|terminal\.type|app\.version|originator|slug|prompt_text)|_(?:length|truncated)$/;
+const agentText = /^(?:(?:user_)?prompt|response|arguments|output|tool_input|error)$/;
+
 export function telemetryEntry(entry: Entry): FrameworkEntry | undefined {
   const found = telemetryRecordOf(entry);
   if (found === undefined) return undefined;
@@ -45,12 +51,15 @@ export function telemetryEntry(entry: Entry): FrameworkEntry | undefined {
   const isMessageEvent = eventOf(record).name.startsWith("gen_ai.");
   const events = Array.isArray(record["events"]) ? record["events"].filter(isJsonObject) : [];
   const kind = spanKindOf(found);
+  const isOfAgent = programOf(record, attributes) !== undefined;
+  const [texts, others] = isOfAgent ? textsAndOthers(attributes) : [{}, attributes];
   const contents: Content[] = [
+    ...attributeContents(texts, messageId),
     { value: record["name"], messageId, isUnique: !/^(?:llm|agent|chain)$/.test(kind) },
     { value: objectAt(record, "status")["message"], label: "error", messageId, isUnique: true },
     { value: record["severityText"], messageId, isUnique: !isMessageEvent },
     { value: record["body"], messageId: "", isUnique: !isMessageEvent },
-    ...attributeContents(attributes, messageId),
+    ...attributeContents(others, messageId),
     ...events.flatMap((event) => eventContents(event, messageId)),
     ...["traceId", "spanId"].map((name) => ({ value: { id: record[name] }, messageId, isUnique: true })),
   ];
@@ -60,6 +69,15 @@ export function telemetryEntry(entry: Entry): FrameworkEntry | undefined {
     isToolCall: kind === "tool",
     ...(entry.key === "span" && { copies: "unnamed" }),
   };
+}
+
+/** The texts of a coding agent's event come first, so that an excerpt shows them. */
+function textsAndOthers(attributes: JsonObject): [JsonObject, JsonObject] {
+  const telling = Object.entries(attributes).filter(([name]) => !agentBookkeeping.test(name));
+  const { texts = [], others = [] } = Object.groupBy(telling, ([name]) =>
+    agentText.test(name) ? "texts" : "others",
+  );
+  return [Object.fromEntries(texts), Object.fromEntries(others)];
 }
 
 function eventContents(event: JsonObject, messageId: string): Content[] {

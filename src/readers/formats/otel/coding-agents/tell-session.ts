@@ -7,7 +7,7 @@
 import { distinctCaveats, type Caveat } from "../../../caveat.ts";
 import type { PlacedMessage } from "../../../conversation.ts";
 import { jsonOf, noticeOf, type Part, type ToolCall, type ToolResult } from "../../../message.ts";
-import { compaction, isRoutineError } from "../../coding-agents.ts";
+import { compaction, isRoutineError, threadOriginOf } from "../../coding-agents.ts";
 import { providerOf } from "../../providers.ts";
 import { type Call, idOf } from "../calls.ts";
 import type { ToldSpans } from "../messages.ts";
@@ -107,6 +107,7 @@ class SessionWriter {
       ...facts,
       ...placeOf(sources),
       ...speakerOf(call),
+      originId: facts.tokens && originOf(span),
       timeNs: firstNs,
       durationMs,
       model,
@@ -124,7 +125,7 @@ class SessionWriter {
   #toolMessages(event: SessionEvent): PlacedMessage[] {
     const { layers, startNs, call } = event;
     const [span] = layers;
-    const place: Place = { ...placeOf(layers), ...speakerOf(call ?? event) };
+    const place: Place = { ...placeOf(layers), ...speakerOf(call ?? event), originId: originOf(span) };
     const isRejected = layers.some(({ contents }) => contents.toolState === "rejected");
     const isError = !isRejected && layers.some((layer) => layer.isError);
     const failure = isError ? firstOf(layers, ({ contents }) => contents.failures[0]?.message) : undefined;
@@ -176,6 +177,10 @@ function isWithinCall({ layers, call }: SessionEvent): boolean {
 
 function speakerOf({ layers: [{ agentEvent }] }: SessionEvent): Speaker {
   return { agent: agentEvent.agent, isSideCall: agentEvent.isSideCall };
+}
+
+function originOf({ agentEvent, conversation }: AgentSpan): string | undefined {
+  return agentEvent.program === "codex" ? threadOriginOf(conversation) : undefined;
 }
 
 /** Older versions of Claude Code give no id. */
