@@ -13,6 +13,7 @@ import {
   ConversationSummarySchema,
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { Conversation } from "./conversation.ts";
+import { suppliedByStore } from "./formats/otel/lack-caveats.ts";
 import { embeddingText } from "./formats/otel/turns/wording.ts";
 import { type Message, noUser, type TokenKind } from "./message.ts";
 import { type Step, stepsOf } from "./steps.ts";
@@ -155,8 +156,20 @@ export function joinedSummary(lines: readonly Line[], steps: readonly TimedStep[
     updatedAtNs: latestOf(halves.map(({ updatedAtNs }) => updatedAtNs)),
     feedback: joinedFeedbackSummary(halves.map(({ feedback }) => feedback)),
     erasedEntries: halves.reduce((total, { erasedEntries }) => total + erasedEntries, 0),
-    problem: [...new Set(halves.map(({ problem }) => problem))].filter(Boolean).join("; "),
+    problem: joinedProblem(halves),
   });
+}
+
+function joinedProblem(halves: readonly ConversationSummary[]): string {
+  const stored = halves.find(({ source }) => source !== "otel");
+  const supplied = stored === undefined ? [] : suppliedByStore(stored.inputTokens + stored.outputTokens > 0n);
+  const own = halves.map(({ problem }) =>
+    problem
+      .split("; ")
+      .filter((text) => !supplied.includes(text))
+      .join("; "),
+  );
+  return [...new Set(own)].filter(Boolean).join("; ");
 }
 
 /** Returns the milliseconds at which something was said or failed, in no order. */

@@ -47,14 +47,23 @@ const causes: Readonly<Record<Fact, string>> = {
 export function lacksOf(conversation: Conversation, remedies: Remedies, isCut: boolean): Lack[] {
   const { members, caveats } = conversation;
   const isWithheld = members.some((member) => member.isWithheld);
-  const lacks = lackingFacts(conversation, isCut || isWithheld).flatMap((kind): Lack[] => {
+  // The spans prove that no setting for recording would help.
+  const explained = new Set(
+    caveats.flatMap(({ lack }) => (lack === undefined || lack.hasSetting ? [] : lack.fact)),
+  );
+  const named = caveats.flatMap(({ lack }) => (lack?.hasSetting && lack.fact === "text" ? lack.fact : []));
+  const facts = new Set([...named, ...lackingFacts(conversation, isCut || isWithheld)]).difference(explained);
+  const lacks = [...facts].flatMap((kind): Lack[] => {
     const remedy = remedies[kind];
     return remedy === undefined ? [] : [{ kind, cause: causes[kind], remedy }];
   });
   if (isWithheld) lacks.push(withheld);
   if (caveats.length === 0 && members.some(({ unreadable }) => unreadable.length > 0))
     lacks.push(undecodable);
-  return [...lacks, ...caveats.map(lackOfCaveat)];
+  return [
+    ...lacks,
+    ...caveats.filter(({ lack }) => !(lack?.hasSetting && facts.has(lack.fact))).map(lackOfCaveat),
+  ];
 }
 
 function lackingFacts({ id, source, users, messages, caveats }: Conversation, isPartial: boolean): Fact[] {
@@ -84,7 +93,7 @@ function lacksText({ parts }: Message): boolean {
   return parts.some((part) => "text" in part && part.text === notRecorded);
 }
 
-function lackOfCaveat({ kind, text }: Caveat): Lack {
+function lackOfCaveat({ kind, text, lack }: Caveat): Lack {
   const [cause = "", ...remedy] = text.split(": ");
-  return { kind: kind === "unknown" ? "format" : kind, cause, remedy: remedy.join(": ") };
+  return { kind: lack?.fact ?? (kind === "unknown" ? "format" : kind), cause, remedy: remedy.join(": ") };
 }

@@ -6,6 +6,7 @@
 
 import { distinctCaveats } from "../caveat.ts";
 import type { Conversation, ConversationPort, ReadMember } from "../conversation.ts";
+import { suppliedByStore } from "../formats/otel/lack-caveats.ts";
 import { ContextReads } from "../read-context.ts";
 import { readConversation, type ReadOptions } from "../read-conversation.ts";
 import { chatNameOf } from "./chat-name.ts";
@@ -73,6 +74,8 @@ function withTracedHalf(chat: Conversation, traced: Conversation): Conversation 
   const users = [...new Set([...chat.users, ...traced.users])];
   // Two services may share a trace.
   const isNew = ({ contextId }: { readonly contextId: string }): boolean => !known.has(contextId);
+  const supplied =
+    chat.source === "otel" ? [] : suppliedByStore(chat.messages.some(({ tokens }) => tokens !== undefined));
   const knownFeedback = new Set(chat.feedback?.map(({ contextId }) => contextId));
   const feedback = traced.feedback?.filter(({ contextId }) => !knownFeedback.has(contextId)) ?? [];
   return {
@@ -84,6 +87,9 @@ function withTracedHalf(chat: Conversation, traced: Conversation): Conversation 
     members: [...chat.members, ...members],
     messages: joinedMessages(chat, { ...traced, messages: traced.messages.filter(isNew) }),
     spans: [...(chat.spans ?? []), ...(traced.spans ?? []).filter(isNew)],
-    caveats: distinctCaveats([...chat.caveats, ...traced.caveats]),
+    caveats: distinctCaveats([
+      ...chat.caveats,
+      ...traced.caveats.filter(({ text }) => !supplied.includes(text)),
+    ]),
   };
 }

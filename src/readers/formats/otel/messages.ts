@@ -7,6 +7,8 @@
 
 import { type Caveat, distinctCaveats } from "../../caveat.ts";
 import type { Conversation } from "../../conversation.ts";
+import { unreadTokens } from "./lack-caveats.ts";
+import { hasClue, lacksOfChat } from "./lacks.ts";
 import { conversationSegmentOf } from "./pointers.ts";
 import { caveatsOfProjects } from "./projects.ts";
 import { droppedAttributes } from "./span-caveats.ts";
@@ -52,10 +54,9 @@ const unrecordedResult: Caveat = {
   affectsSums: true,
 };
 
-const unrecordedTokens: Caveat = {
-  kind: "missing",
-  text: "the tokens of a model's call are not recorded: set gen_ai.usage.input_tokens and gen_ai.usage.output_tokens, and ask for the usage of streams",
-  affectsSums: true,
+const unrecordedResultOfTracedTools: Caveat = {
+  ...unrecordedResult,
+  text: "a model went on after a tool call whose result is not recorded, so that call counts as pending",
 };
 
 /** `id` is the conversation's context, or that of a trace which names no conversation. Parents come first. */
@@ -83,9 +84,13 @@ export function* tellSpans(
     if (user !== undefined) while (users.length < narrator.messages.length) users.push(user);
   }
   const caveats = [...caveatsOfSpans(outline), ...caveatsOfProjects(spans)];
-  if (lacksModelCalls(outline) && !endsAtFailedRetrieval(outline)) caveats.push(untracedModel);
-  if (!caveats.some(({ affectsSums }) => affectsSums) && lacksTokens(outline)) caveats.push(unrecordedTokens);
-  if (narrator.lacksResults) caveats.push(unrecordedResult);
+  if (lacksModelCalls(outline) && !endsAtFailedRetrieval(outline))
+    caveats.push(hasClue(spans, "unread tokens") ? unreadTokens : untracedModel);
+  caveats.push(...lacksOfChat(outline, narrator.messages, caveats));
+  if (narrator.lacksResults)
+    caveats.push(
+      spans.some(({ kind }) => kind === "tool") ? unrecordedResultOfTracedTools : unrecordedResult,
+    );
   if (outline.isGuess) caveats.push(guessedChat);
   else if (outline.hasGuessedQuestion) caveats.push(guessedQuestion);
   if (narrator.hasUntracedSummary) caveats.push(hasDroppedAnswer(outline) ? droppedSummary : untracedSummary);
@@ -116,18 +121,6 @@ function endsAtFailedRetrieval({ tree: { operations }, purposes }: Outline): boo
   return purposes.every(
     ({ call: { span, answer } }) => span.isError && answer === undefined && failedTraces.has(span.traceId),
   );
-}
-
-/** If no call has tokens and all are understood, there is no sum that could look complete. The usage of a run covers its calls. */
-function lacksTokens({ tree, purposes }: Outline): boolean {
-  const covered = new Set<Span | undefined>();
-  for (const span of tree.spans)
-    if (span.ownUsage !== undefined || covered.has(span.parent)) covered.add(span);
-  const hasSum = purposes.some(({ call }) => call.tokens !== undefined);
-  return purposes.some(({ call: { span, tokens, error, isWholeRun } }) => {
-    if (tokens !== undefined || error !== undefined || isWholeRun || covered.has(span)) return false;
-    return hasSum || span.contents.caveats.some(({ kind }) => kind !== "missing");
-  });
 }
 
 /** Only the spans that messages come from count. What one layer of a call lacks is no loss if another is whole. */

@@ -30,6 +30,7 @@ import {
   spansOfPhases,
   unknownDialect,
 } from "./span-caveats.ts";
+import { type Clue, cluesOf } from "./span-clues.ts";
 import { type Direction, eventOf, eventsOf, messageEventsOf, type SpanEvent } from "./span-events.ts";
 import { spanKindOf } from "./span-kind.ts";
 import { type Failure, failuresOf, isException, isWaiting } from "./span-status.ts";
@@ -62,6 +63,7 @@ export interface SpanContents {
   /** All messages at the end of a run, as Pydantic AI records them. */
   readonly history: readonly Message[];
   readonly caveats: readonly Caveat[];
+  readonly clues?: readonly Clue[];
 }
 
 interface ReadSide extends MessageList {
@@ -102,6 +104,8 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
     kind === "llm" ? limitCaveatOf(span) : undefined,
     [input, output].some(lacksContents) && [span, ...events].some(hasRedaction) ? redactedValue : undefined,
   ];
+  const hasMessages = [input, output].some((side) => !lacksContents(side));
+  const clues = kind === "llm" || kind === "other" ? cluesOf(span, hasMessages || kind !== "llm") : [];
   return {
     input: sideOf(input),
     output: sideOf(output),
@@ -112,6 +116,7 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
     errorType: scalarText(attributes["error.type"]),
     history: listOf(factValue(attributes, "history"), "user").messages,
     caveats: distinctCaveats(caveats.filter((caveat) => caveat !== undefined)),
+    ...(clues.length > 0 && { clues }),
   };
 }
 

@@ -1,0 +1,120 @@
+/**
+ * Finds what the messages of a traced conversation lack.
+ *
+ * @module
+ */
+
+import { sameBytes } from "../../../core/same-bytes.ts";
+import type { Caveat } from "../../caveat.ts";
+import { jsonOf, type Message } from "../../message.ts";
+import {
+  noAnswer,
+  noConversationId,
+  noQuestion,
+  noResult,
+  noText,
+  noTokens,
+  streamWithoutUsage,
+  unreadText,
+  unreadTokens,
+} from "./lack-caveats.ts";
+import { redactedValue } from "./span-caveats.ts";
+import type { Clue } from "./span-clues.ts";
+import type { Span } from "./trace.ts";
+import type { ModelCall } from "./turns/model-calls.ts";
+import type { Outline } from "./turns/outline.ts";
+import { notRecorded, textOf, wordsOf } from "./turns/wording.ts";
+
+const unrecordedValue = jsonOf(notRecorded);
+
+/** `known` are the caveats of the spans, which may explain a lack already. */
+export function lacksOfChat(
+  outline: Outline,
+  messages: readonly Message[],
+  known: readonly Caveat[],
+): Caveat[] {
+  const isAlone =
+    messages.some(({ fromHistory }) => fromHistory === "turn") &&
+    outline.tree.spans.every(({ conversation }) => conversation === undefined);
+  return [
+    ...(known.some(explainsText) ? [] : lacksOfText(outline, messages)),
+    ...(known.some(({ affectsSums }) => affectsSums) ? [] : lacksOfTokens(outline)),
+    ...(isAlone ? [noConversationId] : []),
+  ];
+}
+
+export function hasClue(spans: readonly Span[], clue: Clue): boolean {
+  return spans.some(({ contents }) => contents.clues?.includes(clue) === true);
+}
+
+function explainsText({ kind, text }: Caveat): boolean {
+  return kind === "cut" || kind === "unknown" || text === redactedValue.text;
+}
+
+function lacksOfText({ turns, purposes }: Outline, messages: readonly Message[]): Caveat[] {
+  const calls = purposes.map(({ call }) => call).filter(isAnswered);
+  const unanswered = calls.filter(({ answer }) => answer === undefined);
+  const unasked = turns
+    .filter(({ question, opening: { first } }) =>
+      question === undefined ? first.lastInput === undefined : question.message.parts.length === 0,
+    )
+    .map(({ opening }) => opening.first)
+    .filter(isAnswered);
+  const blank = [...unanswered, ...unasked].filter(hasNoWords);
+  if (blank.length > 0)
+    return [
+      hasClue(
+        blank.flatMap(({ layers }) => layers),
+        "unread text",
+      )
+        ? unreadText
+        : noText,
+    ];
+  const lacksResult = messages.some(({ parts }) =>
+    parts.some((part) => part.kind === "result" && sameBytes(part.value, unrecordedValue)),
+  );
+  const lacksRequest = unasked.length > 0 || messages.some((message) => textOf(message) === notRecorded);
+  return [
+    ...(lacksRequest ? [noQuestion] : []),
+    ...(unanswered.length > 0 ? [noAnswer] : []),
+    ...(lacksResult ? [noResult] : []),
+  ];
+}
+
+function isAnswered({ error, isWholeRun, tokens }: ModelCall): boolean {
+  return error === undefined && (!isWholeRun || tokens !== undefined);
+}
+
+/** If either side has words, recording is on. */
+function hasNoWords({ answer, readInput }: ModelCall): boolean {
+  return wordsOf(answer) === "" && readInput().every((message) => wordsOf(message) === "");
+}
+
+/** The usage of a run covers its calls. */
+function lacksOfTokens({ tree, purposes }: Outline): Caveat[] {
+  const covered = new Set<Span | undefined>();
+  for (const span of tree.spans)
+    if (span.ownUsage !== undefined || covered.has(span.parent)) covered.add(span);
+  const calls = purposes.map(({ call }) => call);
+  const lacking = calls.filter(
+    (call) => isAnswered(call) && !call.isWholeRun && !hasTokens(call) && !covered.has(call.span),
+  );
+  // If no call has tokens and all are understood, there is no sum that could look complete.
+  const affectsSums =
+    calls.some(hasTokens) ||
+    lacking.some(({ span }) => span.contents.caveats.some(({ kind }) => kind !== "missing"));
+  // A span that does not even name its model is no record of a provider's bill.
+  const billed = affectsSums
+    ? lacking
+    : lacking.filter(({ layers }) => layers.some(({ model }) => model !== undefined));
+  return [...new Set(billed.map(causeOfNoTokens))].map((caveat) => ({ ...caveat, affectsSums }));
+}
+
+function hasTokens({ tokens }: ModelCall): boolean {
+  return tokens !== undefined && tokens.input + tokens.output > 0;
+}
+
+function causeOfNoTokens({ layers }: ModelCall): Caveat {
+  if (hasClue(layers, "unread tokens")) return unreadTokens;
+  return hasClue(layers, "stream without usage") ? streamWithoutUsage : noTokens;
+}
