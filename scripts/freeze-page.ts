@@ -1,9 +1,9 @@
 /**
- * Generates the frozen copy that checks the evidence pages of version 0.4.0, from that version's commit.
+ * Generates the frozen copies that check the evidence of versions 0.4.0 and 0.5.0, from their commits.
  *
  * @module
  */
 
-import { frozenFile, frozenText } from "./steps/frozen-page.ts";
+import { frozenCopies, frozenText } from "./steps/frozen-page.ts";
 
-await Bun.write(frozenFile, await frozenText());
+for (const copy of frozenCopies) await Bun.write(copy.file, await frozenText(copy));

@@ -33,11 +33,12 @@ interface Props extends Parent {
 }
 
 const droppedLabels = { removed: "removed from the history", branch: "on an abandoned branch" } as const;
+const historyLabels = { turn: "only in a history", example: "an example" } as const;
 
 export function ChatMessage(props: Props): JSX.Element {
   const { of: turn, source, isMarked = false, isCause, opensCalls, callStates, spend, why, children } = props;
   const { message, parts, answers } = turn;
-  const { role, dropped } = message;
+  const { role, dropped, fromHistory } = message;
   const wordings = messagesOfTurn(turn).flatMap(({ earlier = [] }) => earlier);
   const [isSource, setSource] = useState(false);
   const feedback = useFeedbackParts(props.feedback);
@@ -75,6 +76,7 @@ export function ChatMessage(props: Props): JSX.Element {
         </b>
         {isCause && <Badge tone="warn">cause</Badge>}
         {dropped && <Badge tone="warn">{droppedLabels[dropped]}</Badge>}
+        {fromHistory && <Badge tone="warn">{historyLabels[fromHistory]}</Badge>}
         {wordings.length > 0 && <Badge tone="warn">rewritten</Badge>}
         <CallFacts of={message} spend={spend} />
         <span class="source">

@@ -1,5 +1,5 @@
 /**
- * Gathers the messages that begin folded: instructions, prompts, a program's notices and side calls.
+ * Gathers the messages that begin folded: instructions, prompts, examples, a program's notices and side calls.
  *
  * @module
  */
@@ -17,8 +17,9 @@ const asideNames = new Map([
 /** Returns the label of a row that begins folded. */
 export function asideNameOf({ turn }: Row): string | undefined {
   if (turn === undefined) return undefined;
-  const { role, agent, isSideCall, parts } = turn.message;
+  const { role, agent, isSideCall, fromHistory, parts } = turn.message;
   if (isSideCall) return agent ? `Side call: ${agent}` : "Side call";
+  if (fromHistory === "example") return "Examples";
   return parts.every(({ kind }) => kind === "text") ? asideNames.get(role) : undefined;
 }
 

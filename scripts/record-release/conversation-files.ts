@@ -6,16 +6,21 @@
 
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import type { PinnedFiles } from "../../test/conversations/evidence-samples.ts";
-import { allSamples, storeSample } from "../../test/recordings/samples.ts";
+import { allSamples, handlerSamples, storeSample } from "../../test/recordings/samples.ts";
 import { temporaryDirectory } from "../../test/store/temporary-directory.ts";
 import { type Release, stop } from "./release.ts";
 
-export async function recordConversationFiles(release: Release, path: string): Promise<void> {
+/** With `pattern`, only the conversations whose ids contain it. */
+export async function recordConversationFiles(release: Release, path: string, pattern = ""): Promise<void> {
   using data = temporaryDirectory();
   await using server = await release.serve(data.path, []);
   const samples = allSamples();
   for (const sample of samples.values()) await storeSample(server.url, sample);
-  const ids = [...samples.keys(), ...(await storeUnusualChats(server.url))];
+  const handlers = handlerSamples();
+  for (const { sample } of handlers) await storeSample(server.url, sample);
+  const withExamples = handlers.flatMap((each) => each.ids).filter((id) => id.includes("with-examples"));
+  const all = [...samples.keys(), ...withExamples, ...(await storeUnusualChats(server.url))];
+  const ids = all.filter((id) => id.includes(pattern));
   const proveAll = async (...flags: string[]): Promise<Record<string, string>> => {
     const files: Record<string, string> = {};
     for (const id of ids) files[id] = await release.run(["prove", "--conversation", id, ...flags], server);

@@ -20,6 +20,11 @@ const droppedLabels: Readonly<Record<string, string>> = {
   branch: "(on an abandoned branch)",
 };
 
+const historyLabels: Readonly<Record<string, string>> = {
+  turn: "(only in a history)",
+  example: "(an example)",
+};
+
 export interface TextOptions {
   /** Leaves out the addresses of entries and the counts of tokens, which only an operator can use. */
   readonly isPlain?: boolean;
@@ -58,7 +63,7 @@ export function messageText(message: TranscriptMessage, options: TextOptions = {
   const { isPlain, speakerNote } = options;
   const partsText = (own: readonly TranscriptPart[]): string =>
     own.map((part) => partText(part, options)).join("");
-  const { context, time, model, dropped, parts, earlier } = message;
+  const { context, time, model, dropped, fromHistory, parts, earlier } = message;
   const [first] = parts;
   if (first?.kind === "gap") return `[${safe(isPlain ? first.text : `${context}: ${first.text}`)}]\n`;
   const heading = joined([
@@ -70,6 +75,7 @@ export function messageText(message: TranscriptMessage, options: TextOptions = {
     message.spend?.total === undefined ? "" : moneyText(message.spend),
     durationText(message.durationMs),
     droppedLabels[dropped] ?? dropped,
+    historyLabels[fromHistory] ?? fromHistory,
     earlier.length > 0 ? "(rewritten)" : "",
   ]);
   const wordings = earlier.map(

@@ -162,6 +162,7 @@ export function wireMessage(turn: Turn): ConversationMessage {
     durationMs: message.durationMs,
     finish: message.finish ?? "",
     tier: message.tokens?.tier ?? "",
+    fromHistory: message.fromHistory ?? "",
     sideCall: message.isSideCall === true,
     earlier: earlierWordingsOf(turn).map(({ contextId, sequence, parts }) => ({
       contextId,

@@ -14,7 +14,7 @@ const pins = [
   ...versionsSince("0.4.0").map(
     (version) => [version, `${dataFolder}/${version}/conversations.json.zst`] as const,
   ),
-  [`page ${pageVersion}`, `${import.meta.dir}/evidence-page-${pageVersion}.json.zst`] as const,
+  ["page 2", `${import.meta.dir}/evidence-page-2.json.zst`] as const,
 ];
 
 test.each(pins)("each file of %s has the page that its evidence gives", async (_, path) => {
@@ -27,6 +27,37 @@ test.each(pins)("each file of %s has the page that its evidence gives", async (_
   }
   expect(refused).toEqual([]);
   expect(Object.keys(complete).length).toBeGreaterThan(70);
+});
+
+test("each file of the newest page has the page that its evidence gives", async () => {
+  const {
+    key,
+    complete,
+    extracts = {},
+  } = readPinnedFiles(`${import.meta.dir}/evidence-page-${pageVersion}.json.zst`);
+  const files = [...Object.values(complete), ...Object.values(extracts)];
+  for (const file of files)
+    expect(await verifyConversation(file, { keys: [key], hasher })).toMatchObject({
+      page: "same",
+      version: pageVersion,
+    });
+  expect(files.join()).toMatch(/Only a later input to a model[^]*An example that the application/);
+});
+
+describe("a file of 0.5.0", () => {
+  const { key, complete } = readPinnedFiles(`${dataFolder}/0.5.0/conversations.json.zst`);
+
+  test("verifies where today's reader only adds a notice, and the verdict says so", async () => {
+    const { code, out } = await verify(
+      complete["traced/openai.genai-no-content/shop/chat-7"] ?? "",
+      "--key",
+      key,
+    );
+    expect({ code, out }).toEqual({
+      code: 0,
+      out: expect.stringMatching(/^Verified\. [^]*This version adds to it[^]*The notices: none on the page/),
+    });
+  });
 });
 
 describe("a file of 0.4.0", () => {

@@ -17,6 +17,14 @@ export function allSamples(): Map<string, Sample> {
   return new Map(recordingFiles().map(sampleOf));
 }
 
+/** Returns each conversation of the recordings that have several, by its id. All share the contexts of their recording. */
+export function handlerSamples(): { ids: string[]; sample: Sample }[] {
+  return recordingFiles("handlers").map((file) => {
+    const [, sample] = sampleOf(file);
+    return { ids: [...sample.keys()].filter((id) => !id.includes("/traces/")), sample };
+  });
+}
+
 /** Recordings of traces have the same ids, so each gets a prefix of its own. */
 export function sampleOf(file: RecordingName): [id: string, Sample] {
   const { head, contexts } = loadRecording(file);

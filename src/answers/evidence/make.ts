@@ -19,7 +19,7 @@ import { type ExtractOptions, requestExtract } from "./extract/request.ts";
 import { withFeedbackMessages } from "./feedback.ts";
 import { type ConversationFile, extractRemedy, FileRoom, formatConversationFile } from "./file.ts";
 import { disclosedOf, openContexts, type SignedContext } from "./open.ts";
-import { pageOf, pageVersion, type ProvenConversation } from "./page.ts";
+import { pageOf, pageVersionOf, type ProvenConversation } from "./page.ts";
 import { type ReadDisclosed, readDisclosed, readingFrom } from "./read-disclosed.ts";
 import { formatReading } from "./reading-lines.ts";
 import type { Place, Reading } from "./reading.ts";
@@ -142,7 +142,7 @@ async function completeOf(
   const cited = await citedReading(whole, disclosed);
   const reading = resolveCitations(cited, disclosed);
   if (reading === undefined) throw new Error("the conversation's texts cannot be cited; nothing was written");
-  const version = pageVersion;
+  const version = pageVersionOf(cited);
   const file = { version, reading: formatReading({ version, reading: cited }), contexts: lines };
   return { file, whole, reading, cited, contexts, keys: keysOf([...signed.values()]) };
 }
@@ -164,9 +164,8 @@ async function extractOf(
     requireHalves(conversation.members, ids);
     return options.withFeedback ? await withFeedbackMessages(from, conversation) : conversation;
   });
-  const extract = await requestExtract(members, options);
-  const file = { ...extract, version: pageVersion };
-  const keys = keysOf([...extract.contexts, extract]);
+  const file = await requestExtract(members, options);
+  const keys = keysOf([...file.contexts, file]);
   // The server has made the reading, so it is verified like any answer.
   const opened = await openExtract(file, { keys, hasher: options.hasher });
   if (opened.differences.length > 0)

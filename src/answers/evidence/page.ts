@@ -28,7 +28,12 @@ export interface ExtractWords {
  * Raise it when a reading may say something new, or the same reading gets another page. The page of each released version must
  * stay the same to the byte, so draw the change only for readings of the new version. A mend of a reader needs no new version.
  */
-export const pageVersion = 2;
+export const pageVersion = 3;
+
+/** Returns the oldest version that can say all of the reading, so that released programs can check most files. */
+export function pageVersionOf({ messages }: Reading<unknown>): number {
+  return messages.some(({ marks }) => marks.includes("history") || marks.includes("example")) ? 3 : 2;
+}
 
 const policy =
   "default-src 'none'; style-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'";

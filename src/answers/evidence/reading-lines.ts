@@ -11,7 +11,7 @@ import type { Place, Reading, ReadingMessage, ReadingPart, Withholding } from ".
 import { parsedJson, type Step } from "./values.ts";
 
 export interface VersionedReading {
-  /** The `pageVersion` of the program that made it. */
+  /** As `pageVersionOf` gives it. */
   readonly version: number;
   readonly reading: Reading<Citation>;
 }
@@ -20,9 +20,9 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** Bounds the memory of a verifier, with the bound on the values of one line. */
 const linesMax = 1_000_000;
-/** All that a page of version 2 can draw. */
+/** All that a page can draw. */
 const kinds = new Set(["text", "reasoning", "call", "result", "file", "data", "notice", "gap", "withheld"]);
-const knownMarks = ["side", "removed", "branch", "rewritten", "earlier"];
+const knownMarks = ["side", "removed", "branch", "history", "example", "rewritten", "earlier"];
 
 export function formatReading({ version, reading }: VersionedReading): string {
   const { messages, ...head } = reading;

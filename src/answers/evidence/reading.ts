@@ -62,7 +62,7 @@ export interface ReadingMessage<Text = string> extends Place {
   readonly model: string;
   /** Whole seconds since 1970; 0 if it is not known. */
   readonly timeS: number;
-  /** `side`, `removed`, `branch`, `rewritten` or `earlier`. */
+  /** `side`, `removed`, `branch`, `history`, `example`, `rewritten` or `earlier`. */
   readonly marks: readonly string[];
   readonly parts: readonly ReadingPart<Text>[];
 }
@@ -132,7 +132,7 @@ export function readingMessageOf(
   message: ConversationMessage,
   marks: readonly string[] = [],
 ): ReadingMessage {
-  const { contextId, sequence, role, agent, model, timeNs, dropped, sideCall } = message;
+  const { contextId, sequence, role, agent, model, timeNs, dropped, sideCall, fromHistory } = message;
   const parts = message.parts.map(({ kind, name, failed, rejected, text, result }) => ({
     kind,
     name,
@@ -149,7 +149,12 @@ export function readingMessageOf(
     agent,
     model,
     timeS: Number(timeNs / 1_000_000_000n),
-    marks: [sideCall ? "side" : "", dropped, ...marks].filter(Boolean),
+    marks: [
+      sideCall ? "side" : "",
+      dropped,
+      fromHistory === "turn" ? "history" : fromHistory,
+      ...marks,
+    ].filter(Boolean),
     parts,
   };
 }

@@ -26,6 +26,9 @@ const markWords = new Map(
     side: "A side call: the application asked a model for its own purposes, beside the conversation.",
     removed: "The application later removed this message from its history.",
     branch: "The application later went on from an earlier point, without this message.",
+    history:
+      "Only a later input to a model has this message. No record shows that it was said, and it may be an example.",
+    example: "An example that the application has put into its input to a model.",
     rewritten: "The application rewrote this message, or a result in it, after it had first stored it.",
     earlier: "An earlier wording, which the application replaced.",
   }),

@@ -10,13 +10,14 @@ import type { ProvenEvidence, VerifyEvidenceOptions } from "../../client/evidenc
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import type { VerifierKey } from "../../core/tlog/verifier-key.ts";
+import { isExtendedBy, isExtractExtendedBy } from "./additions.ts";
 import { type Citation, resolveCitations } from "./citation.ts";
 import { uncitedTextsOf } from "./cite.ts";
 import { differencesOf, extractDifferencesOf, noConversationToday } from "./differences.ts";
 import { checkSeal, checkSealedTrees } from "./extract/check-seal.ts";
 import { type ConversationFile, parseConversationFile } from "./file.ts";
 import { disclosedOf, mismatch, openContexts, type ProvenContext, type SignedContext } from "./open.ts";
-import { pageOf, pageVersion, type ProvenConversation } from "./page.ts";
+import { pageOf, pageVersion, pageVersionOf, type ProvenConversation } from "./page.ts";
 import { readDisclosed } from "./read-disclosed.ts";
 import { parseReading } from "./reading-lines.ts";
 import { isGap, placeText, type Reading, textsOf, withheldMessagesOf } from "./reading.ts";
@@ -31,6 +32,8 @@ export interface VerifiedConversation extends ProvenConversation {
   readonly missing: readonly string[];
   /** If the page is the same: a sentence for each way in which today's readers disagree with it. */
   readonly differences: readonly string[];
+  /** True if the reading is that of version 0.5.0, and today's readers only add to it. */
+  readonly isOnlyExtended: boolean;
   /** Of an extract: the given keys that have sealed it. */
   readonly sealers: readonly VerifierKey[];
 }
@@ -43,7 +46,7 @@ export interface Acceptance {
 
 interface OpenedExtract extends Pick<
   VerifiedConversation,
-  "reading" | "contexts" | "differences" | "sealers"
+  "reading" | "contexts" | "differences" | "isOnlyExtended" | "sealers"
 > {
   readonly cited: Reading<Citation>;
 }
@@ -58,12 +61,9 @@ export async function verifyConversation(
 ): Promise<VerifiedConversation> {
   const file = parseConversationFile(text);
   if (file.seal !== undefined) {
-    const { reading, contexts, differences, sealers } = await openExtract(
-      { ...file, seal: file.seal },
-      options,
-    );
-    const page = file.page === pageOf({ reading, contexts }) ? "same" : "differs";
-    return { reading, contexts, page, version: file.version, missing: reading.missing, differences, sealers };
+    const { cited: _cited, ...opened } = await openExtract({ ...file, seal: file.seal }, options);
+    const page = file.page === pageOf(opened) ? "same" : "differs";
+    return { ...opened, page, version: file.version, missing: opened.reading.missing };
   }
   const signed = await signedContextsOf(file, options);
   const contexts = openContexts(signed, options.hasher);
@@ -73,13 +73,23 @@ export async function verifyConversation(
   const listed =
     file.version === 1
       ? await readingOfPage1(file, signed, options)
-      : cited && cited.extract === undefined && readingOfPage(file, cited, contexts, today);
-  const facts = { contexts, version: file.version, sealers: [] };
+      : cited && cited.extract === undefined && readingOfPage(file, cited, contexts);
+  const facts = { contexts, version: file.version, sealers: [], isOnlyExtended: false };
   if (listed) {
     const differences = today === undefined ? [noConversationToday] : differencesOf(listed, today);
-    // Anybody can leave a context out of a reading. A page of version 1 is no such claim.
-    const missing = [...new Set([...listed.missing, ...(file.version > 1 && today ? today.missing : [])])];
-    return { ...facts, page: "same", reading: today ?? listed, missing, differences };
+    const same = {
+      ...facts,
+      page: "same" as const,
+      reading: today ?? listed,
+      missing: listed.missing,
+      differences,
+    };
+    if (cited === undefined) return same;
+    if (differences.length > 0 && (await isReleasedReading(file, listed, contexts)))
+      return { ...same, isOnlyExtended: today !== undefined && isExtendedBy(listed, today) };
+    // Anybody can leave a context out of a reading.
+    if (hasOnlyDerivedTexts(cited, today))
+      return { ...same, missing: [...new Set([...listed.missing, ...(today?.missing ?? [])])] };
   }
   const reading = readingOfAll(contexts, today);
   const page = file.version > pageVersion ? "later" : "differs";
@@ -122,8 +132,8 @@ export function refusalOf(
  * Tells if the file quotes its entries truly, but today's readers tell another story. Anybody can rearrange a reading, so it may be
  * honest or not. A page of version 1 is not disputed: it is exactly what a released program has drawn.
  */
-export function isDisputed({ differences, version }: VerifiedConversation): boolean {
-  return differences.length > 0 && version > 1;
+export function isDisputed({ differences, version, isOnlyExtended }: VerifiedConversation): boolean {
+  return differences.length > 0 && version > 1 && !isOnlyExtended;
 }
 
 async function signedContextsOf({ contexts }: WithoutPage, options: VerifyOptions): Promise<SignedContext[]> {
@@ -157,7 +167,34 @@ export async function openExtract(
   const { withEarlierWordings } = reading;
   const today = (await readDisclosed(disclosed, { withEarlierWordings, isExtract: true }))?.reading;
   const differences = today === undefined ? [noConversationToday] : extractDifferencesOf(reading, today);
-  return { reading, cited, contexts, differences, sealers };
+  const isOnlyExtended =
+    differences.length > 0 &&
+    today !== undefined &&
+    isExtractExtendedBy(reading, today) &&
+    (await isReleasedReading(file, reading, contexts));
+  return { reading, cited, contexts, differences, isOnlyExtended, sealers };
+}
+
+/** Tells an honest file of version 0.5.0 from one of which somebody has removed what today's readers would add. */
+async function isReleasedReading(
+  { version }: WithoutPage,
+  listed: Reading,
+  contexts: readonly ProvenContext[],
+): Promise<boolean> {
+  if (version !== 2) return false;
+  const { readDisclosed: readAsReleased } = await import("./page-2/frozen.js");
+  const { withEarlierWordings, extract } = listed;
+  const isExtract = extract !== undefined;
+  const read = await readAsReleased(disclosedOf(contexts), { withEarlierWordings, isExtract }).catch(
+    (error: unknown) => {
+      if (error instanceof Error && error.name === "LedgerError") return undefined;
+      throw error;
+    },
+  );
+  return (
+    read !== undefined &&
+    (isExtract ? extractDifferencesOf : differencesOf)(listed, read.reading).length === 0
+  );
 }
 
 /** Returns undefined unless the file has a reading of its own version, and of exactly its contexts. */
@@ -167,7 +204,7 @@ function citedReadingOf(
 ): Reading<Citation> | undefined {
   const isDrawn = file.version > 1 && file.version <= pageVersion;
   const parsed = isDrawn && file.reading !== undefined ? parseReading(file.reading) : undefined;
-  if (parsed?.version !== file.version) return undefined;
+  if (parsed?.version !== file.version || file.version < pageVersionOf(parsed.reading)) return undefined;
   const { members } = parsed.reading;
   const fits =
     members.length === contexts.length &&
@@ -192,13 +229,15 @@ function readingOfPage(
   file: ConversationFile,
   cited: Reading<Citation>,
   contexts: readonly ProvenContext[],
-  today: Reading | undefined,
 ): Reading | undefined {
   const reading = resolveCitations(cited, disclosedOf(contexts), file.page.length);
-  if (reading === undefined || file.page !== pageOf({ reading, contexts })) return undefined;
-  // A text without a citation counts only while today's readers derive it too.
+  return reading !== undefined && file.page === pageOf({ reading, contexts }) ? reading : undefined;
+}
+
+/** A text without a citation counts only if readers derive it too. */
+function hasOnlyDerivedTexts(cited: Reading<Citation>, today: Reading | undefined): boolean {
   const derived = new Set(Array.from(textsOf(today?.messages ?? []), ({ text }) => text));
-  return uncitedTextsOf(cited).every((text) => derived.has(text)) ? reading : undefined;
+  return uncitedTextsOf(cited).every((text) => derived.has(text));
 }
 
 async function readingOfPage1(

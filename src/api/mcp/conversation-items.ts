@@ -105,10 +105,10 @@ function layerOf({ kind, failed }: TranscriptPart, ofTexts: Layer): Layer {
 
 /** A call is followed by its result. */
 function itemsOf(message: TranscriptMessage, ofTexts: Layer): UnplacedItem[] {
-  const { context, sequence, role, time, agent, dropped, parts } = message;
+  const { context, sequence, role, time, agent, dropped, fromHistory, parts } = message;
   return parts.flatMap((part): UnplacedItem[] => {
     const { kind, text, name, failed, rejected, result } = part;
-    const facts = shown({ name, agent, dropped, failed, rejected });
+    const facts = shown({ name, agent, dropped, fromHistory, failed, rejected });
     const fields = { ...refField(context, sequence), ...shown({ role, kind, time }), ...facts };
     const item = { layer: layerOf(part, ofTexts), fields, text };
     if (result === undefined) return [item];

@@ -156,6 +156,8 @@ class TranscriptMessage:
     """Why its call of a model ended: stop, tool_calls, length, filtered, refused, error or other. Empty if unknown."""
     tier: str = ""
     """The tier or mode that served that call, such as priority, flex, batch or fast. Empty for the standard one."""
+    from_history: str = ""
+    """`turn` or `example`, if only the input of a later call has the message."""
 
 
 @dataclass(frozen=True, slots=True)

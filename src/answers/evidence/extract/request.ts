@@ -24,6 +24,7 @@ export interface ExtractOptions extends Signing {
 
 export interface RequestedExtract {
   readonly contexts: readonly (ContextLines & Pick<MadeEvidence, "keys">)[];
+  readonly version: number;
   /** The text that is sealed. */
   readonly reading: string;
   readonly seal: string;
@@ -70,7 +71,7 @@ export async function requestExtract(
     );
     return { evidence, entries, keys: context.keys };
   });
-  return { contexts, reading, seal, keys };
+  return { contexts, version: parsed.version, reading, seal, keys };
 }
 
 /** The hash is copied, because it is a view of the whole answer that it came in. */

@@ -19,7 +19,7 @@ import type { ConversationCall } from "../../conversation-call.ts";
 import { ScanReader } from "../../scan-reader.ts";
 import { citedReading } from "../cite.ts";
 import { checkFileLimit } from "../file.ts";
-import { pageVersion } from "../page.ts";
+import { pageVersionOf } from "../page.ts";
 import { type DisclosedOptions, readContexts, type ReadDisclosed } from "../read-disclosed.ts";
 import { formatReading } from "../reading-lines.ts";
 import type { SealedTree } from "../reading.ts";
@@ -128,7 +128,7 @@ async function readingOf(
   // No signature in the file shows where an omitted context ends, so a client must not cut its messages off.
   const missing = [...whole.reading.missing, ...omitted.filter((each) => signed.grown.has(each))];
   const cited = await citedReading(selection, selection.disclosed, options);
-  return formatReading({ version: pageVersion, reading: { ...cited, missing, extract } });
+  return formatReading({ version: pageVersionOf(cited), reading: { ...cited, missing, extract } });
 }
 
 function readSigned(

@@ -877,6 +877,12 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
      * @generated from field: string tier = 22;
      */
     tier: string;
+    /**
+     * Set if only the input of a later call has the message. turn: it stands there as a part of the chat. example: it is made up.
+     *
+     * @generated from field: string from_history = 23;
+     */
+    fromHistory: string;
 };
 /**
  * Describes the message converge.ledger.v1.ConversationMessage.

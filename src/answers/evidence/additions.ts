@@ -1,0 +1,86 @@
+/**
+ * Tells whether a later reading only adds to an earlier one, or contradicts it.
+ *
+ * @module
+ */
+
+import { extractDifferencesOf, statementsOf } from "./differences.ts";
+import { isStockPhrase, type Reading, type ReadingMessage, type ReadingPart } from "./reading.ts";
+
+/** These say how a message is known. Any other mark changes its part in the conversation. */
+const addedMarks: ReadonlySet<string> = new Set(["history", "rewritten"]);
+
+/**
+ * True if all that `listed` says still holds, in its order. `later` may have further messages, parts and results, a value where
+ * `listed` has none, and other notices.
+ */
+export function isExtendedBy(listed: Reading, later: Reading): boolean {
+  const partsOf = ({ members }: Reading): string =>
+    JSON.stringify(members.map(({ contextId, role }) => [contextId, role]));
+  return (
+    isKept(listed.user, later.user) &&
+    listed.lacksBeginning === later.lacksBeginning &&
+    partsOf(listed) === partsOf(later) &&
+    later.missing.every((contextId) => listed.missing.includes(contextId)) &&
+    isSubsequence(listed.messages, later.messages, isMessageKept)
+  );
+}
+
+/** For an extract: true if the only differences are further texts in `later`. */
+export function isExtractExtendedBy(listed: Reading, later: Reading): boolean {
+  const keys = new Set(statementsOf(listed).map(({ key }) => key));
+  const further = statementsOf(later).filter(({ key, isStock }) => !isStock && !keys.has(key));
+  return extractDifferencesOf(listed, later).length === further.length;
+}
+
+/** Readers may take the same message from another entry that repeats it. */
+function isMessageKept(listed: ReadingMessage, later: ReadingMessage): boolean {
+  return (
+    listed.role === later.role &&
+    listed.agent === later.agent &&
+    isKept(listed.model, later.model) &&
+    isKept(listed.timeS, later.timeS) &&
+    listed.marks.every((mark) => later.marks.includes(mark)) &&
+    later.marks.every((mark) => listed.marks.includes(mark) || addedMarks.has(mark)) &&
+    isSubsequence(listed.parts.filter(saysSomething), later.parts, isPartKept)
+  );
+}
+
+function isPartKept(listed: ReadingPart, later: ReadingPart): boolean {
+  const { kind, name, text, result } = listed;
+  if (kind !== later.kind || !isKept(name, later.name) || !isTextKept(text, later.text)) return false;
+  if (kind === "call" && result === undefined) return true;
+  const hasSameResult =
+    typeof result !== "object" ||
+    (typeof later.result === "object" && isTextKept(result.text, later.result.text));
+  return (
+    hasSameResult &&
+    listed.failed === later.failed &&
+    (listed.rejected ?? false) === (later.rejected ?? false)
+  );
+}
+
+function saysSomething({ kind, failed, text }: ReadingPart): boolean {
+  return failed || (kind !== "text" && kind !== "notice") || !isStockPhrase(text);
+}
+
+function isTextKept(listed: string, later: string): boolean {
+  return listed === later || isStockPhrase(listed);
+}
+
+function isKept<Value extends string | number>(listed: Value, later: Value): boolean {
+  return listed === later || listed === "" || listed === 0;
+}
+
+function isSubsequence<Item>(
+  some: readonly Item[],
+  all: readonly Item[],
+  matches: (own: Item, other: Item) => boolean,
+): boolean {
+  let found = 0;
+  for (const other of all) {
+    const own = some[found];
+    if (own !== undefined && matches(own, other)) found += 1;
+  }
+  return found === some.length;
+}

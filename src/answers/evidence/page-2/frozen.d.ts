@@ -1,0 +1,10 @@
+/** The types of frozen.js, which has the readers of version 0.5.0. */
+
+import type { Disclosed } from "../open.ts";
+import type { Reading } from "../reading.ts";
+
+/** Rejects with its own copy of LedgerError. */
+export function readDisclosed(
+  disclosed: Disclosed,
+  options: { readonly withEarlierWordings: boolean; readonly isExtract: boolean },
+): Promise<{ readonly reading: Reading } | undefined>;

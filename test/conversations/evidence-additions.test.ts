@@ -1,0 +1,83 @@
+/** Which later readings only add to an earlier one. */
+
+import { expect, test } from "bun:test";
+import { isExtendedBy, isExtractExtendedBy } from "../../src/answers/evidence/additions.ts";
+import type { Reading, ReadingMessage, ReadingPart } from "../../src/answers/evidence/reading.ts";
+
+const place = { contextId: "chat", sequence: 1 };
+const part = (text: string, more: Partial<ReadingPart> = {}): ReadingPart => ({
+  kind: "text",
+  name: "",
+  failed: false,
+  text,
+  ...more,
+});
+const message = (role: string, ...parts: ReadingPart[]): ReadingMessage => ({
+  ...place,
+  role,
+  agent: "",
+  model: "",
+  timeS: 9,
+  marks: [],
+  parts,
+});
+const refund = part('{"order":7}', { kind: "call", name: "refund" });
+const [question, call] = [message("user", part("Refund it.")), message("assistant", refund)];
+const answer = message("assistant", part("(not recorded)", { kind: "notice" }));
+const listed: Reading = {
+  user: "",
+  lacksBeginning: false,
+  caveats: ["an old notice"],
+  withEarlierWordings: false,
+  members: [{ contextId: "chat", role: "main", sharedWith: [], unreadable: 0 }],
+  missing: [],
+  messages: [question, call, answer],
+};
+const withQuestion = (change: Partial<ReadingMessage>): Partial<Reading> => ({
+  messages: [{ ...question, ...change }, call, answer],
+});
+
+test.each<[string, Partial<Reading>, boolean]>([
+  ["a user", { user: "user-42" }, true],
+  ["other notices", { caveats: ["a new notice"] }, true],
+  ["a model", withQuestion({ model: "small-1" }), true],
+  ["the mark of a history", withQuestion({ marks: ["history"] }), true],
+  ["a further message", { messages: [question, answer, call, answer] }, true],
+  [
+    "a result",
+    { messages: [question, message("assistant", { ...refund, result: { ...place, text: "done" } }), answer] },
+    true,
+  ],
+  [
+    "an answer that was not recorded",
+    { messages: [question, call, message("assistant", part("Done."))] },
+    true,
+  ],
+  ["another author", withQuestion({ role: "prompt" }), false],
+  ["another agent", withQuestion({ agent: "judge" }), false],
+  ["other words", withQuestion({ parts: [part("Refund")] }), false],
+  ["another time", withQuestion({ timeS: 10 }), false],
+  ["the mark of a branch", withQuestion({ marks: ["branch"] }), false],
+  ["another order", { messages: [call, question, answer] }, false],
+  ["a message less", { messages: [question, answer] }, false],
+  ["a context that the file lacks", { missing: ["trace"] }, false],
+  ["a lost beginning", { lacksBeginning: true }, false],
+  ["other members", { members: [] }, false],
+])("a reading with %s", (_, change, isAddition) => {
+  expect(isExtendedBy(listed, { ...listed, ...change })).toBe(isAddition);
+});
+
+test("another user or result contradicts a reading", () => {
+  const withResult = (text: string): Reading => ({
+    ...listed,
+    messages: [message("assistant", { ...refund, result: { ...place, text } })],
+  });
+  expect(isExtendedBy({ ...listed, user: "user-1" }, { ...listed, user: "user-2" })).toBe(false);
+  expect(isExtendedBy(withResult("done"), withResult("refused"))).toBe(false);
+});
+
+test("an extract is extended by further texts, and by no others", () => {
+  const more = message("assistant", part("Done."));
+  expect(isExtractExtendedBy(listed, { ...listed, messages: [question, call, more] })).toBe(true);
+  expect(isExtractExtendedBy(listed, { ...listed, messages: [call, more] })).toBe(false);
+});
