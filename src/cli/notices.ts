@@ -28,6 +28,11 @@ export const unlinkedText =
 export const notRecordedText =
   '"(not recorded)": the instrumentation sent no text; for most, set OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT=true in the traced program; "converge-ledger senders" names the setting for yours';
 
+/** True if a conversation's problem has the setting of a coding agent, for which `notRecordedText` would be wrong. */
+export function namesTextSetting(problem: string): boolean {
+  return /(?:^|; )(?:Claude Code|Codex) does not send /.test(problem);
+}
+
 /** Returns what says once that a command waits for a rate limit. */
 export function tellRateLimit(listener: Listener): (failure: Failure) => void {
   let isTold = false;

@@ -160,6 +160,19 @@ test.each(programs)(
   },
 );
 
+test.each([
+  ["claude-otel+redacted", "OTEL_LOG_USER_PROMPTS=1"],
+  ["codex-otel+redacted", "log_user_prompt = true"],
+])("each view of %s names its own setting for texts, and no other", async (name, setting) => {
+  const team = new Team(name);
+  await team.send();
+  for (const words of [["show", team.id], ["conversations", team.prefix], ["senders", team.prefix]]) {
+    const { out, err } = await team.run(...words);
+    expect(out).toContain(setting);
+    expect(out + err).not.toContain("OTEL_INSTRUMENTATION_GENAI");
+  }
+});
+
 test("retention takes the sessions", async () => {
   const team = new Team("claude-otel", "brief/");
   await team.send();

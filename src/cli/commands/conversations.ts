@@ -10,7 +10,7 @@ import { type Grammar, serverCommand } from "../command.ts";
 import { countsTextOf, pipedLineOf, terminalTableOf } from "../conversation-lines.ts";
 import { UsageError } from "../errors.ts";
 import { filterOptions, givenFilters } from "../filter-options.ts";
-import { notify, notRecordedText } from "../notices.ts";
+import { namesTextSetting, notify, notRecordedText } from "../notices.ts";
 import { countUpTo } from "../options.ts";
 import { BarLine } from "../progress.ts";
 import type { Session } from "../session.ts";
@@ -82,7 +82,7 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
     for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
     upgradeNotice ||= page.behind?.notice ?? "";
     isEmpty &&= conversations.length === 0;
-    lacksText ||= conversations.some(({ firstQuestion }) => firstQuestion === "(not recorded)");
+    lacksText ||= conversations.some(({ firstQuestion, problem }) => firstQuestion === "(not recorded)" && !namesTextSetting(problem));
     pageToken = page.nextPageToken;
   } while (flags.all === true && pageToken !== "");
   if (upgradeNotice !== "") await notify(session, "outdated", escapeText(upgradeNotice));

@@ -1,6 +1,6 @@
 import { type Grammar, serverCommand } from "../command.ts";
 import { entryUnlessContext } from "../entry-or-context.ts";
-import { notify, notRecordedText } from "../notices.ts";
+import { namesTextSetting, notify, notRecordedText } from "../notices.ts";
 
 const grammar = {
   description: "print the messages of a conversation, with tool calls beside their results",
@@ -28,7 +28,8 @@ export const showCommand = serverCommand(grammar, async (session, given) => {
   await io.stdout.write(json ? `${JSON.stringify(transcript)}\n` : transcriptText(transcript));
   if (io.stdout.isTerminal && !json && io.memory === undefined)
     await io.stdout.write(`\nIn the console: ${consoleLink(session.url, transcript.id)}\n`);
-  if (transcript.messages.some(({ parts }) => parts.some(({ text }) => text === "(not recorded)")))
+  const lacksText = transcript.messages.some(({ parts }) => parts.some(({ text }) => text === "(not recorded)"));
+  if (lacksText && !namesTextSetting(transcript.problem))
     await notify(session, "not-recorded", notRecordedText);
 });
 
