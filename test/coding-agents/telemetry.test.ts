@@ -119,7 +119,9 @@ test.each([
   for (const [path, text] of Object.entries(team.files)) await Bun.write(home + path, text);
   await team.run("import", `${home}.${name.split("-")[0]}`, "--prefix", `${team.prefix}stored/`);
   expect(await team.tokens()).toBe(tokens);
-  expect((await client.conversation(team.id)).source).not.toBe("otel");
+  const { source, problem } = await client.conversation(team.id);
+  expect(source).not.toBe("otel");
+  expect(problem).not.toContain("does not send");
 });
 
 test.each([
@@ -166,7 +168,11 @@ test.each([
 ])("each view of %s names its own setting for texts, and no other", async (name, setting) => {
   const team = new Team(name);
   await team.send();
-  for (const words of [["show", team.id], ["conversations", team.prefix], ["senders", team.prefix]]) {
+  for (const words of [
+    ["show", team.id],
+    ["conversations", team.prefix],
+    ["senders", team.prefix],
+  ]) {
     const { out, err } = await team.run(...words);
     expect(out).toContain(setting);
     expect(out + err).not.toContain("OTEL_INSTRUMENTATION_GENAI");

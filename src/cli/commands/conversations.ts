@@ -82,7 +82,9 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
     for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
     upgradeNotice ||= page.behind?.notice ?? "";
     isEmpty &&= conversations.length === 0;
-    lacksText ||= conversations.some(({ firstQuestion, problem }) => firstQuestion === "(not recorded)" && !namesTextSetting(problem));
+    lacksText ||= conversations.some(
+      ({ firstQuestion, problem }) => firstQuestion === "(not recorded)" && !namesTextSetting(problem),
+    );
     pageToken = page.nextPageToken;
   } while (flags.all === true && pageToken !== "");
   if (upgradeNotice !== "") await notify(session, "outdated", escapeText(upgradeNotice));

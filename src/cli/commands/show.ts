@@ -28,7 +28,9 @@ export const showCommand = serverCommand(grammar, async (session, given) => {
   await io.stdout.write(json ? `${JSON.stringify(transcript)}\n` : transcriptText(transcript));
   if (io.stdout.isTerminal && !json && io.memory === undefined)
     await io.stdout.write(`\nIn the console: ${consoleLink(session.url, transcript.id)}\n`);
-  const lacksText = transcript.messages.some(({ parts }) => parts.some(({ text }) => text === "(not recorded)"));
+  const lacksText = transcript.messages.some(({ parts }) =>
+    parts.some(({ text }) => text === "(not recorded)"),
+  );
   if (lacksText && !namesTextSetting(transcript.problem))
     await notify(session, "not-recorded", notRecordedText);
 });

@@ -5,6 +5,7 @@
  */
 
 import type { Caveat } from "../../caveat.ts";
+import { lackingTextNotices } from "./coding-agents/caveats.ts";
 
 const namesSetting = '"converge-ledger senders" names the setting';
 const proposesNames = '"converge-ledger senders" shows how to name them';
@@ -75,7 +76,6 @@ export const noConversationId: Caveat = {
 /** Returns the texts of the notices that do not hold for a chat which is stored too. */
 export function suppliedByStore(storesTokens: boolean): string[] {
   const ofTokens = storesTokens ? [noTokens, unreadTokens, streamWithoutUsage] : [];
-  return [noText, unreadText, noQuestion, noAnswer, noResult, noConversationId, ...ofTokens].map(
-    ({ text }) => text,
-  );
+  const supplied = [noText, unreadText, noQuestion, noAnswer, noResult, noConversationId, ...ofTokens];
+  return [...supplied.map(({ text }) => text), ...lackingTextNotices];
 }

@@ -30,8 +30,13 @@ const texts: Record<TelemetryProgram, Record<LackingText, string>> = {
   },
 };
 
+/** A stored transcript has all that these name. */
+export const lackingTextNotices: readonly string[] = Object.values(texts).flatMap((own) =>
+  Object.values(own),
+);
+
 export function lackOf(program: TelemetryProgram, lacking: LackingText): Caveat {
-  return { kind: "missing", text: texts[program][lacking], affectsSums: false };
+  return { kind: "missing", text: texts[program][lacking], affectsSums: false, lack: { fact: "text" } };
 }
 
 export const separateSubagents: Caveat = {
