@@ -65,9 +65,13 @@ export async function send(ledger: Ledger, call: Call, prefix = "otel/"): Promis
 
 /** Returns a trace without an id for each call of a chat: a refund, its result, and two further questions. */
 export function refundChat(firstTrace: number, callId: string, order = 1182): Call[] {
+  const asking = (given: unknown): object => ({
+    role: "assistant",
+    parts: [{ type: "tool_call", id: callId, name: "refund", arguments: given }],
+  });
   const history = [
     said("user", `Order ${order} came broken.`),
-    { role: "assistant", parts: [{ type: "tool_call", id: callId, name: "refund", arguments: { order } }] },
+    asking({ order }),
     { role: "tool", parts: [{ type: "tool_call_response", id: callId, response: "done" }] },
     said("assistant", `Order ${order} is settled.`),
     ...["mugs", "trays"].flatMap((thing) => [
@@ -79,6 +83,6 @@ export function refundChat(firstTrace: number, callId: string, order = 1182): Ca
     trace: firstTrace + nth,
     startMs: 1000 * (firstTrace + nth),
     responseId: null,
-    messages: history.slice(0, length),
+    messages: nth === 0 ? [...history.slice(0, 1), asking(`{"order": ${order}}`)] : history.slice(0, length),
   }));
 }

@@ -61,9 +61,9 @@ function markAt(messages: readonly Message[], at: number): number | undefined {
   if (answer === undefined) return undefined;
   const call = answer.parts.findLast((part) => part.kind === "call");
   if (call !== undefined && looksRandom(call.id)) return hashOfData([call.id, call.name]) >>> 0;
-  const words = endsOf(
-    call === undefined ? wordsOf(answer) : call.name + decoder.decode(call.arguments).replaceAll(/\s+/g, ""),
-  );
+  // A history may have the arguments as a string of JSON, and the answer as an object.
+  const given = decoder.decode(call?.arguments).replaceAll(/[\s"\\]+/g, "");
+  const words = endsOf(call === undefined ? wordsOf(answer) : call.name + given);
   if (words === "" || textOf(answer) === notRecorded) return undefined;
   if (call === undefined && words.length >= distinctiveLengthMin) return hashOfData(words) >>> 0;
   const question = messages.findLast(({ role }, nth) => nth < at && role === "user");
