@@ -23,6 +23,7 @@ async function storeAndTrace(prefix: string, sessionId: string): Promise<void> {
     "openinference.span.kind": "LLM",
     "session.id": sessionId,
     "llm.model_name": "gpt-4o",
+    "llm.finish_reason": "length",
     "llm.token_count.prompt": 1000,
     "llm.token_count.completion": 200,
     "llm.input_messages.0.message.role": "user",
@@ -61,6 +62,7 @@ test.each(["wholly", "partly"])(
     expect((await client.usage({ prefix })).models).toMatchObject([{ spend, durations: { medianMs: 80 } }]);
     expect((await client.conversations({ prefix })).conversations).toMatchObject([{ spend }]);
     expect(await client.conversation(prefix + sessionId)).toMatchObject({ spend });
+    expect((await client.conversation(prefix + sessionId)).messages[1]?.finish).toBe("length");
     const selection = { prefix, where: { "step.cost": "0.25" } };
     expect((await client.count({ ...selection, sum: "step.cost" })).sums).toEqual({ "step.cost": 0.25 });
     expect((await client.search("water", selection)).hits).toHaveLength(1);

@@ -72,7 +72,8 @@ class MessageJoin {
     const withTokens = pieces.find((piece) => piece.tokens !== undefined) ?? step.message;
     const withCost = pieces.find((piece) => piece.cost !== undefined) ?? withTokens;
     const [model, durationMs] = [copy.model ?? step.model, copy.durationMs ?? step.durationMs];
-    this.#changedFacts.set(withTokens, { model, tokens, durationMs });
+    const finish = withTokens.finish ?? copy.message.finish;
+    this.#changedFacts.set(withTokens, { model, tokens, durationMs, finish });
     this.#changedFacts.set(withCost, { ...this.#changedFacts.get(withCost), cost });
     if (step.agent !== undefined && copy.agent !== undefined) this.#agents.set(copy.agent, step.agent);
     const hasReasoning = pieces.some(({ parts }) => parts.some(({ kind }) => kind === "reasoning"));
