@@ -10,7 +10,8 @@ import type { ServerProcess } from "../../support/server-process.ts";
 import { patienceMs } from "../../support/until.ts";
 import { builtRelease } from "./built-release.ts";
 
-setDefaultTimeout(4 * patienceMs);
+// The recordings of `layouts` have many contexts to store.
+setDefaultTimeout(12 * patienceMs);
 const { release, isLacking, needs } = await builtRelease({
   version: "0.5.0",
   commit: "b750ec26f0529db93c3686efe5f3e9dba5fe42dd",
