@@ -166,6 +166,44 @@ describe("an exception in a span with the status OK", () => {
   });
 });
 
+describe("OpenLIT", () => {
+  const spans = firstTrace("openlit");
+
+  test("its cost of 0 is no cost, unlike that of another instrumentation", async () => {
+    const costOf = async (own: RecordedSpan[]): Promise<unknown> => modelCallsOf(await read(own))[0]?.cost;
+    expect(await costOf(spans)).toBeUndefined();
+    expect(await costOf(spans.map((span) => ({ ...span, scope: { name: "app" } })))).toBe(0);
+  });
+
+  test.each(["openlit.instrumentation.bedrock", "opentelemetry.instrumentation.botocore.bedrock-runtime"])(
+    "%s leaves the cache out of the input too",
+    async (name) => {
+      const [call] = modelCallsOf(await read(spans.map((span) => ({ ...span, scope: { name } }))));
+      expect(call?.tokens?.input).toBe(1101);
+    },
+  );
+});
+
+test.each([
+  [{ error: "the store is down" }, "error"],
+  [{ error: null }, "ok"],
+  [{ error: "late", order: 7 }, "ok"],
+])("a tool with the result %j in a model's input has the status %s", async (response, status) => {
+  const asked = {
+    role: "assistant",
+    parts: [{ type: "tool_call", id: "1", name: "find_order", arguments: {} }],
+  };
+  const told = { role: "user", parts: [{ type: "tool_call_response", id: "1", response }] };
+  const question = { role: "user", content: "Where is order 7?" };
+  const call = { "gen_ai.operation.name": "chat", "gen_ai.input.messages": JSON.stringify([question]) };
+  const contexts = await storedSpans([
+    { id: 1, attributes: { ...call, "gen_ai.output.messages": JSON.stringify([asked]) } },
+    { id: 2, attributes: { ...call, "gen_ai.input.messages": JSON.stringify([question, asked, told]) } },
+  ]);
+  const steps = stepsOf(await conversationIn(contexts, traceContext(1)));
+  expect(steps.filter(({ kind }) => kind === "tool")).toMatchObject([{ status }]);
+});
+
 describe("MLflow", () => {
   const [tagged = expect.unreachable(), call = expect.unreachable()] = firstTrace("openai-sdk+mlflow");
   const turn = withAttributes(tagged, {

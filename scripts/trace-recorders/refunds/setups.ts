@@ -270,6 +270,17 @@ export const setups: Readonly<Record<string, Setup>> = {
     shapes: streamShapes,
     env: logfire,
   },
+  openlit: {
+    library: "Anthropic's SDK with OpenLIT",
+    untold: { toolFailures: untracedTools, modelCalls: "The span of a failed call has no attributes." },
+    packages: ["anthropic", "openlit"],
+    shapes: sdkShapes,
+  },
+  ag2: {
+    library: "AG2",
+    packages: ["ag2"],
+    shapes: ["parallel tools", "failure"],
+  },
   "haystack+openinference": {
     library: "Haystack with OpenInference",
     packages: ["haystack-ai", "openinference-instrumentation-haystack"],

@@ -4,6 +4,7 @@ import atexit
 import os
 from collections.abc import Callable
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
 from shop import CHAT, OPTIONS, USER, export_traces
@@ -25,7 +26,7 @@ class Tracer:
 
 def start_tracer(sdk: str) -> Tracer:
     """`sdk` is `anthropic` or `openai`."""
-    starts = (langsmith, logfire, mlflow, openinference, openllmetry)
+    starts = (langsmith, logfire, mlflow, openinference, openlit, openllmetry)
     return next((start for start in starts if start.__name__ in OPTIONS), plain)(sdk)
 
 
@@ -95,6 +96,25 @@ def openinference(sdk: str) -> Tracer:
     tracer = OITracer(provider.get_tracer("shop"), TraceConfig())
     using_attributes(session_id=CHAT, user_id=USER).__enter__()
     return Tracer(tracer.chain, tracer.tool)
+
+
+def openlit(sdk: str) -> Tracer:
+    import openlit
+    from opentelemetry import trace
+
+    # Without a file it downloads its prices.
+    prices = Path("prices.json")
+    prices.write_text('{"chat": {}}')
+    openlit.init(pricing_json=str(prices), disable_metrics=True, disabled_instrumentors=["urllib"])
+
+    def turn(function: Callable[[str], str]) -> Callable[[str], str]:
+        def traced(question: str) -> str:
+            with trace.get_tracer("shop").start_as_current_span("turn", attributes={**IDS, "input.value": question}):
+                return function(question)
+
+        return traced
+
+    return Tracer(turn)
 
 
 def openllmetry(sdk: str) -> Tracer:

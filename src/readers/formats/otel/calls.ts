@@ -87,7 +87,7 @@ function isTracedTwice(earlier: Call<SpanFacts>, later: Call<SpanFacts>, modelCa
   if (id === undefined || otherId === undefined)
     return (
       layers.length === 0 &&
-      overlaps &&
+      (overlaps || repeatsUsage(first, span, modelCallNs)) &&
       first.tokens?.input === span.tokens?.input &&
       ((span.tool ?? span.tokens) !== undefined || isSameAttempt(first, span))
     );
@@ -95,6 +95,13 @@ function isTracedTwice(earlier: Call<SpanFacts>, later: Call<SpanFacts>, modelCa
   if (id !== otherId || (span.kind === "tool" && !overlaps && modelCallNs > first.startNs)) return false;
   // One instrumentation sees an id again when a cache answers.
   return layers.every(({ traceId }) => traceId !== span.traceId && overlaps);
+}
+
+/** AG2 adds a span with the usage after each call. */
+function repeatsUsage(call: SpanFacts, span: SpanFacts, modelCallNs: bigint): boolean {
+  const isNext = span.kind === "llm" && call.startNs === modelCallNs;
+  const isBeside = span.traceId === call.traceId && span.parentId === call.parentId;
+  return isNext && isBeside && span.callId === undefined && span.tokens?.output === call.tokens?.output;
 }
 
 /** A failed call and a retrieval have no usage to compare. */

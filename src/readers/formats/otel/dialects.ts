@@ -119,7 +119,11 @@ const dialects: Readonly<Record<string, Dialect>> = {
       "gen_ai.usage.cache_write.input_tokens",
       "gen_ai.usage.cache_write_input_tokens",
     ],
-    reasoningTokens: ["gen_ai.usage.reasoning.output_tokens", "gen_ai.usage.reasoning_tokens"],
+    reasoningTokens: [
+      "gen_ai.usage.reasoning.output_tokens",
+      "gen_ai.usage.reasoning_tokens",
+      "gen_ai.usage.thinking_tokens",
+    ],
     audioInputTokens: ["gen_ai.usage.audio.input_tokens"],
     audioCachedTokens: ["gen_ai.usage.audio.cache_read.input_tokens"],
     audioOutputTokens: ["gen_ai.usage.audio.output_tokens"],

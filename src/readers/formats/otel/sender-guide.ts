@@ -95,6 +95,7 @@ const byScope: readonly (readonly [RegExp, Remedies])[] = [
       "conversation-id": "set OpenLLMetry's association property session_id",
     },
   ],
+  [/^opentelemetry\.instrumentation\.ag2$/, { text: "leave capture_content=True in TelemetryMiddleware" }],
   // OpenLLMetry and OpenTelemetry both have packages of these names.
   [
     /^opentelemetry\.instrumentation\./,
@@ -182,6 +183,13 @@ const byScope: readonly (readonly [RegExp, Remedies])[] = [
       user: 'call mlflow.update_current_trace(tags={"user_id": ...}), since MLflow does not export the user of a trace',
       "conversation-id":
         'call mlflow.update_current_trace(tags={"session_id": ...}), since MLflow does not export the session of a trace',
+    },
+  ],
+  [/^openlit\./, { text: "leave capture_message_content=True in openlit.init" }],
+  [
+    /^semantic_kernel\./,
+    {
+      text: "set SEMANTICKERNEL_EXPERIMENTAL_GENAI_ENABLE_OTEL_DIAGNOSTICS_SENSITIVE=true, and export the logger semantic_kernel at the level INFO",
     },
   ],
   [/^agent_framework$/, { text: "set ENABLE_SENSITIVE_DATA=true" }],

@@ -191,13 +191,11 @@ function partsOfBlock(item: JsonObject): Part[] {
 
 function resultOf({ id, name, status, is_error }: JsonObject, value: unknown): Part[] {
   if (value === undefined || isRedaction(value)) return [];
-  const isError = status === "error" || is_error === true;
-  return provider.resultParts(
-    firstText(id) ?? "",
-    firstText(name),
-    withoutTextBlocks(decoded(value)),
-    isError,
-  );
+  const result = withoutTextBlocks(decoded(value));
+  // Gemini's API marks a failed function so.
+  const isOnlyError = isJsonObject(result) && Boolean(result["error"]) && Object.keys(result).length === 1;
+  const isError = status === "error" || is_error === true || isOnlyError;
+  return provider.resultParts(firstText(id) ?? "", firstText(name), result, isError);
 }
 
 /** OpenLLMetry and Strands write a list of content blocks as a string of JSON. */

@@ -27,8 +27,13 @@ export type Usage = Readonly<Record<TokenKind | "total", number | undefined>>;
 /** The usage on such a span is the sum of its children's. */
 export const enclosingKinds: ReadonlySet<string> = new Set(["agent", "chain", "tool"]);
 
-/** OpenLLMetry passes on Bedrock's count of the input, and its total does not show that. */
-const scopeWithCacheApart = "opentelemetry.instrumentation.bedrock";
+/** These pass on Bedrock's or Anthropic's count of the input, and no total shows that. */
+const scopesWithCacheApart: ReadonlySet<unknown> = new Set([
+  "opentelemetry.instrumentation.bedrock",
+  "opentelemetry.instrumentation.botocore.bedrock-runtime",
+  "openlit.instrumentation.anthropic",
+  "openlit.instrumentation.bedrock",
+]);
 
 /** Some senders leave the cache out of the input, or reasoning out of the output. The result includes them. */
 export function usageOf(span: TelemetryRecord): Usage {
@@ -42,8 +47,9 @@ function wholeUsageOf(span: TelemetryRecord, told: Tokens | undefined): Usage {
   const sum = (input ?? 0) + (output ?? 0);
   const leftOut = (part: number, whole = 0): number => (part > whole || total === sum + part ? part : 0);
   const cache = cached + cacheWritten;
-  const cacheApart =
-    objectAt(span.record, "scope")["name"] === scopeWithCacheApart ? cache : leftOut(cache, input);
+  const cacheApart = scopesWithCacheApart.has(objectAt(span.record, "scope")["name"])
+    ? cache
+    : leftOut(cache, input);
   const reasoningApart = leftOut(reasoning, output);
   return {
     ...usage,
@@ -95,11 +101,15 @@ function requestedTierOf(attributes: JsonObject): string | undefined {
   return tierIn([{ service_tier: factText(attributes, "requestedTier") }, requested]);
 }
 
-function calculatedCostOf({ attributes }: TelemetryRecord): number | undefined {
+function calculatedCostOf({ record, attributes }: TelemetryRecord): number | undefined {
   const input = amountOf(attributes, "inputCost") ?? langfuseSum(attributes, "cost", "input");
   const output = amountOf(attributes, "outputCost") ?? langfuseSum(attributes, "cost", "output");
+  const calculated = amountOf(attributes, "cost");
+  // OpenLIT writes 0 for a model that its own list lacks.
+  if (calculated === 0 && scalarText(objectAt(record, "scope")["name"])?.startsWith("openlit."))
+    return undefined;
   const total =
-    amountOf(attributes, "cost") ??
+    calculated ??
     langfuseSum(attributes, "cost", "total") ??
     estimateIn({ cost: asObject(factValue(attributes, "costs"))["total_cost"] });
   return total ?? (input === undefined ? output : input + (output ?? 0));
