@@ -1,9 +1,15 @@
 /** The tracers of models' SDKs in the variants that no recording has: without a span around the turn, at the same time, or failed. */
 
+import { create } from "@bufbuild/protobuf";
 import { describe, expect, test } from "bun:test";
+import { listConversations } from "../../src/answers/list.ts";
+import { lacksOf } from "../../src/answers/senders/lacks.ts";
+import { ListConversationsRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
 import type { Conversation } from "../../src/readers/conversation.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
 import { type Step, stepsOf } from "../../src/readers/steps.ts";
+import { catalogWorld } from "../catalog/catalog-world.ts";
+import { appendEntries } from "../catalog/fresh-reading.ts";
 import { comparedFacts } from "../recordings/truth.ts";
 import { contextsOf, type RecordedSpan, recordedSpans, withAttributes } from "./altered-recordings.ts";
 import { portOf } from "./contexts-port.ts";
@@ -96,6 +102,30 @@ describe("Logfire's streams", () => {
     expect(call?.durationMs).toBeCloseTo(1000 * Number(outcome.attributes["duration"]), 2);
   });
 });
+
+test.each([
+  ["tool calls", 1],
+  ["a text", 4],
+])(
+  "of the two traces of Logfire's stream beside Anthropic's span, the one with %s is listed",
+  async (_, from) => {
+    const none = (): never => expect.unreachable();
+    const [request = none(), own = none(), outcome = none()] = firstTrace(
+      "anthropic-sdk+logfire+stream",
+    ).slice(from);
+    const traceId = outcome.spanId.repeat(2);
+    const world = catalogWorld();
+    const spans = [
+      { ...request, parentSpanId: undefined },
+      own,
+      { ...outcome, traceId, parentSpanId: undefined },
+    ];
+    for (const [id, entries] of contextsOf(spans)) await appendEntries(world.ledger, id, entries);
+    const list = create(ListConversationsRequestSchema, { joinTwins: true, limit: 10 });
+    const { conversations } = await listConversations(world.call(), list);
+    expect(conversations.map(({ id }) => id)).toEqual([`otel/traces/${traceId}`]);
+  },
+);
 
 describe("Anthropic's own spans", () => {
   const [turn = expect.unreachable(), call = expect.unreachable()] = firstTrace("anthropic-sdk");
@@ -220,6 +250,17 @@ describe("MLflow", () => {
     const cost = JSON.stringify({ input_cost: 0.002, output_cost: 0.0005, total_cost: 0.0025 });
     const calls = modelCallsOf(await readTraceOf([turn, withAttributes(call, { "mlflow.llm.cost": cost })]));
     expect(calls).toMatchObject([{ model: "gpt-4.1", cost: 0.0025 }]);
+  });
+
+  test("a trace whose only call has failed lacks no tokens, although its history has answers", async () => {
+    const failed = recordedSpans("openai-sdk+mlflow").spans.filter(
+      (span) => span.name === "Completions" && JSON.stringify(span).includes("has refused"),
+    );
+    const conversation = await readTraceOf(failed);
+    expect(linesOf(conversation.messages)).toContain("assistant: You can. Shall I refund it?");
+    expect(lacksOf(conversation, { tokens: "record them" }, false).map(({ kind }) => kind)).not.toContain(
+      "tokens",
+    );
   });
 
   test("the thread in the plain metadata of another tracer names no conversation", () => {

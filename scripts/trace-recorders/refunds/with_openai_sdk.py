@@ -37,7 +37,9 @@ def answer_by_completions(history: list[Any], added: list[Any]) -> str:
     declarations = [{"type": "function", "function": {"name": name, "parameters": schema}} for name in tools]
     while calls := (answer := complete("support", history + added, tools=declarations)).get("tool_calls"):
         added.append(answer)
-        added += [{"role": "tool", "tool_call_id": call["id"], "content": result_of(**call["function"])} for call in calls]
+        added += [
+            {"role": "tool", "tool_call_id": call["id"], "content": result_of(**call["function"])} for call in calls
+        ]
     added.append(answer)
     complete("judge", [{"role": "user", "content": answer["content"]}])
     return answer["content"]

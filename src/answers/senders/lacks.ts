@@ -80,9 +80,13 @@ function lackingFacts({ id, source, users, messages, caveats }: Conversation, is
   return facts;
 }
 
-/** A failed call has no usage. */
-function isAnswer({ role, parts }: Message): boolean {
-  return role === "assistant" && !parts.some((part) => part.kind === "notice" && part.isError === true);
+/** A failed call has no usage, and neither has an answer that only a history tells. */
+function isAnswer({ role, parts, fromHistory }: Message): boolean {
+  return (
+    role === "assistant" &&
+    fromHistory === undefined &&
+    !parts.some((part) => part.kind === "notice" && part.isError === true)
+  );
 }
 
 function hasTokens({ tokens }: Message): boolean {

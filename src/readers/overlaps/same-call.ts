@@ -6,6 +6,7 @@
  */
 
 import type { StepRow } from "../rows/step-rows.ts";
+import { markAt } from "../twins/step-marks.ts";
 import { haveOtherIds } from "../twins/step-pairs.ts";
 import { apartMsMax, type Telling, type ToldCall } from "./telling.ts";
 
@@ -100,8 +101,11 @@ function plainNameOf(model: string): string {
 
 /** Among equals the outer span counts, which is the application's. */
 function isRicher(one: Telling, call: ToldCall, other: Telling, copy: ToldCall): boolean {
-  const rankOf = ({ side, hasText, row }: Telling, { step }: ToldCall): number[] =>
-    [side !== "lone", hasText, row.users.length > 0, step.durationMs ?? 0].map(Number);
+  const rankOf = ({ side, hasText, row }: Telling, { step, position }: ToldCall): number[] => {
+    // The trace of a stream's request may have only the question.
+    const hasAnswer = Boolean(step.marks[markAt.text]) || row.steps[position + 1]?.kind === "tool";
+    return [side !== "lone", hasText, row.users.length > 0, hasAnswer, step.durationMs ?? 0].map(Number);
+  };
   const ofOther = rankOf(other, copy);
   const lead = rankOf(one, call)
     .map((value, at) => value - (ofOther[at] ?? 0))

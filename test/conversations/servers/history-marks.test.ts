@@ -42,7 +42,10 @@ test.each(["request-object-3", "printed-3", "with-documents-3", "with-examples-3
     for (const flags of [[], ["--extract"]]) {
       const file = await run("prove", "--conversation", prefix + name, ...flags);
       expect(file).toContain(name === "with-examples-3" ? "\npage 3\n" : "\npage 2\n");
-      expect(await verify(file, "--key", key)).toMatchObject({ code: 0, out: expect.stringContaining("thanks") });
+      expect(await verify(file, "--key", key)).toMatchObject({
+        code: 0,
+        out: expect.stringContaining("thanks"),
+      });
     }
   },
 );
