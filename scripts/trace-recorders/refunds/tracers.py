@@ -1,4 +1,4 @@
-"""Traces an application that uses a model's SDK directly, as each tracer's quick start does. An option names the tracer."""
+"""Traces an application that uses a model's SDK, as each tracer's quick start does. An option names the tracer."""
 
 import atexit
 import os

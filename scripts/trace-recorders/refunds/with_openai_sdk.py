@@ -1,4 +1,4 @@
-"""OpenAI's SDK with a tracer. Options choose the Responses API, its stored history, streams, and a crash of the application."""
+"""OpenAI's SDK with a tracer. Options choose the Responses API, its stored history, streams, and a crash."""
 
 import json
 from typing import Any
