@@ -1,13 +1,15 @@
 import type { JSX } from "preact";
 import type { Sender, SenderLack } from "../../src/client/conversations.ts";
 import { lackHeadings } from "../../src/answers/senders/lack-headings.ts";
+import { attributesWords } from "../../src/core/attributes-command.ts";
 import { sourceName } from "../conversations/source-names.ts";
 import { useLive } from "../conversations/use-live.ts";
 import { Gaps } from "../home/gaps.tsx";
+import { Command } from "../shell/copy.tsx";
 import { count, counted } from "../shell/format.ts";
 import { Badge, Problem, Text, Time } from "../shell/parts.tsx";
 import { allTime, contextLink, conversationsLink, pageLink, tracesLink } from "../shell/router.ts";
-import { ledger } from "../shell/server.ts";
+import { ledger, serverUrl } from "../shell/server.ts";
 
 /** Who has sent what, and what their conversations lack, as the command `senders` tells it. */
 export function Senders({ hideIfNone = false }: { readonly hideIfNone?: boolean }): JSX.Element | null {
@@ -58,6 +60,7 @@ function SenderItem({ of: sender }: { readonly of: Sender }): JSX.Element {
       {sender.lacks.map((lack) => (
         <Lack of={lack} total={conversations || others} />
       ))}
+      <Proposal of={sender} />
     </li>
   );
 }
@@ -73,6 +76,35 @@ function linkOf({ source, prefix, service, conversations, lacks }: Sender): stri
   // The filter `agent` does not know the service of a trace that names no conversation.
   const agent = lacks.some(({ kind }) => kind === "conversation-id") ? "" : service;
   return conversationsLink({ during: allTime, prefix, source, agent });
+}
+
+function Proposal({ of: { attributes, proposal } }: { readonly of: Sender }): JSX.Element | null {
+  if (attributes.length === 0 && proposal === undefined) return null;
+  return (
+    <details open={proposal !== undefined}>
+      <summary>
+        {proposal === undefined ? "Other attributes" : "Its own attributes may have what is lacking"}
+      </summary>
+      {attributes.length > 0 && (
+        <p class="muted">
+          <Text of={attributes.join(", ")} />
+        </p>
+      )}
+      {proposal === undefined ? (
+        <p>
+          If one of them has a user, a conversation, a message or tokens, name it with{" "}
+          <code>converge-ledger attributes set</code>.
+        </p>
+      ) : (
+        <>
+          <p>
+            These names are guessed. Check them with <code>--dry-run</code>. They apply to stored spans too.
+          </p>
+          <Command name="the command" words={attributesWords("set", proposal, ["--url", serverUrl])} />
+        </>
+      )}
+    </details>
+  );
 }
 
 function Lack({ of: lack, total }: { readonly of: SenderLack; readonly total: number }): JSX.Element {

@@ -15,6 +15,7 @@ export type { WatchItem, WatchOptions } from "./watch.js";
 export type { ErasedNotice, WatchAllItem, WatchAllOptions } from "./watch-all.js";
 export type { ConsumedEntry, ConsumeHandler, ConsumeNotice, ConsumeOptions } from "./consume.js";
 export type { LikePrice, LoadedPriceList, NewPrice, Price, PriceList, PriceListLoad } from "./price-calls.js";
+export type { AttributePreview, ChangedAttributes, NewAttributes, RegroupedTraces, RemovedAttributes, ServiceAttributes, } from "./attribute-calls.js";
 export type { SavedPosition } from "./consumer-calls.js";
 export type { ErasedEntries, EraseOptions, EraseRangeOptions } from "./erasure-calls.js";
 export { type EraseConversationOptions, type EraseUserOptions, IncompleteErasureError, } from "./erase-conversations.js";

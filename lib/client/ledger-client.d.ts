@@ -16,6 +16,7 @@ import type { Counts } from "../core/counts.js";
 import { type AppendResponse, type LoadResponse, type SnapshotResponse } from "../gen/converge/context/v1/context_pb.js";
 import { type AppendBatchResponse, type ContextInfo, type SnapshotStreamResponse } from "../gen/converge/ledger/v1/ledger_pb.js";
 import { AddressRotation } from "./addresses.js";
+import { type AttributeCalls } from "./attribute-calls.js";
 import { type EntryReference } from "./causes.js";
 import { type ClusterCalls } from "./cluster-calls.js";
 import { type ConsumeHandler, type ConsumeOptions } from "./consume.js";
@@ -184,6 +185,8 @@ export interface LedgerClient extends ConversationCalls, ConversationErasureCall
     readonly consumers: ConsumerCalls;
     /** The operator's own prices of models. */
     readonly prices: PriceCalls;
+    /** The operator's own names for the attributes of spans. */
+    readonly attributes: AttributeCalls;
     /** Tokens and tickets. */
     readonly access: AccessCalls;
     /** Processes that belong to a context. */

@@ -4,6 +4,7 @@ import { defined } from "../core/defined.js";
 import { quote } from "../core/errors.js";
 import { limits } from "../core/limits.js";
 import { ContextService, EntrySchema, } from "../gen/converge/context/v1/context_pb.js";
+import { AttributeService } from "../gen/converge/ledger/v1/attributes_pb.js";
 import { ClusterService } from "../gen/converge/ledger/v1/cluster_pb.js";
 import { ConsumerService } from "../gen/converge/ledger/v1/consumer_pb.js";
 import { ConversationService } from "../gen/converge/ledger/v1/conversations_pb.js";
@@ -17,6 +18,7 @@ import { PriceService } from "../gen/converge/ledger/v1/prices_pb.js";
 import { UsageService } from "../gen/converge/ledger/v1/usage_pb.js";
 import { AcknowledgedSequences } from "./acknowledged-sequences.js";
 import { AddressRotation, readAddresses } from "./addresses.js";
+import { attributeCalls } from "./attribute-calls.js";
 import { defaultBackoff } from "./backoff.js";
 import { checkedAppendOptions, explainedAppend } from "./causes.js";
 import { clusterCalls } from "./cluster-calls.js";
@@ -179,6 +181,7 @@ export function clientWithRotation(options, rotation) {
         integrity: integrityCalls(createClient(IntegrityService, transport), call),
         membership: membershipCalls(createClient(MembershipService, transport), call, callOneNode, policy),
         access: accessCalls(createClient(AccessService, transport), call),
+        attributes: attributeCalls(createClient(AttributeService, transport), call),
         prices: priceCalls(createClient(PriceService, transport), call),
         consumers: consumerCalls(createClient(ConsumerService, transport), call),
         cluster: clusterCalls(createClient(ClusterService, transport), call),

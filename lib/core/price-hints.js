@@ -18,7 +18,7 @@ export function rateFlags(neededRates) {
     const further = furtherRates.map(({ name }) => name).filter((name) => neededRates.includes(name));
     return ["input", "output", ...further].flatMap((name) => [flagOf(name), "N"]);
 }
-export function missingPrices({ name: model, spend, neededRates }) {
+export function missingPrices({ name: model, spend, neededRates, }) {
     const missingRates = spend?.missingRates ?? [];
     const tiers = [...new Set([...missingRates, ...neededRates])].filter((name) => name.startsWith(tierMark));
     if (model === "")

@@ -10,6 +10,7 @@ const mirrors: readonly (readonly [source: RegExp, test: string])[] = [
   [/^core\/(json-lines)\//, "$1/"],
   [/^system\/(config|supervisor|tasks)\//, "$1/"],
   [/^readers\/(feedback|prices)\//, "$1/"],
+  [/^readers\/attribute-names\//, "attributes/"],
   [/^readers\//, "conversations/"],
   [/^answers\/(causes|feedback|latest|search|usage)\//, "$1/"],
   [/^answers\/(scan|steps)\//, "search/$1/"],
@@ -91,6 +92,7 @@ export const testsElsewhere: Readonly<Record<string, readonly string[]>> = {
   "scripts/steps/pytest_cases.py": ["python/runner"],
   "scripts/test.ts": ["project/{changed-tests,skipped-tests,tiers}"],
   "scripts/{test-released,test-released.ts}": ["project/released-verdict", "released/previous/its-tests"],
+  "scripts/{price-list,update-price-list.ts}": ["prices"],
   "scripts/wasm.ts": ["hash", "search/vectors"],
 
   src: sourceRules,

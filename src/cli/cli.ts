@@ -123,6 +123,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<CliC
     import: async () => (await import("./commands/import.ts")).importCommand,
     append: async () => (await import("./commands/append.ts")).appendCommand,
     prices: async () => (await import("./commands/prices.ts")).pricesCommand,
+    attributes: async () => (await import("./commands/attributes.ts")).attributesCommand,
     feedback: async () => (await import("./commands/feedback.ts")).feedbackCommand,
     senders: async () => (await import("./commands/senders.ts")).sendersCommand,
   },

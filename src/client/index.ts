@@ -43,6 +43,14 @@ export type { WatchItem, WatchOptions } from "./watch.ts";
 export type { ErasedNotice, WatchAllItem, WatchAllOptions } from "./watch-all.ts";
 export type { ConsumedEntry, ConsumeHandler, ConsumeNotice, ConsumeOptions } from "./consume.ts";
 export type { LikePrice, LoadedPriceList, NewPrice, Price, PriceList, PriceListLoad } from "./price-calls.ts";
+export type {
+  AttributePreview,
+  ChangedAttributes,
+  NewAttributes,
+  RegroupedTraces,
+  RemovedAttributes,
+  ServiceAttributes,
+} from "./attribute-calls.ts";
 export type { SavedPosition } from "./consumer-calls.ts";
 export type { ErasedEntries, EraseOptions, EraseRangeOptions } from "./erasure-calls.ts";
 export {

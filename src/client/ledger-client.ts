@@ -25,6 +25,7 @@ import {
   type LoadResponse,
   type SnapshotResponse,
 } from "../gen/converge/context/v1/context_pb.ts";
+import { AttributeService } from "../gen/converge/ledger/v1/attributes_pb.ts";
 import { ClusterService } from "../gen/converge/ledger/v1/cluster_pb.ts";
 import { ConsumerService } from "../gen/converge/ledger/v1/consumer_pb.ts";
 import { ConversationService } from "../gen/converge/ledger/v1/conversations_pb.ts";
@@ -44,6 +45,7 @@ import { PriceService } from "../gen/converge/ledger/v1/prices_pb.ts";
 import { UsageService } from "../gen/converge/ledger/v1/usage_pb.ts";
 import { AcknowledgedSequences } from "./acknowledged-sequences.ts";
 import { AddressRotation, readAddresses } from "./addresses.ts";
+import { type AttributeCalls, attributeCalls } from "./attribute-calls.ts";
 import { defaultBackoff } from "./backoff.ts";
 import { checkedAppendOptions, type EntryReference, explainedAppend } from "./causes.ts";
 import { clusterCalls, type ClusterCalls } from "./cluster-calls.ts";
@@ -240,6 +242,8 @@ export interface LedgerClient
   readonly consumers: ConsumerCalls;
   /** The operator's own prices of models. */
   readonly prices: PriceCalls;
+  /** The operator's own names for the attributes of spans. */
+  readonly attributes: AttributeCalls;
   /** Tokens and tickets. */
   readonly access: AccessCalls;
   /** Processes that belong to a context. */
@@ -398,6 +402,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
     integrity: integrityCalls(createClient(IntegrityService, transport), call),
     membership: membershipCalls(createClient(MembershipService, transport), call, callOneNode, policy),
     access: accessCalls(createClient(AccessService, transport), call),
+    attributes: attributeCalls(createClient(AttributeService, transport), call),
     prices: priceCalls(createClient(PriceService, transport), call),
     consumers: consumerCalls(createClient(ConsumerService, transport), call),
     cluster: clusterCalls(createClient(ClusterService, transport), call),

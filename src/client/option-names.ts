@@ -257,6 +257,14 @@ export const clientOptionTable: OptionTable<LedgerClient> = {
     load: [null, call],
     unload: [call],
   },
+  attributes: {
+    list: [call],
+    ofContext: [null, call],
+    seal: [null, call],
+    set: [null, null, { ...call, prefix: true, dryRun: true }],
+    remove: [null, { ...call, prefix: true, dryRun: true, facts: true }],
+    regroup: [null, { ...call, prefix: true, dryRun: true, onProgress: true }],
+  },
   access: {
     issue: [null, null, { ...call, expiresInSeconds: true, limits: true }],
     tokens: [call],

@@ -58,11 +58,6 @@ export interface NameTable {
   readonly byService: ReadonlyMap<string, readonly ServiceNames[]>;
 }
 
-export interface NameSource {
-  /** Never rejects: while the names cannot be read, it returns the last that it knew. */
-  load(): Promise<NameTable>;
-}
-
 export const noNames: NameTable = { version: 0, byService: new Map() };
 
 export function nameTableOf(rows: readonly ServiceNames[], version = 0): NameTable {

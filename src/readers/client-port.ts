@@ -1,13 +1,34 @@
+import { readFailure } from "../client/failure.ts";
 import type { LedgerClient } from "../client/ledger-client.ts";
+import { nameTableOf, type NameTable, noNames } from "../core/attribute-names.ts";
 import { defined } from "../core/defined.ts";
+import { tracePrefixOf } from "../core/trace-contexts.ts";
+import { serviceNamesOf } from "./attribute-names/name-messages.ts";
 import { type ConversationPort, type PortOptions, sampleEntries } from "./conversation.ts";
 
 export function clientPort(
-  client: Pick<LedgerClient, "get" | "list">,
+  client: Pick<LedgerClient, "get" | "list" | "attributes">,
   options: PortOptions = {},
 ): ConversationPort {
   const how = defined({ signal: options.signal });
+  const tables = new Map<string, Promise<NameTable>>();
+  const fetchNames = async (context: string): Promise<NameTable> => {
+    try {
+      return nameTableOf((await client.attributes.ofContext(context, how)).map(serviceNamesOf));
+    } catch (error) {
+      if (readFailure(error).code === "UNIMPLEMENTED") return noNames;
+      throw error;
+    }
+  };
   return {
+    attributeNames(contextId) {
+      const prefix = tracePrefixOf(contextId);
+      const key = prefix === undefined ? contextId : `${prefix}traces/`;
+      // The next trace may be one that the caller may read.
+      const table = tables.get(key)?.catch(() => fetchNames(contextId)) ?? fetchNames(contextId);
+      tables.set(key, table);
+      return table;
+    },
     async *entries(contextId, after) {
       const first = await Array.fromAsync(client.get(contextId, { ...how, after, limit: sampleEntries }));
       yield* first;

@@ -5,7 +5,7 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import { type NameSource, type NameTable, noNames } from "../core/attribute-names.ts";
+import { type NameTable, noNames } from "../core/attribute-names.ts";
 import type { Entry as LedgerEntry } from "../core/entry.ts";
 import { entryOf } from "../core/erasure.ts";
 import { limits } from "../core/limits.ts";
@@ -13,6 +13,7 @@ import { shares } from "../core/memory-shares.ts";
 import { type Entry, EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
 import { decodeStored } from "../record/ledger/data-loss.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../record/ledger/ledger-api.ts";
+import type { NameSource } from "../record/own-contexts/name-source.ts";
 import { type ConversationPort, type PortOptions, sampleEntries } from "./conversation.ts";
 import { readLimits } from "./formats/conversation-reader.ts";
 import { type KeptReaders, type Loan, noLoan } from "./kept-readers.ts";

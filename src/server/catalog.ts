@@ -99,6 +99,7 @@ function catalogOf(server: Foundation): Catalog {
     store: postgres?.catalog ?? fileCatalogOf(server),
     feed: new StoreFeed({ ...source, readableSizeOf }),
     ledger,
+    attributeNames: server.attributeNames,
     // A server with another revision or generation may be unable to use the stored catalog.
     share: server.shareOf(`catalog ${catalogRevision} ${config.indexGeneration}`),
     // A node's own copy of a context may be behind.

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { Attributes } from "../answers/attributes/attributes.ts";
 import type { Catalog } from "../indexes/catalog/catalog.ts";
 import { linkedWrites } from "../answers/causes/linked-writes.ts";
 import { LookUpPools } from "../answers/causes/look-up-pools.ts";
@@ -35,6 +36,7 @@ export interface Features {
   readonly scans: ScanPool;
   readonly conversationErasures: ErasureFeature["conversations"];
   readonly prices: Prices;
+  readonly attributes: Attributes;
   readonly walker: Walker;
   readonly catalog: Catalog;
 }
@@ -58,8 +60,10 @@ export async function createFeatures(server: Foundation): Promise<Features> {
   const index = server.extension?.searchIndex(embeddings.index) ?? embeddings.index;
   const prices = new Prices(server.ledger, server.clock);
   const { threads } = conversations.catalog.parts;
+  const { attributeNames } = server;
   const searcher = new Searcher({
     threads,
+    attributeNames,
     index,
     questions: embeddings.questions,
     prices,
@@ -69,7 +73,13 @@ export async function createFeatures(server: Foundation): Promise<Features> {
   });
   const scans = new ScanPool(createSystemClock());
   scans.threads = threads;
-  const erasure = erasureFeature(server, quotas.charges, { scans, searcher, catalog: conversations.catalog });
+  scans.attributeNames = attributeNames;
+  const erasure = erasureFeature(server, quotas.charges, {
+    scans,
+    searcher,
+    attributeNames,
+    catalog: conversations.catalog,
+  });
   const features = [
     postgresFeature(server),
     // Before erasure, so that its thread ends after the last erasure has.
@@ -92,12 +102,19 @@ export async function createFeatures(server: Foundation): Promise<Features> {
     searcher,
     scans,
     prices,
+    attributes: new Attributes({
+      records: attributeNames,
+      ledger: server.ledger,
+      scans,
+      clock: server.clock,
+    }),
     conversationErasures: erasure.conversations,
     catalog: conversations.catalog,
     walker: new Walker({
       index,
       readers: conversations.catalog.refresher.readers,
       threads,
+      attributeNames,
       clock: server.clock,
     }),
   };

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { NameRecords } from "../readers/attribute-names/name-records.ts";
 import { formatHostPort, type ServerConfig } from "../system/config.ts";
 import type { Hasher } from "../core/hasher.ts";
 import type { Log } from "../core/log.ts";
@@ -68,6 +69,7 @@ export interface Foundation extends FoundationOptions, ServerLinks {
   readonly local: Ledger;
   /** Answers clients: the local ledger, or the extension's. */
   readonly ledger: LedgerApi & StoredKeys & ChangeFeed;
+  readonly attributeNames: NameRecords;
   readonly shareOf: ShareOf;
   readonly extension: Extension | undefined;
   readonly witnessing: Witnessing | undefined;
@@ -142,7 +144,19 @@ export async function createFoundation(options: FoundationOptions, links: Server
   const ledger: Foundation["ledger"] = extension?.ledger ?? local;
   local.erasures.addDerived(readerThread);
   const shareOf: ShareOf = (job) => postgres?.shareOf(job) ?? wholeShare;
-  return { ...base, readerThread, ledgerParts, local, ledger, shareOf, extension, witnessing, nodesHashed };
+  const attributeNames = new NameRecords({ ledger, clock, hasOthers: (postgres ?? extension) !== undefined });
+  return {
+    ...base,
+    readerThread,
+    ledgerParts,
+    local,
+    ledger,
+    attributeNames,
+    shareOf,
+    extension,
+    witnessing,
+    nodesHashed,
+  };
 }
 
 /** Returns the addresses of the listeners, once they listen. */

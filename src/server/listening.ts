@@ -41,7 +41,8 @@ export function listenerParts(
   const budget = requestBudget();
   const { compressAnswers } = config;
   const services = features.flatMap((feature) => feature.services ?? []);
-  const unguarded = { ledger, erasures: server.extension?.erasures ?? server.local.erasures };
+  const { attributeNames } = server;
+  const unguarded = { ledger, attributeNames, erasures: server.extension?.erasures ?? server.local.erasures };
   const handlers = createRpcHandlers({
     ...parts,
     ...engines,

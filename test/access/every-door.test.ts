@@ -29,15 +29,15 @@ import {
 
 const methodNeeds: Readonly<Record<string, RegExp>> = {
   public: /^Health\//,
-  caller: /^ServerReflection\/|\/(WhoAmI|ListConsumers)$/,
+  caller: /^ServerReflection\/|\/(WhoAmI|ListConsumers|SealAttributes)$/,
   "read:c":
-    /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses|ReadConversation|ListHalves|(Add|List)Feedback|SealExtract)$/,
+    /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses|ReadConversation|ListHalves|(Add|List)Feedback|SealExtract|ListAttributes)$/,
   "read:*":
     /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|(List|Count|Erase)Conversations|ExportUser|ListSenders|GetUsageReport|Search|GetLatest|(Scan|Count)Entries)$/,
   "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast|(Get|Save|Delete)Consumer)$/,
   "load:c": /\/Load(Stream)?$/,
   "erase:c": /\/Erase$/,
-  operate: /^(Membership|Backup|Price)Service\/|\/Compact$/,
+  operate: /^(Membership|Backup|Price)Service\/|\/(Compact|(Set|Remove)Attributes|RegroupTraces)$/,
   grant: /\/(IssueToken|ListTokens|RevokeToken)$/,
 };
 
@@ -73,6 +73,12 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "GET /v1/prices": { "GET /v1/prices": "operate", "GET /v1/prices?model=m": "caller" },
   "PUT /v1/prices": { "PUT /v1/prices?model=m&input=1&output=1": "operate" },
   "DELETE /v1/prices": { "DELETE /v1/prices?model=m": "operate" },
+  "GET /v1/attributes": { "GET /v1/attributes": "operate" },
+  "PUT /v1/attributes": { "PUT /v1/attributes?service=s&conversation=c": "operate" },
+  "POST /v1/attributes/regroup": { "POST /v1/attributes/regroup?service=s": "operate" },
+  "DELETE /v1/attributes": { "DELETE /v1/attributes?service=s&facts=user": "operate" },
+  "PUT /v1/price-list": { "PUT /v1/price-list": "operate" },
+  "DELETE /v1/price-list": { "DELETE /v1/price-list": "operate" },
   "GET /v1/consumers": { "GET /v1/consumers": "caller" },
   "PUT /v1/consumers/{consumer}": { "PUT /v1/consumers/c?prefix=followed/&cursor=": "append:c" },
   "GET /v1/consumers/{consumer}": { "GET /v1/consumers/c": "append:c" },
@@ -113,7 +119,9 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 };
 
+const priceList = '[{"id":"p","models":[{"id":"m","match":{"equals":"m"},"prices":{}}]}]';
 const requestBodies: Readonly<Record<string, string>> = {
+  "/v1/price-list": priceList,
   "/mcp": '{"jsonrpc":"2.0","id":1,"method":"ping"}',
   "/api/public/otel/v1/traces": "{}",
   "/api/public/scores": "[]",
@@ -216,7 +224,11 @@ async function firstAnswer(transport: Transport, method: DescMethod, token: stri
     options: { contextId: "c" },
     ...(method.name === "SetPrice" && { price: { model: "m", input: 1, output: 1 } }),
     ...(method.name === "LoadPriceList" && {
-      data: Buffer.from('[{"id":"p","models":[{"id":"m","match":{"equals":"m"},"prices":{}}]}]'),
+      data: Buffer.from(priceList),
+    }),
+    ...(method.parent.name === "AttributeService" && {
+      service: "s",
+      names: [{ fact: "conversation", attribute: "c" }],
     }),
     ...(method.name === "RemovePrices" && { model: "m" }),
     ...(method.name.endsWith("Consumer") && { name: "c", prefix: "followed/" }),

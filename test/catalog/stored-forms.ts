@@ -87,6 +87,7 @@ const sample: Required<Omit<ListedRow, "standIn" | "isOutdated">> = {
   twins: ["otel/app/thread-1"],
   doubtful: ["otel/other/thread-1"],
   agents: ["support"],
+  services: ["app"],
   history: { lastAnswer: 5, repeated: [{ mark: 2 ** 32 - 1, stepCount: 2 }] },
   overlaps: [
     {

@@ -126,6 +126,7 @@ test.each([
 
 test.each([
   ["the team's own name", { "user.email": "a@example.com" }, { "user.id": "u7" }, "u7"],
+  ["the account", { "user.email": "a@example.com" }, {}, "a@example.com"],
   ["the installation", { "user.id": "3f9a" }, {}, "3f9a"],
 ])("%s is the person who is listed and erased", async (_, own, ofResource, user) => {
   const team = new Team("claude-otel");
@@ -137,7 +138,8 @@ test.each([
   await team.send();
   await team.storeWithService();
   expect(await team.idsOf(user)).toContain(team.id);
-  await team.run("erase", "--user", user, "--prefix", team.prefix, "--yes");
+  const { out, err } = await team.run("erase", "--user", user, "--prefix", team.prefix, "--yes");
+  expect(out + err).not.toContain("stays");
   await team.send();
   expect(await team.entriesWith("session.id")).toBe(0);
 });

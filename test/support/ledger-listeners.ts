@@ -1,5 +1,7 @@
 import http2 from "node:http2";
+import { Attributes } from "../../src/answers/attributes/attributes.ts";
 import type { Log } from "../../src/core/log.ts";
+import { NameRecords } from "../../src/readers/attribute-names/name-records.ts";
 import { ConsumerStore } from "../../src/record/consumers/consumer-store.ts";
 import { ConversationErasures } from "../../src/answers/erasure/conversation-erasures.ts";
 import { Consumers } from "../../src/record/consumers/consumers.ts";
@@ -125,10 +127,13 @@ export async function startListeners(
   const scans = new ScanPool(world.clock);
   const unguarded = { ledger, erasures: world.ledger.erasures };
   const prices = new Prices(world.ledger, world.clock);
+  const records = new NameRecords({ ledger: world.ledger, clock: world.clock, hasOthers: false });
+  const attributes = new Attributes({ records, ledger: world.ledger, scans, clock: world.clock });
   const parts = {
     ledger,
     unguarded,
     prices,
+    attributes,
     searcher,
     walker,
     services: [...services(world.ledger, draining), discoveryOf(discovery)],
@@ -171,6 +176,7 @@ export async function startListeners(
   const http = startHttpListener({
     ...common,
     unguarded,
+    attributes,
     bound,
     readiness,
     heartbeatMs: 1000,

@@ -9,6 +9,7 @@ share/doc/converge-ledger of the environment.
 """
 
 from ._client.async_ledger import AsyncLedger
+from ._client.attributes import AttributeName, AttributeProposal, RegroupedTraces, ServiceAttributes
 from ._client.cause import Cause
 from ._client.cause_graph import CauseGraph, LinkedEntry
 from ._client.consumers import Consumer, ConsumerLag
@@ -58,6 +59,10 @@ from ._wire.credentials import Token
 
 __all__ = [
     "AsyncLedger",
+    "AttributeName",
+    "AttributeProposal",
+    "RegroupedTraces",
+    "ServiceAttributes",
     "CallUsage",
     "Cause",
     "CauseGraph",

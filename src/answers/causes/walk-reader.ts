@@ -4,9 +4,9 @@
  * @module
  */
 
-import type { NameSource } from "../../core/attribute-names.ts";
 import type { Pass } from "../../record/access/pass.ts";
 import { onContext } from "../../record/access/scopes.ts";
+import type { NameSource } from "../../record/own-contexts/name-source.ts";
 import type { LinkNode } from "./link-node.ts";
 import type { Recalled } from "./links-recall.ts";
 import { wordsOfNode } from "./links-words.ts";

@@ -4,7 +4,6 @@
  * @module
  */
 
-import type { NameSource } from "../../core/attribute-names.ts";
 import type { Pass } from "../../record/access/pass.ts";
 import { readableParts } from "../../record/access/readable-list.ts";
 import { onContext } from "../../record/access/scopes.ts";
@@ -15,6 +14,7 @@ import { refused } from "../../core/reasons.ts";
 import { checkContextId } from "../../core/validate.ts";
 import type { EntryIndex } from "../../indexes/search/index-port.ts";
 import type { KeptReaders } from "../../readers/kept-readers.ts";
+import type { NameSource } from "../../record/own-contexts/name-source.ts";
 import { RunningCalls } from "../search/running-calls.ts";
 import { Turns } from "../../system/tasks/turns.ts";
 import { WalkGraph } from "./walk-graph.ts";

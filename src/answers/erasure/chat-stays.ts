@@ -13,7 +13,15 @@ import type { Plan } from "./plan.ts";
 import type { Erasure } from "./request.ts";
 
 export function staysOfPlan(plan: Plan): Stay[] {
-  const { id, parts, keepsTraces, sparedTurns, doubtfulTurns = [], stayingDelegates = [] } = plan;
+  const {
+    id,
+    parts,
+    keepsTraces,
+    sparedTurns,
+    doubtfulTurns = [],
+    stayingDelegates = [],
+    successors = [],
+  } = plan;
   const stays = parts
     .filter(({ commonSpans = 0 }) => commonSpans > 0)
     .map(({ contextId }) => ({
@@ -22,7 +30,7 @@ export function staysOfPlan(plan: Plan): Stay[] {
     }));
   if (keepsTraces === true && sparedTurns === undefined)
     stays.push({ contextId: id, why: "keeps its log records, and the traces of another use of this id" });
-  return [...stays, ...doubtfulTurns, ...stayingDelegates];
+  return [...stays, ...doubtfulTurns, ...stayingDelegates, ...successors];
 }
 
 /** Names the namesakes that may be halves. It is a gap if damage or size has prevented the comparison. */

@@ -83,7 +83,8 @@ async function reportTracesOfUser(erasure: Erasure, reads: UnrestrictedReads, us
 async function tracesOfUser(erasure: Erasure, user: string, root: string): Promise<string[]> {
   const ids = new Set(await Array.fromAsync(listedTraces(erasure, user, root)));
   for await (const { contextId, entry } of erasure.port.recordsOf(user, `${root}traces/`))
-    if (!ids.has(contextId) && recordNaming(user, entry.payload) !== undefined) ids.add(contextId);
+    if (!ids.has(contextId) && (await recordNaming(erasure.port, user, { contextId, entry })) !== undefined)
+      ids.add(contextId);
   return [...ids].filter((id) => tracePrefixOf(id) === root);
 }
 

@@ -4,14 +4,21 @@
  * @module
  */
 
+import { attributesOfConversation, type NameTable, rowsFor, valuesOfId } from "../../core/attribute-names.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { usersOf } from "../../readers/conversation-users.ts";
 import type { ConversationPort, ConversationSource } from "../../readers/conversation.ts";
 import { spansOfConversation } from "../../readers/formats/otel/messages.ts";
 import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
 import { type PlacedRecord, type Span, type Trace, usersOfSpans } from "../../readers/formats/otel/trace.ts";
-import { identify, membersOfKnown, sampleOf, unlessDenied } from "../../readers/members.ts";
-import { readTrace } from "../../readers/read-context.ts";
+import {
+  identify,
+  type MemberOptions,
+  membersOfKnown,
+  sampleOf,
+  unlessDenied,
+} from "../../readers/members.ts";
+import { readTrace, type ReadTrace } from "../../readers/read-context.ts";
 import { childRunsOf } from "./child-runs.ts";
 import { copiesOf } from "./copies.ts";
 import { feedbackOnTraces, feedbackPartsOf } from "./feedback-parts.ts";
@@ -50,12 +57,16 @@ export interface Plan extends Start {
   /** True if `takes` has refused a trace. The contexts that list the traces then stay too. */
   readonly keepsTraces?: boolean;
   readonly stayingDelegates?: readonly Stay[];
+  /** The conversations to which a regrouping has moved its traces. */
+  readonly successors?: readonly Stay[];
   /** Set if other people's turns are to be spared. */
   readonly person?: Person;
   /** The number of traces, and parts of traces, that stay because they are other people's. Missing if there are none. */
   readonly sparedTurns?: number;
   readonly doubtfulTurns?: readonly Stay[];
 }
+
+const successorsMax = 100;
 
 export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
   const { port } = erasure;
@@ -66,7 +77,7 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
   if (trace !== undefined && trace.conversations.length > 0) return await planFromTrace(erasure, trace);
 
   const source = start.source ?? (await port.read((outlines) => identify(outlines, id)))?.source;
-  const members = await membersOf(erasure, { ...start, source });
+  const { members, successors } = await membersOf(erasure, { ...start, source });
   const refused = await refusedTraces(port, start, members);
   if (refused.length > 0) {
     const traces = members.filter((part) => part.role === "trace" && !refused.includes(part));
@@ -102,7 +113,7 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
   const mayBeTraced = (source ?? "otel") === "otel";
   const feedback = await feedbackPartsOf(port, [...delegates.parts, ...members], mayBeTraced);
   const parts = [...feedback, ...delegates.parts, ...copies, ...ordered];
-  return { ...start, source, parts, stayingDelegates: delegates.stays };
+  return { ...start, source, parts, stayingDelegates: delegates.stays, successors };
 }
 
 /** The plan is empty unless the trace leads to exactly one conversation. */
@@ -168,7 +179,10 @@ function responseIdsOf(spans: readonly Span[]): string[] {
 }
 
 /** Also finds the traces whose pointers are erased, or were never written, and its spans below the turns of others. */
-async function membersOf({ port, request }: Erasure, { id, source, trace }: Start): Promise<Part[]> {
+async function membersOf(
+  { port, request }: Erasure,
+  { id, source, trace }: Start,
+): Promise<{ members: Part[]; successors: Stay[] }> {
   const states = new Map([[id, await port.stateOf(id)]]);
   const furtherTraces = async (ownerId: string): Promise<string[]> => [
     ...(ownerId === id && trace !== undefined ? [trace] : []),
@@ -189,11 +203,21 @@ async function membersOf({ port, request }: Erasure, { id, source, trace }: Star
       ...(isInPart ? ownRecords(found, segment) : { otherUsers: usersBeside(found, user, users) }),
     });
   };
+  const successors = new Set<string>();
+  const onUnconfirmed: MemberOptions["onUnconfirmed"] = (found, ownerId) => {
+    if (!mayBeRegrouped(found, ownerId) || successors.size >= successorsMax) return;
+    successors.add(found.conversations[0] ?? found.contextId);
+  };
   const members = new Map<string, Part>();
   for (const layout of layoutsOf(source))
     for (const member of await port.read(
       (outlines) =>
-        membersOfKnown(outlines, { id, source: layout }, { marksWithheld: true, furtherTraces }, onTrace),
+        membersOfKnown(
+          outlines,
+          { id, source: layout },
+          { marksWithheld: true, furtherTraces, onUnconfirmed },
+          onTrace,
+        ),
       { apart: segment, states },
     ))
       members.set(member.contextId, {
@@ -201,7 +225,16 @@ async function membersOf({ port, request }: Erasure, { id, source, trace }: Star
         ...states.get(member.contextId),
         ...facts.get(member.contextId),
       });
-  return [...members.values()].filter(({ size, isWithheld }) => size !== undefined || isWithheld);
+  const why = `has traces that ${id} lists, but that are grouped otherwise by today's attribute names`;
+  return {
+    members: [...members.values()].filter(({ size, isWithheld }) => size !== undefined || isWithheld),
+    successors: Array.from(successors, (contextId) => ({ contextId, why })),
+  };
+}
+
+/** Any writer can append a pointer, so only a trace with records of the conversation's service counts. */
+function mayBeRegrouped({ contextId, services }: ReadTrace, ownerId: string): boolean {
+  return services.some((service) => ownerId.startsWith(`${tracePrefixOf(contextId)}${service}/`));
 }
 
 /** Returns the users of a trace, except the request's and those of the conversation. */
@@ -223,7 +256,26 @@ export function layoutsOf(source: ConversationSource | undefined): ConversationS
 export async function tracesNaming(port: ErasurePort, contextId: string): Promise<string[]> {
   const prefix = /^(.*?)[^/]+\/[^/]+$/s.exec(contextId)?.[1];
   if (prefix === undefined || tracePrefixOf(contextId) !== undefined) return [];
-  const selection = { prefix: `${prefix}traces/`, where: { "span.conversation": nameIn(contextId) } };
-  const contextIds = (await unlessDenied(port.contextsWith(selection))) ?? [];
-  return contextIds.filter((trace) => tracePrefixOf(trace) === prefix);
+  const contextIds = new Set<string>();
+  for (const where of filtersOfName(await port.attributeNames(), prefix, contextId))
+    for (const id of (await unlessDenied(port.contextsWith({ prefix: `${prefix}traces/`, where }))) ?? [])
+      contextIds.add(id);
+  return [...contextIds].filter((trace) => tracePrefixOf(trace) === prefix);
+}
+
+/** The field `span.conversation` knows only the built-in attributes. */
+function filtersOfName(names: NameTable, prefix: string, contextId: string): Record<string, string>[] {
+  const name = nameIn(contextId);
+  const [service = ""] = contextId.slice(prefix.length).split("/");
+  const groupings = rowsFor(names, service, contextId).flatMap((row) => row.groupings);
+  const own = [...new Set(groupings.flatMap(({ conversation }) => conversation || []))].flatMap(
+    (conversation) => {
+      const attributes = attributesOfConversation(conversation);
+      const fields = valuesOfId(name, attributes.length)?.map(
+        (value, at) => [`json.attributes.${attributes[at]}`, value] as const,
+      );
+      return fields === undefined ? [] : [Object.fromEntries(fields)];
+    },
+  );
+  return [{ "span.conversation": name }, ...own];
 }

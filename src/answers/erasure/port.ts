@@ -4,11 +4,12 @@
  * @module
  */
 
+import type { NameTable } from "../../core/attribute-names.ts";
 import type { Scope } from "../../record/access/scopes.ts";
 import type { EntryReference } from "../../core/causes.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
-import type { ConversationPort } from "../../readers/conversation.ts";
+import { attributeNamesOf, type ConversationPort } from "../../readers/conversation.ts";
 import type { EntrySelection } from "../../readers/formats/format.ts";
 import type { HalfLinks } from "./halves/note.ts";
 import type { Start } from "./plan.ts";
@@ -102,6 +103,8 @@ export interface ErasurePort {
   mayReadWithin(prefix: string): boolean;
   /** Gives `work` fresh outlines of contexts. It may hold the turn of large reads, so it must not list or read conversations. */
   read<Result>(work: (outlines: ConversationPort) => Promise<Result>, options?: ReadOptions): Promise<Result>;
+  /** It may be called during a scan. */
+  attributeNames(): Promise<NameTable>;
   /** Returns undefined if the context has no entries. */
   stateOf(contextId: string): Promise<ContextState | undefined>;
   /** Yields a split value as it is stored, part by part. */
@@ -159,6 +162,7 @@ export function announcing(
   onContext: (contextId: string) => Promise<void>,
 ): ConversationPort {
   return {
+    attributeNames: (contextId) => attributeNamesOf(port, contextId),
     contexts: (prefix) => port.contexts(prefix),
     async *entries(contextId, after, isProbe) {
       await onContext(contextId);

@@ -5,6 +5,8 @@
  */
 
 import { create } from "@bufbuild/protobuf";
+import { type NameTable, noNames } from "../../core/attribute-names.ts";
+import type { NameRecords } from "../../readers/attribute-names/name-records.ts";
 import type { Pass } from "../../record/access/pass.ts";
 import { onContext, type Scope } from "../../record/access/scopes.ts";
 import type { Catalog } from "../../indexes/catalog/catalog.ts";
@@ -71,6 +73,7 @@ export interface ServerPortParts {
   readonly scans: ScanPool;
   readonly searcher: Searcher;
   readonly catalog: Catalog | undefined;
+  readonly attributeNames?: Pick<NameRecords, "load" | "failure"> | undefined;
   readonly eraseEntries: EraseEntries;
   readonly notes: NoteParts;
 }
@@ -133,6 +136,16 @@ export class ServerErasurePort implements ErasurePort {
     return contexts;
   }
 
+  async attributeNames(): Promise<NameTable> {
+    const { attributeNames } = this.#parts;
+    const table = (await attributeNames?.load()) ?? noNames;
+    if (attributeNames?.failure !== undefined)
+      this.gaps.add(
+        `the attribute names were not read, so traces may be missed: ${attributeNames.failure.message}`,
+      );
+    return table;
+  }
+
   stateOf(contextId: string): Promise<ContextState | undefined> {
     return this.stateIn(this.contextsToRead(), contextId);
   }
@@ -145,9 +158,13 @@ export class ServerErasurePort implements ErasurePort {
     return this.#scan(this.#callFor(selected), selected);
   }
 
-  recordsOf(user: string, prefix = ""): AsyncGenerator<FoundEntry, void> {
-    const index = indexOfUserRecords(this.#parts.searcher.indexOf(this.#pass), user);
-    return this.#scan({ ...this.call, index }, { ...allRecords, prefix });
+  async *recordsOf(user: string, prefix = ""): AsyncGenerator<FoundEntry, void> {
+    const index = indexOfUserRecords(
+      this.#parts.searcher.indexOf(this.#pass),
+      user,
+      await this.attributeNames(),
+    );
+    yield* this.#scan({ ...this.call, index }, { ...allRecords, prefix });
   }
 
   async *labelled(labels: readonly string[]): AsyncGenerator<string, void> {

@@ -4,19 +4,24 @@
  * @module
  */
 
-import { attributeValue } from "../../core/span-conversation.ts";
+import { type NameTable, rowsIn } from "../../core/attribute-names.ts";
 import { equalityTerms, overflowTerm } from "../../indexes/search/documents/terms.ts";
 import type { CallerIndex } from "../../indexes/search/index-port.ts";
+import { personAttributes } from "../../readers/formats/otel/coding-agents/person.ts";
 import { namesOf } from "../../readers/formats/otel/dialects.ts";
 
-export function indexOfUserRecords(index: CallerIndex, user: string): CallerIndex | undefined {
+export function indexOfUserRecords(
+  index: CallerIndex,
+  user: string,
+  names: NameTable,
+): CallerIndex | undefined {
   const quoted = JSON.stringify(user);
   const terms = new Set<string>();
-  for (const name of [...namesOf("user"), ...namesOf("pseudonym")])
+  const ownNames = rowsIn(names).flatMap((row) => row.names.user ?? []);
+  for (const name of new Set([...ownNames, ...namesOf("user"), ...namesOf("pseudonym"), ...personAttributes]))
     for (const field of [`json.attributes.${name}`, `json.resource.attributes.${name}`]) {
       // Some tracers write the value as JSON.
-      const values = attributeValue({ [name]: quoted }, name) === user ? [user, quoted] : [user];
-      const ofField = equalityTerms({ field, values });
+      const ofField = equalityTerms({ field, values: [user, quoted] });
       if (ofField === undefined) return undefined;
       for (const term of ofField) terms.add(term);
     }

@@ -4,8 +4,9 @@
  * @module
  */
 
-import { conversationOf } from "../../core/span-conversation.ts";
+import { programOf } from "../../core/telemetry-program.ts";
 import { segmentStartOf, serviceSegmentOf, tracePrefixOf } from "../../core/trace-contexts.ts";
+import { conversationNameOf } from "../../readers/formats/otel/own-dialect.ts";
 import { sequencesOf } from "../../readers/formats/otel/trace-reader.ts";
 import type { PlacedRecord, Span, Trace } from "../../readers/formats/otel/trace.ts";
 import { unlessDenied } from "../../readers/members.ts";
@@ -45,7 +46,7 @@ async function findRecords(search: UserSearch): Promise<Map<string, bigint[]>> {
   const doubtful = new DoubtfulRecords(search);
   for await (const { contextId, entry } of port.recordsOf(user)) {
     if (isPlanned(search, contextId, entry.sequence)) continue;
-    const record = recordNaming(user, entry.payload);
+    const record = await recordNaming(port, user, { contextId, entry });
     if (record === undefined) continue;
     const service = serviceSegmentOf(segmentStartOf(record.resourceAttributes["service.name"]));
     const folder = folderOf(contextId, service);
@@ -53,12 +54,14 @@ async function findRecords(search: UserSearch): Promise<Map<string, bigint[]>> {
       ? "own"
       : application.ofService(folder);
     if (belonging === "other") continue;
-    const named = segmentStartOf(conversationOf(record.attributes, record.resourceAttributes));
+    const named = segmentStartOf(conversationNameOf(record));
     if (belonging === "doubtful") {
       doubtful.add({ contextId, folder, named }, entry.sequence);
     } else if (found.has(contextId) || hasRoom(search, found.size)) {
       found.getOrInsert(contextId, []).push(entry.sequence);
-      if (named !== undefined)
+      // Each event of a coding agent names its person, so nothing of the user stays in a session without a turn.
+      const isOfAgent = programOf(record.record, record.attributes) !== undefined;
+      if (named !== undefined && !isOfAgent)
         await stays.add("doubtful", folder + named, "is named in a record of the user");
     }
   }

@@ -1,10 +1,12 @@
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import { ownDialectOf } from "../../readers/formats/otel/own-dialect.ts";
 import { userOf } from "../../readers/formats/otel/span.ts";
 import { recordIn, type TelemetryRecord } from "../../readers/formats/otel/telemetry-record.ts";
 import { parseJson } from "../../readers/formats/values.ts";
 import type { Application } from "./application.ts";
 import type { ChatUsers } from "./chat-users.ts";
 import type { Part } from "./parts.ts";
+import type { ErasurePort, FoundEntry } from "./port.ts";
 import type { Erasure } from "./request.ts";
 import type { Stays } from "./stays.ts";
 
@@ -53,8 +55,13 @@ export async function* listedTraces(
   for await (const id of listedIds(erasure, user, `${root}traces/`)) if (tracePrefixOf(id) === root) yield id;
 }
 
-/** Returns the span or log record in a payload, if it names the user. */
-export function recordNaming(user: string, payload: Uint8Array): TelemetryRecord | undefined {
-  const record = recordIn(parseJson(payload));
+/** Returns the span or log record in an entry, if it names the user. */
+export async function recordNaming(
+  port: ErasurePort,
+  user: string,
+  { contextId, entry }: FoundEntry,
+): Promise<TelemetryRecord | undefined> {
+  const stored = recordIn(parseJson(entry.payload));
+  const record = stored && ownDialectOf(await port.attributeNames(), contextId)(stored, entry.appendedAtNs);
   return record !== undefined && userOf(record) === user ? record : undefined;
 }

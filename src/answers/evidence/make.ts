@@ -5,10 +5,18 @@
  */
 
 import type { ProveOptions } from "../../client/when-cosigned.ts";
+import {
+  distinctRows,
+  type NameTable,
+  nameTableOf,
+  rowsIn,
+  type ServiceNames,
+} from "../../core/attribute-names.ts";
 import { counted } from "../../core/counted.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
+import { serviceMessageOf } from "../../readers/attribute-names/name-messages.ts";
 import { clientPort } from "../../readers/client-port.ts";
-import type { ConversationPort, Member } from "../../readers/conversation.ts";
+import { attributeNamesOf, type ConversationPort, type Member } from "../../readers/conversation.ts";
 import { conversationIdOf, membersOf, noConversation } from "../../readers/members.ts";
 import { outlinePort } from "../../readers/read-context.ts";
 import { readProvenChat } from "../../readers/twins/chat.ts";
@@ -18,7 +26,7 @@ import { citedReading, uncitedTextsOf } from "./cite.ts";
 import { type ExtractOptions, requestExtract } from "./extract/request.ts";
 import { withFeedbackMessages } from "./feedback.ts";
 import { type ConversationFile, extractRemedy, FileRoom, formatConversationFile } from "./file.ts";
-import { disclosedOf, openContexts, type SignedContext } from "./open.ts";
+import { type Disclosed, disclosedOf, openContexts, type SignedContext } from "./open.ts";
 import { pageOf, pageVersionOf, type ProvenConversation } from "./page.ts";
 import { type ReadDisclosed, readDisclosed, readingFrom } from "./read-disclosed.ts";
 import { formatReading } from "./reading-lines.ts";
@@ -136,15 +144,34 @@ async function completeOf(
   }
   const contexts = openContexts(lines, hasher);
   const disclosed = disclosedOf(contexts);
-  const whole = await readDisclosed(disclosed, { withEarlierWordings });
+  const attributeNames = await namesOfAll(port, disclosed);
+  const whole = await readDisclosed(disclosed, { withEarlierWordings, attributeNames });
   if (whole === undefined) throw noConversation(ids[0] ?? "");
   requireHalves(whole.conversation.members, ids);
-  const cited = await citedReading(whole, disclosed);
+  const used = whole.reading.attributeNames?.map(serviceMessageOf);
+  const sealed = used && (await options.client.attributes.seal(used, { signal: options.signal }));
+  const cited = { ...(await citedReading(whole, disclosed)), ...(sealed && { namesSeal: sealed.seal }) };
   const reading = resolveCitations(cited, disclosed);
   if (reading === undefined) throw new Error("the conversation's texts cannot be cited; nothing was written");
   const version = pageVersionOf(cited);
   const file = { version, reading: formatReading({ version, reading: cited }), contexts: lines };
-  return { file, whole, reading, cited, contexts, keys: keysOf([...signed.values()]) };
+  return {
+    file,
+    whole,
+    reading,
+    cited,
+    contexts,
+    keys: keysOf([...signed.values(), { keys: sealed?.verifierKeys ?? [] }]),
+  };
+}
+
+/** Contexts without spans and log records need none. */
+async function namesOfAll(port: ConversationPort, disclosed: Disclosed): Promise<NameTable> {
+  const rows: ServiceNames[] = [];
+  for (const [contextId, entries] of disclosed)
+    if (entries.some(({ key }) => key === "span" || key === "log"))
+      rows.push(...rowsIn(await attributeNamesOf(port, contextId)));
+  return nameTableOf(distinctRows(rows) ?? []);
 }
 
 async function feedbackMembersOf(port: ConversationPort, ids: readonly string[]): Promise<Member[]> {

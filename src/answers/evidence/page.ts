@@ -9,6 +9,7 @@ import { counted } from "../../core/counted.ts";
 import { hex } from "../../core/hex.ts";
 import { type Child, element, htmlOf, type Markup } from "./markup.ts";
 import type { ProvenContext } from "./open.ts";
+import { namesParagraphsOf } from "./own-names.ts";
 import { type Reading, type ReadingMember, withheldMessagesOf } from "./reading.ts";
 import { quoted, timeOf, transcriptOf } from "./transcript.ts";
 
@@ -31,7 +32,8 @@ export interface ExtractWords {
 export const pageVersion = 3;
 
 /** Returns the oldest version that can say all of the reading, so that released programs can check most files. */
-export function pageVersionOf({ messages }: Reading<unknown>): number {
+export function pageVersionOf({ messages, attributeNames, namesSeal }: Reading<unknown>): number {
+  if ((attributeNames ?? namesSeal) !== undefined) return 3;
   return messages.some(({ marks }) => marks.includes("history") || marks.includes("example")) ? 3 : 2;
 }
 
@@ -157,6 +159,7 @@ export function caveatsOf(proven: ProvenConversation, extractWords = extractWord
     unreadable > 0 &&
       `The conversation has ${counted(unreadable, "record")} that cannot be shown, such as encrypted ones.`,
     ...caveats.map((text) => ["The page may lack something that happened: ", element("bdi", text), "."]),
+    ...namesParagraphsOf(proven.reading),
   ].flatMap((sentence) => (sentence === false ? [] : element("p", sentence)));
 }
 

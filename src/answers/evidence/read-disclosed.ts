@@ -4,6 +4,7 @@
  * @module
  */
 
+import { type NameTable, noNames } from "../../core/attribute-names.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { isFeedbackContext } from "../../readers/feedback/contexts.ts";
@@ -28,6 +29,7 @@ import {
 
 export interface DisclosedOptions extends Pick<ReadOptions, "isExtract" | "pause" | "bytes" | "hold"> {
   readonly payloads?: Payloads | undefined;
+  readonly attributeNames?: NameTable | undefined;
   readonly withEarlierWordings?: boolean | undefined;
 }
 
@@ -64,7 +66,8 @@ export async function readContexts(
 ): Promise<ReadDisclosed | undefined> {
   const [id = ""] = contextIds;
   const missing = new Set<string>();
-  const reads = new ContextReads(portOver(contextIds, entriesOf, missing), id, {
+  const attributeNames = (): Promise<NameTable> => Promise.resolve(options.attributeNames ?? noNames);
+  const reads = new ContextReads({ ...portOver(contextIds, entriesOf, missing), attributeNames }, id, {
     ...options,
     keptTrace: keptTrace && (async (each) => (contextIds.has(each) ? await keptTrace(each) : undefined)),
   });

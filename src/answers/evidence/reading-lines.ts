@@ -5,6 +5,7 @@
  */
 
 import { asList, asObject } from "../../core/json-values.ts";
+import { jsonOfNames, namesOfJson } from "../../readers/attribute-names/name-lines.ts";
 import type { Citation, Quote } from "./citation.ts";
 import { checkFileLimit } from "./file.ts";
 import type { Place, Reading, ReadingMessage, ReadingPart, Withholding } from "./reading.ts";
@@ -52,9 +53,13 @@ export function formatReading({ version, reading }: VersionedReading): string {
     marks: each.marks.length > 0 ? each.marks : undefined,
     parts: each.parts.map(part),
   });
-  const text = [{ page: version, ...headOf(head) }, ...messages.map(message)]
-    .map((line) => `${JSON.stringify(line)}\n`)
-    .join("");
+  const { attributeNames } = head;
+  const first = {
+    page: version,
+    ...headOf(head),
+    attributeNames: attributeNames && jsonOfNames(attributeNames),
+  };
+  const text = [first, ...messages.map(message)].map((line) => `${JSON.stringify(line)}\n`).join("");
   checkFileLimit("bytes", text.length);
   return text;
 }
@@ -63,7 +68,8 @@ export function formatReading({ version, reading }: VersionedReading): string {
 export function parseReading(text: string): VersionedReading | undefined {
   const [first = "", ...lines] = text.slice(0, -1).split("\n", linesMax);
   const fields = asObject(parsedJson(first));
-  const head = headOf(fields);
+  const attributeNames = namesOfJson(fields["attributeNames"]);
+  const head = { ...headOf(fields), ...(attributeNames.length > 0 && { attributeNames }) };
   const place = ([number, sequence]: readonly unknown[]): Place => ({
     contextId: head.members[countOf(number) - 1]?.contextId ?? "",
     sequence: countOf(sequence),
@@ -124,6 +130,7 @@ function headOf({
   members,
   missing,
   extract,
+  namesSeal,
 }: Fields): Omit<Reading, "messages"> {
   return {
     user: stringOf(user),
@@ -140,6 +147,7 @@ function headOf({
       })),
     missing: asList(missing).map(stringOf),
     extract: extract === undefined ? undefined : withholdingOf(asObject(extract)),
+    ...(namesSeal !== undefined && { namesSeal: stringOf(namesSeal) }),
   };
 }
 

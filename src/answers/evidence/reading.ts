@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { ServiceNames } from "../../core/attribute-names.ts";
 import type { ConversationMessage } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import type { Conversation } from "../../readers/conversation.ts";
 
@@ -21,6 +22,10 @@ export interface Reading<Text = string> {
   readonly members: readonly ReadingMember[];
   /** The contexts that entries name, and that the file lacks. */
   readonly missing: readonly string[];
+  /** The operator's own, with which the traces were read. */
+  readonly attributeNames?: readonly ServiceNames[] | undefined;
+  /** Only in a complete file: the signed note that covers them. */
+  readonly namesSeal?: string | undefined;
   /** Only in an extract. */
   readonly extract?: Withholding | undefined;
   readonly messages: readonly ReadingMessage<Text>[];
@@ -111,7 +116,8 @@ export function readingOf(
     lacksBeginning,
     members,
     caveats,
-  }: Pick<Conversation, "user" | "lacksBeginning" | "members" | "caveats">,
+    attributeNames,
+  }: Pick<Conversation, "user" | "lacksBeginning" | "members" | "caveats" | "attributeNames">,
   rest: Pick<Reading, "messages" | "missing" | "withEarlierWordings">,
 ): Reading {
   return {
@@ -124,6 +130,7 @@ export function readingOf(
       sharedWith,
       unreadable: unreadable.length,
     })),
+    ...(attributeNames && { attributeNames }),
     ...rest,
   };
 }

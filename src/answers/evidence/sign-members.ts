@@ -12,12 +12,12 @@ import { type ProveOptions, twoStepEvidence } from "../../client/when-cosigned.t
 import { recordOf, sortMetadata } from "../../core/entry.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
-import type { ConversationPort, Member } from "../../readers/conversation.ts";
+import { attributeNamesOf, type ConversationPort, type Member } from "../../readers/conversation.ts";
 import { checkFileLimit, type EntryLine } from "./file.ts";
 import { erasuresOf } from "./open.ts";
 
 export interface Signing extends ProveOptions {
-  readonly client: Pick<LedgerClient, "get" | "list" | "integrity" | "halves" | "sealExtract">;
+  readonly client: Pick<LedgerClient, "get" | "list" | "integrity" | "halves" | "sealExtract" | "attributes">;
   readonly signal: AbortSignal;
 }
 
@@ -41,6 +41,7 @@ export async function signMembers<Found extends { readonly members: readonly Mem
     return made && BigInt(treeOf(made.proven).size);
   };
   const port: ConversationPort = {
+    attributeNames: (contextId) => attributeNamesOf(stored, contextId),
     contexts: (prefix) => stored.contexts(prefix),
     async *entries(contextId, after) {
       const size = signedSizeOf(contextId);

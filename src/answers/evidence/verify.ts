@@ -7,9 +7,11 @@
 
 import { verifyContexts } from "../../client/chain.ts";
 import type { ProvenEvidence, VerifyEvidenceOptions } from "../../client/evidence.ts";
+import { nameTableOf, type ServiceNames } from "../../core/attribute-names.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import type { VerifierKey } from "../../core/tlog/verifier-key.ts";
+import { sealedTextOf } from "../../readers/attribute-names/name-lines.ts";
 import { isExtendedBy, isExtractExtendedBy } from "./additions.ts";
 import { type Citation, resolveCitations } from "./citation.ts";
 import { uncitedTextsOf } from "./cite.ts";
@@ -69,7 +71,9 @@ export async function verifyConversation(
   const contexts = openContexts(signed, options.hasher);
   const cited = citedReadingOf(file, contexts);
   const withEarlierWordings = cited?.withEarlierWordings;
-  const today = (await readDisclosed(disclosedOf(contexts), { withEarlierWordings }))?.reading;
+  const attributeNames = nameTableOf(await sealedNamesOf(cited, contexts, options));
+  const today = (await readDisclosed(disclosedOf(contexts), { withEarlierWordings, attributeNames }))
+    ?.reading;
   const listed =
     file.version === 1
       ? await readingOfPage1(file, signed, options)
@@ -136,6 +140,27 @@ export function isDisputed({ differences, version, isOnlyExtended }: VerifiedCon
   return differences.length > 0 && version > 1 && !isOnlyExtended;
 }
 
+/** With other names, anybody could turn an answer into a question, or give the conversation another user. */
+async function sealedNamesOf(
+  cited: Reading<Citation> | undefined,
+  contexts: readonly ProvenContext[],
+  options: VerifyOptions,
+): Promise<readonly ServiceNames[]> {
+  const { attributeNames, namesSeal } = cited ?? {};
+  if (attributeNames === undefined) return [];
+  if (namesSeal === undefined)
+    throw refused("EVIDENCE_MISMATCH", "the file has attribute names without the operator's seal", {
+      field: "seal",
+    });
+  await checkSeal(
+    namesSeal,
+    { text: sealedTextOf(attributeNames), subject: "list of attribute names" },
+    contexts,
+    options,
+  );
+  return attributeNames;
+}
+
 async function signedContextsOf({ contexts }: WithoutPage, options: VerifyOptions): Promise<SignedContext[]> {
   const proven = await verifyContexts(
     contexts.map(({ evidence }) => evidence),
@@ -150,7 +175,12 @@ export async function openExtract(
   options: VerifyOptions,
 ): Promise<OpenedExtract> {
   const contexts = openContexts(await signedContextsOf(file, options), options.hasher);
-  const sealers = await checkSeal(file.seal, file.reading ?? "", contexts, options);
+  const sealers = await checkSeal(
+    file.seal,
+    { text: file.reading ?? "", subject: "extract" },
+    contexts,
+    options,
+  );
   if (file.version > pageVersion)
     throw refused("EVIDENCE_MISMATCH", "the extract says that a later version has made it", {
       field: "page",
@@ -165,7 +195,9 @@ export async function openExtract(
       field: "citation",
     });
   const { withEarlierWordings } = reading;
-  const today = (await readDisclosed(disclosed, { withEarlierWordings, isExtract: true }))?.reading;
+  const attributeNames = nameTableOf(reading.attributeNames ?? []);
+  const today = (await readDisclosed(disclosed, { withEarlierWordings, attributeNames, isExtract: true }))
+    ?.reading;
   const differences = today === undefined ? [noConversationToday] : extractDifferencesOf(reading, today);
   const isOnlyExtended =
     differences.length > 0 &&

@@ -8,10 +8,11 @@
 import { firstText } from "../../core/json-values.ts";
 import { textOf } from "../../core/json-view.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import { ownDialectOf } from "../../readers/formats/otel/own-dialect.ts";
 import type { Part } from "../erasure/parts.ts";
 import type { ErasurePort } from "../erasure/port.ts";
 import { contentsOfLog } from "../../readers/formats/otel/log-contents.ts";
-import { isCallWithoutTrace } from "../../readers/formats/otel/logged-calls.ts";
+import { isLogOfConversation } from "../../readers/formats/otel/logged-calls.ts";
 import { eventOf } from "../../readers/formats/otel/span-events.ts";
 import { userOf } from "../../readers/formats/otel/span.ts";
 import {
@@ -34,14 +35,16 @@ export async function* recordsIn(
   user: string,
   told: ReadonlySet<string>,
 ): AsyncGenerator<object, void> {
+  const names = await port.attributeNames();
   for (const [context, ranges] of rangesByContext(parts))
     for await (const { key, payload, sequence, timeNs } of valuesIn(port, context, ranges)) {
       const stored = key === "log" || key === "span" ? recordIn(parseJson(payload)) : undefined;
-      if (stored === undefined || (userOf(stored) ?? user) !== user) continue;
+      if (stored === undefined || (userOf(ownDialectOf(names, context)(stored)) ?? user) !== user) continue;
       const { record, resourceAttributes } = stored;
       const contents = key === "log" ? contentsOf(stored) : {};
       const isTold =
-        told.has(context) && (tracePrefixOf(context) !== undefined || isCallWithoutTrace({ key, payload }));
+        told.has(context) &&
+        (tracePrefixOf(context) !== undefined || isLogOfConversation(context, { key, payload }));
       if (isTold && "messages" in contents) continue;
       yield {
         kind: key,

@@ -4,7 +4,6 @@
  * @module
  */
 
-import type { NameSource } from "../../core/attribute-names.ts";
 import type { CallerCatalog } from "../../indexes/catalog/catalog-port.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { limits } from "../../core/limits.ts";
@@ -12,6 +11,7 @@ import type { Clock } from "../../core/ports.ts";
 import { timeSlices } from "../../indexes/derived/time-slices.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
 import type { Pricer } from "../../readers/prices/pricer.ts";
+import type { NameSource } from "../../record/own-contexts/name-source.ts";
 import { AnswerRoom } from "./answer-room.ts";
 import { Candidates, type CandidateSource, rankingSource } from "./candidates.ts";
 import { HitFolding } from "./conversations/hit-folding.ts";

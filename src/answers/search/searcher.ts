@@ -4,7 +4,6 @@
  * @module
  */
 
-import type { NameSource } from "../../core/attribute-names.ts";
 import type { Pass } from "../../record/access/pass.ts";
 import { readableParts } from "../../record/access/readable-list.ts";
 import type { Catalog } from "../../indexes/catalog/catalog.ts";
@@ -15,6 +14,7 @@ import { refused } from "../../core/reasons.ts";
 import { checkText } from "../../core/validate.ts";
 import { vectorProblem } from "../../core/vector.ts";
 import type { PriceSource } from "../../readers/prices/pricer.ts";
+import type { NameSource } from "../../record/own-contexts/name-source.ts";
 import { Turns } from "../../system/tasks/turns.ts";
 import { checkSelection, filterLimits } from "../../indexes/search/documents/check-selection.ts";
 import { isAboutSteps } from "../../indexes/search/documents/step-fields.ts";

@@ -15,6 +15,7 @@ import type { ConversationCall } from "../conversation-call.ts";
 import { ScanReader, unansweredGaps } from "../scan-reader.ts";
 import { type Survey, takeCensus } from "./census.ts";
 import { Folder, type ListedContext } from "./folder.ts";
+import { addProposals } from "./proposals.ts";
 import { type Reads, Sampler } from "./sampler.ts";
 import { Tally } from "./tally.ts";
 
@@ -45,6 +46,7 @@ export async function listSenders(
     if (reads >= limits.conversationsExaminedMax || (reads >= readsMin && reader.slot.ageMs > endMs)) break;
   }
   const senders = tally.senders();
+  await addProposals(reader, senders);
   const gaps = [...unansweredGaps(reader), ...survey.gaps].slice(0, gapsMax);
   if (senders.length > limits.sendersMax)
     gaps.push(`only the newest ${limits.sendersMax} of ${senders.length} senders are listed`);

@@ -13,7 +13,7 @@ import { getDefaults } from "../../record/ledger/ledger-api.ts";
 import type { ConversationPort } from "../../readers/conversation.ts";
 import { traceOfService } from "../../readers/formats/otel/pointers.ts";
 import { sharingFrameworkOf } from "../../readers/formats/recognise.ts";
-import { entryMessageOf } from "../../readers/ledger-port.ts";
+import { entryMessageOf, type LedgerPort } from "../../readers/ledger-port.ts";
 import { conversationIdOf, sampleOf, unlessDenied } from "../../readers/members.ts";
 import { type ContextReads, readTrace } from "../../readers/read-context.ts";
 import { readConversation } from "../../readers/read-conversation.ts";
@@ -125,8 +125,8 @@ export class Sampler {
   /** Returns false if the context has no log records of a service. */
   async #readLogs(id: string): Promise<boolean> {
     const { entries } = await this.#newest(id, "log");
-    const { logs } = await readTrace(portOf(entries.toReversed()), id);
-    return this.#tally.addLogs(id, logs);
+    const { spans, logs } = await readTrace(portOf(entries.toReversed(), this.#survey.reader), id);
+    return this.#tally.addLogs(id, [...logs, ...spans]);
   }
 
   /** Returns the newest entries of the period that have a key, the newest first. */
@@ -153,8 +153,9 @@ interface ServiceTraces {
   readonly hasOlder: boolean;
 }
 
-function portOf(entries: readonly Entry[]): ConversationPort {
+function portOf(entries: readonly Entry[], reader: LedgerPort): ConversationPort {
   return {
+    attributeNames: () => reader.attributeNames(),
     async *contexts() {},
     async *entries() {
       yield* entries;

@@ -6,6 +6,7 @@
 
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import type { HandlerContext, ServiceImpl } from "@connectrpc/connect";
+import type { Attributes } from "../../answers/attributes/attributes.ts";
 import type { Catalog } from "../../indexes/catalog/catalog.ts";
 import type { LinkState } from "../../answers/causes/walk-port.ts";
 import type { Walker } from "../../answers/causes/walker.ts";
@@ -43,6 +44,7 @@ export interface QueryParts {
   readonly scans: ScanPool;
   readonly catalog?: Catalog | undefined;
   readonly prices: Prices;
+  readonly attributes: Attributes;
   readonly answers: ByteBudget;
   /** To keep feedback on erased conversations out. */
   readonly unguarded: LateRecordParts;

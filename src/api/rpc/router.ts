@@ -10,6 +10,7 @@ import type { Operation, Metrics } from "../../core/metrics.ts";
 import { limits } from "../../core/limits.ts";
 import type { Log } from "../../core/log.ts";
 import { ContextService } from "../../gen/converge/context/v1/context_pb.ts";
+import { AttributeService } from "../../gen/converge/ledger/v1/attributes_pb.ts";
 import { ConversationService } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { FeedbackService } from "../../gen/converge/ledger/v1/feedback_pb.ts";
 import { IntegrityService } from "../../gen/converge/ledger/v1/integrity_pb.ts";
@@ -21,6 +22,7 @@ import { Health } from "../../gen/grpc/health/v1/health_pb.ts";
 import { ServerReflection as ReflectionV1 } from "../../gen/grpc/reflection/v1/reflection_pb.ts";
 import { ServerReflection as ReflectionV1Alpha } from "../../gen/grpc/reflection/v1alpha/reflection_pb.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
+import { createAttributeService } from "./attribute-service.ts";
 import {
   acceptingOnlyIfCompressed,
   type CompressAnswers,
@@ -121,6 +123,7 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
     served(ConversationService, createConversationService(parts)),
     served(FeedbackService, createFeedbackService(parts)),
     served(PriceService, createPriceService(parts.prices)),
+    served(AttributeService, createAttributeService(parts.attributes)),
     ...parts.services,
   ];
   const measuredServices = measured.map(({ service }) => service);

@@ -1,6 +1,6 @@
 import type { Sender, SenderLack } from "../../client/conversations.ts";
 import { lackHeadings } from "../../answers/senders/lack-headings.ts";
-import { safeJson } from "../../core/utf8.ts";
+import { safeJson, withoutControls } from "../../core/utf8.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { notify } from "../notices.ts";
 import { pointInTime } from "../selection-options.ts";
@@ -61,6 +61,7 @@ export const sendersCommand = serverCommand(grammar, async (session, given, { si
 function senderText(sender: Sender): string {
   const { source, prefix, service, instrumentations, conversations, others, sampled, lacks, lastSeen } =
     sender;
+  const { attributes, proposal } = sender;
   const name = [prefix || "(no prefix)", service === "" ? source || "other data" : `service ${service}`];
   const counts = [countText(conversations, "conversation", "conversations")];
   if (others > 0)
@@ -74,8 +75,15 @@ function senderText(sender: Sender): string {
     ...instrumentations.map((each) => `  instrumentation ${each.name} ${each.version}`.trimEnd()),
     `  ${counts.join(", ")}${sampled ? " in a sample of the newest" : ""}`,
     ...lacks.flatMap((lack) => lackLines(lack, conversations || others)),
-  ];
-  return lines.map((line) => `${escapeText(line)}\n`).join("");
+    ...(attributes.length > 0 ? [`  other attributes: ${attributes.join(", ")}`] : []),
+  ].map(escapeText);
+  // The backslashes of a command must stay single.
+  if (proposal !== undefined)
+    lines.push(
+      "  to read them, check this proposal with --dry-run, and run it:",
+      `    ${withoutControls(proposal.command)}`,
+    );
+  return lines.map((line) => `${line}\n`).join("");
 }
 
 function lackLines({ kind, count, cause, remedy, example, lastSeen }: SenderLack, total: number): string[] {

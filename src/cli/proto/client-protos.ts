@@ -22,6 +22,7 @@ import ledger from "../../../proto/converge/ledger/v1/ledger.proto" with { type:
 import membership from "../../../proto/converge/ledger/v1/membership.proto" with { type: "text" };
 import causes from "../../../proto/converge/ledger/v1/causes.proto" with { type: "text" };
 import search from "../../../proto/converge/ledger/v1/search.proto" with { type: "text" };
+import attributes from "../../../proto/converge/ledger/v1/attributes.proto" with { type: "text" };
 import prices from "../../../proto/converge/ledger/v1/prices.proto" with { type: "text" };
 import usage from "../../../proto/converge/ledger/v1/usage.proto" with { type: "text" };
 import errorDetails from "../../../proto/google/rpc/error_details.proto" with { type: "text" };
@@ -30,6 +31,7 @@ import status from "../../../proto/google/rpc/status.proto" with { type: "text" 
 /** Text by path, as `import` lines name it. */
 export const clientProtos: Readonly<Record<string, string>> = {
   "converge/context/v1/context.proto": context,
+  "converge/ledger/v1/attributes.proto": attributes,
   "converge/ledger/v1/backup.proto": backup,
   "converge/ledger/v1/access.proto": access,
   "converge/ledger/v1/cluster.proto": cluster,

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { isOwnContext } from "../../core/own-contexts.ts";
+import { attributesContextId, isOwnContext } from "../../core/own-contexts.ts";
 import { randomId } from "../derived/manifest.ts";
 import { SerialQueue, singleFlight } from "../../system/tasks/serial.ts";
 import type { CatalogParts, FeedPage, PageSize } from "./catalog-parts.ts";
@@ -151,14 +151,36 @@ export class CatalogWriter {
       if (position === base.manifest.position && page.contextIds.length === 0) return followedTo(page, base);
       const ids = page.contextIds.filter((id) => !isOwnContext(id));
       const stale = await withoutInert(this.#parts.store, base.keys, page, ids);
+      const renamed = await this.#renamedIn(page, base);
       const marked = await this.edit(async ({ version, manifest, keys }) => {
         if (manifest.seed !== base.manifest.seed || manifest.position !== base.manifest.position)
           return undefined;
         const marks = withFeedbackOwners(stale).map((id) => keys.mark(id, version + 1, version + 1));
-        return { manifest: { ...manifest, position }, marks, staleKeys: keys.dependents(ids) };
+        const attributeNames = renamed
+          ? { version: renamed.version, markedIn: version + 1 }
+          : manifest.attributeNames;
+        const staleKeys = [
+          ...keys.dependents(ids),
+          ...(renamed?.services.map((each) => keys.service(each)) ?? []),
+        ];
+        return { manifest: { ...manifest, position, attributeNames }, marks, staleKeys };
       });
       if (marked?.manifest.position === position) return followedTo(page, marked);
     }
+  }
+
+  /** Returns the services whose attribute names have changed since the catalog last followed them. */
+  async #renamedIn(
+    { contextIds }: FeedPage,
+    { manifest }: Snapshot,
+  ): Promise<{ readonly version: number; readonly services: readonly string[] } | undefined> {
+    const names = contextIds.includes(attributesContextId)
+      ? await this.#parts.attributeNames?.read()
+      : undefined;
+    const followed = manifest.attributeNames?.version ?? 0;
+    if (names === undefined || names.table.version === followed) return undefined;
+    const services = [...names.changes].flatMap(([service, version]) => (version > followed ? service : []));
+    return { version: names.table.version, services };
   }
 
   async #begin(): Promise<Snapshot | undefined> {

@@ -96,6 +96,11 @@ export class Keys {
     return this.#hash("context", contextId);
   }
 
+  /** Of the rows whose reading has met records of the service, which is a part of a context id. */
+  service(service: string): number {
+    return this.#hash("service", service);
+  }
+
   /** Returns the keys of the rows that a change of the contexts makes stale, besides their own. */
   dependents(contextIds: readonly string[]): number[] {
     const folders = new Set(contextIds.flatMap(foldersOf));
@@ -125,10 +130,11 @@ export class Keys {
   }
 
   of(row: ListedRow, twins: readonly ListedRow[]): number[] {
+    const services = row.services?.map((service) => this.service(service)) ?? [];
     const labels = isStoreContext(row.id) ? idsInLabels(row.id).map((id) => this.label(id)) : [];
     if (row.kind === "part") {
       const branches = row.probed.map((owner) => this.#hash("part", branchOf(row.id, owner)));
-      return distinct([...this.dependencies(row), ...branches, ...labels]);
+      return distinct([...this.dependencies(row), ...branches, ...labels, ...services]);
     }
     return distinct([
       ...this.dependencies(row),
@@ -137,6 +143,7 @@ export class Keys {
       this.name(sideOf(row), row.id),
       ...([row, ...twins].some(mayLackUsers) ? [this.undecided] : []),
       ...labels,
+      ...services,
       ...this.#ofMissingUsers(row, orderedHalves([row, ...twins])),
       ...this.#ofEvents(row),
     ]);

@@ -66,7 +66,13 @@ async function readRowHere(call: ReadingCall, id: string): Promise<RowReading> {
     call.signal?.throwIfAborted();
     const probed = [...port.probed.difference(new Set(row.members))];
     // A text may be a slice that keeps its whole payload in memory.
-    const texts = copyOfData({ users: row.users, members: row.members, probed, listed: [...port.listed] });
+    const texts = copyOfData({
+      users: row.users,
+      members: row.members,
+      probed,
+      listed: [...port.listed],
+      ...(port.services.size > 0 && { services: [...port.services] }),
+    });
     return { row: { ...row, ...texts }, ownsMembers: reading.ownsMembers && row.gap === undefined, isStore };
   } catch (error) {
     call.signal?.throwIfAborted();

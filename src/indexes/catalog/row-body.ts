@@ -35,12 +35,14 @@ const hasStandIn = 1 << 6;
 const hasAgents = 1 << 7;
 const hasHistory = 1 << 8;
 const hasOverlaps = 1 << 9;
+const hasServices = 1 << 10;
 /** The bits from here on are the revision that has read the row, or 0 for an earlier one. */
 const revisionShift = 14;
 const none: readonly string[] = [];
 
 export function encodeBody(row: Row, standIn?: Row): Uint8Array {
-  const { id, source, gap, twins, doubtful, notices, agents, history, overlaps, members, steps } = row;
+  const { id, source, gap, twins, doubtful, notices, agents, history, overlaps, services, members, steps } =
+    row;
   const isRelated = twins.length + doubtful.length > 0;
   const packer = new Packer();
   packer.varint(
@@ -51,6 +53,7 @@ export function encodeBody(row: Row, standIn?: Row): Uint8Array {
       (notices.length === 0 ? 0 : hasNotices) |
       (standIn === undefined ? 0 : hasStandIn) |
       (agents === undefined ? 0 : hasAgents) |
+      (services === undefined ? 0 : hasServices) |
       (history === undefined ? 0 : hasHistory) |
       (overlaps === undefined ? 0 : hasOverlaps) |
       (row.isOutdated === true ? 0 : catalogRevision << revisionShift),
@@ -62,6 +65,7 @@ export function encodeBody(row: Row, standIn?: Row): Uint8Array {
   if (agents !== undefined) packer.texts(agents);
   if (history !== undefined) packer.section((section) => packHistory(section, history));
   if (overlaps !== undefined) packOverlaps(packer, overlaps, id);
+  if (services !== undefined) packer.section((section) => section.texts(services));
   if (standIn !== undefined) packer.sized(encodeBody(standIn));
   const others = [...new Set(steps.map(({ contextId }) => contextId)).difference(new Set(members))];
   packer.section((section) => section.texts(row.users));
@@ -83,8 +87,8 @@ export function decodeBody(id: string, bytes: Uint8Array): Row {
 
 /** Returns the row as plain objects, with any further fields that it was given, and without its stand-in. */
 export function copyOf<Copied extends Row>(row: Copied): Copied {
-  const { users, members, probed, listed, history, steps } = row;
-  return { ...row, users, members, probed, listed, history, steps: steps.map(copyOfStep) };
+  const { users, members, probed, listed, history, services, steps } = row;
+  return { ...row, users, members, probed, listed, history, services, steps: steps.map(copyOfStep) };
 }
 
 /** Is faster than `steps` for a stored row, to which it moves `packed`. Once `steps` has been used, it gives those objects. */
@@ -119,6 +123,7 @@ class PackedRow implements Row, StepDetails {
   readonly #bytes: Uint8Array;
   readonly #standIn: Row | undefined;
   readonly #historyAt: number | undefined;
+  readonly #servicesAt: number | undefined;
   readonly #usersAt: number;
   readonly #contextsAt: number;
   readonly #stepsAt: number;
@@ -142,6 +147,7 @@ class PackedRow implements Row, StepDetails {
     this.agents = bits & hasAgents ? unpacker.texts() : undefined;
     this.#historyAt = bits & hasHistory ? unpacker.skipSection() : undefined;
     this.overlaps = bits & hasOverlaps ? unpackOverlaps(unpacker, id) : undefined;
+    this.#servicesAt = bits & hasServices ? unpacker.skipSection() : undefined;
     this.isOutdated = bits >> revisionShift < catalogRevision ? true : undefined;
     this.#bytes = bytes;
     this.#standIn =
@@ -158,6 +164,10 @@ class PackedRow implements Row, StepDetails {
 
   get history(): Row["history"] {
     return this.#historyAt === undefined ? undefined : unpackHistory(this.#from(this.#historyAt));
+  }
+
+  get services(): Row["services"] {
+    return this.#servicesAt === undefined ? undefined : this.#from(this.#servicesAt).texts();
   }
 
   get users(): readonly string[] {

@@ -76,7 +76,9 @@ class Plan {
     const settled = new Set(ownsMembers ? row.members : [row.id]);
     // The scores of a session find its row by the name, which an emptied row lacks.
     if (row.source === "otel" && before?.source !== "otel") newKeys.push(keys.name("traced", row.id));
-    const staysStale = isMarkedAgain || (await this.#haveChanged(newKeys, begun));
+    const mayBeRenamed =
+      row.services !== undefined && begun.version < (this.#now.manifest.attributeNames?.markedIn ?? 0);
+    const staysStale = isMarkedAgain || mayBeRenamed || (await this.#haveChanged(newKeys, begun));
     for (const id of settled) {
       // `possible-users.ts` finds the members that a row is behind on by their marks and rows.
       const mayHaveChanged =

@@ -5,19 +5,13 @@
  * @module
  */
 
-import {
-  type NameSource,
-  type NameTable,
-  nameTableOf,
-  noNames,
-  rowsIn,
-  serviceKeyOf,
-} from "../../core/attribute-names.ts";
+import { type NameTable, nameTableOf, noNames, rowsIn, serviceKeyOf } from "../../core/attribute-names.ts";
 import { asError } from "../../core/errors.ts";
 import { attributesContextId } from "../../core/own-contexts.ts";
 import type { Clock } from "../../core/ports.ts";
 import { jsonIfValid, unlessThrown } from "../../core/unless-thrown.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
+import type { NameSource } from "../../record/own-contexts/name-source.ts";
 import { appendOwnRecord, OwnContextReader, type PagesSince } from "../../record/own-contexts/own-context.ts";
 import { timelyReads } from "../../record/own-contexts/timely-reads.ts";
 import { delay } from "../../system/tasks/delay.ts";

@@ -47,6 +47,8 @@ export interface Row extends Relatives {
   readonly probed: readonly string[];
   /** The prefixes whose contexts the reader has listed. */
   readonly listed: readonly string[];
+  /** The services of the traces that the reader has looked at, as parts of a context id. Their attribute names may change. */
+  readonly services?: readonly string[] | undefined;
   readonly steps: readonly StepRow[];
   /** The agents and applications that its spans name, and its id does not. */
   readonly agents?: readonly string[] | undefined;

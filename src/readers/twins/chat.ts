@@ -4,6 +4,7 @@
  * @module
  */
 
+import { distinctRows } from "../../core/attribute-names.ts";
 import { distinctCaveats } from "../caveat.ts";
 import type { Conversation, ConversationPort, ReadMember } from "../conversation.ts";
 import { suppliedByStore } from "../formats/otel/lack-caveats.ts";
@@ -86,6 +87,7 @@ function withTracedHalf(chat: Conversation, traced: Conversation): Conversation 
     title: chat.title ?? traced.title,
     members: [...chat.members, ...members],
     messages: joinedMessages(chat, { ...traced, messages: traced.messages.filter(isNew) }),
+    attributeNames: distinctRows([...(chat.attributeNames ?? []), ...(traced.attributeNames ?? [])]),
     spans: [...(chat.spans ?? []), ...(traced.spans ?? []).filter(isNew)],
     caveats: distinctCaveats([
       ...chat.caveats,

@@ -130,6 +130,16 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     LoadPriceList: operate,
     UnloadPriceList: operate,
   },
+  "converge.ledger.v1.AttributeService": {
+    ListAttributes: {
+      first: "caller",
+      of: ({ contextId }) => (contextId ? onContext("read", String(contextId)) : onAll("operate")),
+    },
+    SetAttributes: operate,
+    RemoveAttributes: operate,
+    RegroupTraces: operate,
+    SealAttributes: anyCaller,
+  },
   "converge.ledger.v1.ErasureService": {
     Erase: on("erase"),
     EraseConversations: onEach("read"),
@@ -169,6 +179,7 @@ const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   // `readers/prices/prices.ts` asks for the scopes of PriceService.
   [/^\/v1\/prices$/, anyCaller],
   [/^\/v1\/price-list$/, operate],
+  [/^\/v1\/attributes(?:\/regroup)?$/, operate],
   // As the methods of ConsumerService.
   [/^\/v1\/consumers(?:$|\/)/, anyCaller],
   [/^\/v1\/(?:openapi\.json|session)$/, anyCaller],

@@ -1,5 +1,5 @@
-import type { NameSource } from "../../core/attribute-names.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
+import type { NameSource } from "../own-contexts/name-source.ts";
 import type { Erasures } from "./erasures.ts";
 
 /** The parts with which a receiver keeps out records that arrive after an erasure. */

@@ -20,6 +20,15 @@ from . import consumers, contexts, erasure, values
 from .acknowledged import AcknowledgedSequences
 from .appends import Appender
 from .arguments import checked_flag, checked_number, checked_seconds, checked_text, optional_text
+from .attributes import (
+    AttributeName,
+    RegroupedTraces,
+    ServiceAttributes,
+    list_attributes,
+    regroup_traces,
+    remove_attributes,
+    set_attributes,
+)
 from .cause import Cause
 from .cause_graph import CauseGraph
 from .consume import Worker, consume
@@ -539,6 +548,24 @@ class AsyncLedger:
     async def unload_price_list(self) -> LoadedPriceList | None:
         """Goes back to the built-in price list, and returns the one that was loaded. Needs the scope `operate`."""
         return await unload_price_list(self._transport)
+
+    async def attributes(self) -> builtins.list[ServiceAttributes]:
+        """Returns the own attribute names of all services. Needs the scope `operate`, like the next three."""
+        return await list_attributes(self._transport)
+
+    async def set_attributes(self, service: str, *, prefix: str | None = None, **names: str) -> ServiceAttributes:
+        """Names the attributes of a service's spans, such as `user="app.customer"`, also for stored spans."""
+        return await set_attributes(self._transport, service, prefix, names)
+
+    async def remove_attributes(
+        self, service: str, *facts: str, prefix: str | None = None
+    ) -> builtins.list[AttributeName]:
+        """Removes and returns the names of some facts, or of all."""
+        return await remove_attributes(self._transport, service, prefix, facts)
+
+    async def regroup_traces(self, service: str, *, prefix: str | None = None) -> RegroupedTraces:
+        """Moves a service's stored traces to the conversations that its names give. It only appends."""
+        return await regroup_traces(self._transport, service, prefix)
 
     async def add_feedback(
         self,

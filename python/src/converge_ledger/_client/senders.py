@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 
 from .._wire.transport import Transport
 from .arguments import checked_text
+from .attributes import AttributeProposal
 from .decode import decode
 from .selection import PointInTime, bound_of
 
@@ -46,6 +47,9 @@ class Sender:
     sampled: bool
     """True if the counts are of its newest contexts only."""
     lacks: list[SenderLack]
+    attributes: list[str] = field(default_factory=list)
+    """Of a traced service with lacks: the first attributes that no dialect and no own name explains."""
+    proposal: AttributeProposal | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,6 @@
  * @module
  */
 
-import type { NameSource } from "../../../core/attribute-names.ts";
 import { anonymous } from "../../../record/access/caller.ts";
 import type { Catalog } from "../../../indexes/catalog/catalog.ts";
 import { readRow } from "../../../indexes/catalog/read-row.ts";
@@ -16,6 +15,7 @@ import { refused } from "../../../core/reasons.ts";
 import type { Holder } from "../../../core/shared-pool.ts";
 import type { Erasures } from "../../../record/erasure/erasures.ts";
 import type { LedgerApi } from "../../../record/ledger/ledger-api.ts";
+import type { NameSource } from "../../../record/own-contexts/name-source.ts";
 import type { ScanPool } from "../../scan/scan-pool.ts";
 import { LedgerPort, type ReadingCall } from "../../../readers/ledger-port.ts";
 import { conversationIdOf } from "../../../readers/members.ts";

@@ -4,7 +4,6 @@
  * @module
  */
 
-import type { NameSource } from "../../../core/attribute-names.ts";
 import { entryOf, erasureIn, erasureKey } from "../../../core/erasure.ts";
 import { LedgerError } from "../../../core/errors.ts";
 import { limits } from "../../../core/limits.ts";
@@ -16,6 +15,7 @@ import type { AppendInput } from "../../../core/validate.ts";
 import type { Erasures } from "../../../record/erasure/erasures.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../../../record/ledger/ledger-api.ts";
 import type { StoredEntry } from "../../../record/ledger/store-port.ts";
+import type { NameSource } from "../../../record/own-contexts/name-source.ts";
 import { Seal } from "../../../record/own-contexts/seal.ts";
 import { type Lead, type Mark, markLifetimeMs, type UsersLead } from "./mark.ts";
 

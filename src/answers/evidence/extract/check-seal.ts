@@ -17,17 +17,23 @@ import { parseVerifierKey, type VerifierKey } from "../../../core/tlog/verifier-
 import type { ProvenContext } from "../open.ts";
 import type { Reading, SealedTree } from "../reading.ts";
 
-/** Returns the trusted keys that have signed `reading`. Rejects with EVIDENCE_MISMATCH, SIGNATURE_INVALID or NOTE_MALFORMED. */
+/** The text that a seal must cover, and its name in a refusal. */
+interface Sealed {
+  readonly text: string;
+  readonly subject: "extract" | "list of attribute names";
+}
+
+/** Returns the trusted keys that have signed the text. Rejects with EVIDENCE_MISMATCH, SIGNATURE_INVALID or NOTE_MALFORMED. */
 export async function checkSeal(
   seal: string,
-  reading: string,
+  { text, subject }: Sealed,
   contexts: readonly ProvenContext[],
   { keys = [], policy, hasher }: VerifyEvidenceOptions,
 ): Promise<VerifierKey[]> {
   const note = parseNote(seal);
   const origin = note.signatures[0]?.name ?? "";
-  if (note.text !== extractSealText(reading, hasher) || parseNodeOrigin(origin) === undefined)
-    throw unsealed("is not of this file's reading");
+  if (note.text !== extractSealText(text, hasher) || parseNodeOrigin(origin) === undefined)
+    throw unsealed("is not of this file's reading", subject);
   const trusted = [
     ...keys.map((key) => parseVerifierKey(key, hasher)),
     ...(policy === undefined ? [] : parsePolicy(policy, hasher).logs),
@@ -36,7 +42,7 @@ export async function checkSeal(
   ];
   const matched = matchKeys(note, origin, trusted);
   if (typeof matched === "string")
-    throw refused("EVIDENCE_MISMATCH", `the extract is sealed by ${origin}, whose key was not given`, {
+    throw refused("EVIDENCE_MISMATCH", `the ${subject} is sealed by ${origin}, whose key was not given`, {
       field: "key",
       remedy: "ask the operator for the key that `converge-ledger key` prints on that node",
     });
@@ -65,8 +71,8 @@ export function sealedTreeOf(size: number, root: Uint8Array, withheld: Iterable<
   return { size, root: hex(root), withheld: runs };
 }
 
-function unsealed(fault: string): LedgerError {
-  return refused("EVIDENCE_MISMATCH", `the operator's seal of the extract ${fault}`, {
+function unsealed(fault: string, subject: Sealed["subject"] = "extract"): LedgerError {
+  return refused("EVIDENCE_MISMATCH", `the operator's seal of the ${subject} ${fault}`, {
     field: "seal",
     remedy: "ask for the file as it was made",
   });

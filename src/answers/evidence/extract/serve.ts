@@ -87,7 +87,8 @@ async function readingOf(
   for (const contextId of sizes.keys()) checkContextId(contextId);
   const signed = new SignedEntries(reader, sizes);
   const { pause, bytes, hold } = reader.options;
-  const options = { withEarlierWordings, pause, bytes, payloads: signed };
+  const attributeNames = await reader.attributeNames();
+  const options = { withEarlierWordings, attributeNames, pause, bytes, payloads: signed };
   const whole = await readWhole(signed, new Set(sizes.keys()), { ...options, hold });
   if (whole === undefined) throw noConversation(id);
   // A trace that is cut off before the span that names the conversation would vanish without a mark.

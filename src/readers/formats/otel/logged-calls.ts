@@ -36,13 +36,7 @@ export function loggedCallOf(log: TelemetryRecord, { sequence, timeNs }: Source)
   };
 }
 
-/** True for such a record without a trace, which the server stores in the context of its conversation. */
-export function isCallWithoutTrace({ key, payload }: Pick<Entry, "key" | "payload">): boolean {
-  const log = key === "log" ? recordIn(parseJson(payload)) : undefined;
-  return log !== undefined && isNamedCall(log);
-}
-
-/** True for a log record that makes its context a conversation: such a call, or any event of a coding agent's session. */
+/** True for a log record that makes its context a conversation: such a call without a trace, or any event of a coding agent's session. */
 export function isLogOfConversation(
   contextId: string,
   { key, payload }: Pick<Entry, "key" | "payload">,

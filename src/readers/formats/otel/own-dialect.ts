@@ -162,11 +162,15 @@ function* factsFrom(record: TelemetryRecord, values: Values): Generator<[Fact, u
   }
   const lacks = (side: Fact, list: Fact): boolean =>
     (factName(record.attributes, side) ?? factList(record.attributes, list)) === undefined;
-  yield ["input", asMessages(prompt ?? (lacks("input", "inputMessages") ? question : undefined), "user")];
-  yield [
-    "output",
-    asMessages(completion ?? (lacks("output", "outputMessages") ? answer : undefined), "assistant"),
-  ];
+  const [input, output] = [spokenOr(prompt, question), spokenOr(completion, answer)];
+  if (prompt !== undefined || lacks("input", "inputMessages")) yield ["input", asMessages(input, "user")];
+  if (completion !== undefined || lacks("output", "outputMessages"))
+    yield ["output", asMessages(output, "assistant")];
+}
+
+/** A prompt of one text may have documents around the user's words. Messages also tell the history and the calls of tools. */
+function spokenOr(recorded: unknown, spoken: unknown): unknown {
+  return isText(recorded) ? (spoken ?? recorded) : (recorded ?? spoken);
 }
 
 function kindBy(values: Values): string {
@@ -177,10 +181,12 @@ function kindBy(values: Values): string {
   return ofCall.length > 0 || (prompt ?? completion) !== undefined ? "llm" : "other";
 }
 
-/** A text is a message whatever it looks like, unless it is the JSON of messages, or of a provider's request or response. */
 function asMessages(value: unknown, role: string): unknown {
+  return isText(value) ? [{ role, content: scalarText(value) }] : value;
+}
+
+/** A text is one whatever it looks like, unless it is the JSON of messages, or of a provider's request or response. */
+function isText(value: unknown): boolean {
   const text = scalarText(value);
-  if (text === undefined) return value;
-  const isStructured = /^\s*[[{]/.test(text) && /"(?:role|choices|candidates)"\s*:/.test(text);
-  return isStructured ? text : [{ role, content: text }];
+  return text !== undefined && !(/^\s*[[{]/.test(text) && /"(?:role|choices|candidates)"\s*:/.test(text));
 }

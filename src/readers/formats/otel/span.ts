@@ -93,8 +93,8 @@ function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
     project: firstText(span.resourceAttributes["openinference.project.name"]),
     callId: callIdOf(kind, attributes),
   };
-  if (kind === "llm") return withStreamHalf(facts, span);
-  return isUnknownModelCall(span) ? asGuessedCall(facts, attributes) : facts;
+  if (isUnknownModelCall(span)) return asGuessedCall(facts, attributes);
+  return kind === "llm" ? withStreamHalf(facts, span) : facts;
 }
 
 export function userOf(stored: TelemetryRecord): string | undefined {
@@ -131,7 +131,13 @@ function asGuessedCall(facts: SpanFacts, attributes: JsonObject): SpanFacts {
     outputTokens: Number(attributes[outputTokens]),
   };
   const tokens = facts.tokens ?? tokensOf(usage);
-  return { ...facts, kind: "llm", isGuessed: true, model: firstText(attributes[model]), tokens };
+  return {
+    ...facts,
+    kind: "llm",
+    isGuessed: true,
+    model: facts.model ?? firstText(attributes[model]),
+    tokens,
+  };
 }
 
 /** A framework may catch an error and mark only the result, or report a refusal as an error. */

@@ -1,4 +1,5 @@
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
+import type { AttributeProposal } from "./attributes_pb.js";
 import type { Feedback, FeedbackSummary, MessagePlace } from "./feedback_pb.js";
 import type { Spend } from "./prices_pb.js";
 import type { Message } from "@bufbuild/protobuf";
@@ -1104,6 +1105,18 @@ export type Sender = Message<"converge.ledger.v1.Sender"> & {
      * @generated from field: repeated converge.ledger.v1.SenderLack lacks = 9;
      */
     lacks: SenderLack[];
+    /**
+     * Of a traced service with lacks: the first attributes that no dialect and no own name explains.
+     *
+     * @generated from field: repeated string attributes = 10;
+     */
+    attributes: string[];
+    /**
+     * Missing if none of them seems to supply a fact.
+     *
+     * @generated from field: converge.ledger.v1.AttributeProposal proposal = 11;
+     */
+    proposal?: AttributeProposal | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.Sender.

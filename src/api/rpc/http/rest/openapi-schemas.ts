@@ -8,6 +8,7 @@ import { type DescMessage, ScalarType } from "@bufbuild/protobuf";
 import { readableName } from "../../../../client/conversations.ts";
 import { limits } from "../../../../core/limits.ts";
 import { furtherRates } from "../../../../core/price-rates.ts";
+import * as attributes from "../../../../gen/converge/ledger/v1/attributes_pb.ts";
 import * as wire from "../../../../gen/converge/ledger/v1/conversations_pb.ts";
 import {
   FeedbackSchema,
@@ -330,6 +331,13 @@ export const schemas = {
   PriceListLoad: object({ loaded: ref("LoadedPriceList"), addedModels: whole, lackedModels: whole }),
   RemovedPriceList: object({ "removed?": ref("LoadedPriceList") }),
   RemovedPrices: object({ removed: list(ref("Price")) }),
+  Attributes: object(readableFields(attributes.ListAttributesResponseSchema)),
+  ChangedAttributes: { type: "object", properties: readableFields(attributes.SetAttributesResponseSchema) },
+  RemovedAttributes: {
+    type: "object",
+    properties: readableFields(attributes.RemoveAttributesResponseSchema),
+  },
+  RegroupedTraces: object(readableFields(attributes.RegroupTracesResponseSchema)),
   Contexts: object({
     contexts: list(ref("Context")),
     "next?": next,

@@ -23,6 +23,7 @@ import { afterBody, BodyReader } from "../received-body.ts";
 import { unescaped } from "../query.ts";
 import { methodWrong, plainText, withAllow } from "../refusals.ts";
 import { appendEntry, appendParameters, appendLines, refuseForeignPage } from "./append.ts";
+import { attributeRoutes } from "./attribute-routes.ts";
 import { feedbackRoutes } from "./feedback-routes.ts";
 import {
   sendsLines,
@@ -208,6 +209,7 @@ export const routes: readonly Route[] = [
   ...overviewRoutes,
   ...consumerRoutes,
   ...priceRoutes,
+  ...attributeRoutes,
 ];
 
 async function append(asked: Asked): Promise<Response> {
@@ -280,6 +282,7 @@ export function createRest(parts: RestParts, keepOpen: (request: Request) => voi
         ...shared,
         unguarded: parts.unguarded,
         prices: parts.prices,
+        attributes: parts.attributes,
         pass,
         holder,
         budget: budget.of(holder),

@@ -1,0 +1,275 @@
+/**
+ * Proposes own names for the facts that a sample of a service's traces lacks, by the words in the names of its other attributes and
+ * the shapes of their values. Nothing is read with a proposal: the operator decides.
+ *
+ * @module
+ */
+
+import type { AttributeNames, NamedFact } from "../../core/attribute-names.ts";
+import { firstText, scalarText } from "../../core/json-values.ts";
+import { decoded, factName } from "../../readers/formats/otel/attributes.ts";
+import { conversationNameOf, valueOfFact } from "../../readers/formats/otel/own-dialect.ts";
+import { contentsOf } from "../../readers/formats/otel/span-contents.ts";
+import { spanKindOf } from "../../readers/formats/otel/span-kind.ts";
+import { userOf } from "../../readers/formats/otel/span.ts";
+import type { TelemetryRecord } from "../../readers/formats/otel/telemetry-record.ts";
+import { isUnknownModelCall } from "../../readers/formats/otel/unknown-dialect.ts";
+import { tokensOf } from "../../readers/formats/usage.ts";
+import { type Attribute, ownAttributesOf, textsOf } from "./sampled-attributes.ts";
+import type { SampledRecord } from "./trace-sample.ts";
+import { counter, endings, modelName, tenantEndings } from "./usual-names.ts";
+
+export interface Evidence {
+  readonly records: readonly SampledRecord[];
+  /** Returns a record as it would be read if it arrived now. */
+  readonly read: (sampled: SampledRecord) => TelemetryRecord;
+  /** The names that the service has already. */
+  readonly names: AttributeNames;
+  /** True if unrelated users share the id of a conversation. */
+  readonly hasSharedIds: boolean;
+}
+
+export interface Proposal {
+  readonly names: AttributeNames;
+  /** The attributes that neither a dialect nor a name explains, the proposed ones too. */
+  readonly attributes: readonly string[];
+}
+
+type Test = (attribute: Attribute) => boolean;
+
+const idLengthMax = 128;
+const recordsPerTest = 16;
+
+const all = (attribute: Attribute, test: (text: string) => boolean): boolean =>
+  textsOf(attribute).every(test);
+const isId: Test = (attribute) =>
+  all(
+    attribute,
+    (text) => text.length <= idLengthMax && /^(?![[{]|true$|false$)\S+(?: \S+){0,2}$/.test(text),
+  );
+const isCount: Test = (attribute) => all(attribute, (text) => /^\d{1,15}$/.test(text));
+const isAmount: Test = (attribute) => all(attribute, (text) => Number(text) >= 0);
+const isUsage: Test = ({ values }) => values.values().some((value) => tokensOf(decoded(value)) !== undefined);
+const isText: Test = (attribute) => textsOf(attribute).some((text) => /\S\s+\S|[^\p{ASCII}]{4}/u.test(text));
+const isProse: Test = (attribute) => isText(attribute) && all(attribute, (text) => !/^\s*[[{]/.test(text));
+const varies: Test = (attribute) => attribute.values.size === 1 || new Set(textsOf(attribute)).size > 1;
+
+export function propose(evidence: Evidence): Proposal {
+  const proposer = new Proposer(evidence);
+  return { attributes: proposer.attributes, names: proposer.names() };
+}
+
+class Proposer {
+  readonly #evidence: Evidence;
+  readonly #read: ReadonlyMap<SampledRecord, TelemetryRecord>;
+  /** Those that no name has taken yet. */
+  #free: readonly Attribute[];
+  readonly #chosen = new Map<NamedFact, Attribute>();
+
+  constructor(evidence: Evidence) {
+    this.#evidence = evidence;
+    this.#read = new Map(evidence.records.map((sampled) => [sampled, evidence.read(sampled)]));
+    const named = new Set(Object.values(evidence.names).flatMap((name) => name.split("+")));
+    this.#free = ownAttributesOf(evidence.records).filter(({ name }) => !named.has(name));
+  }
+
+  get attributes(): string[] {
+    return this.#free.filter(({ isPath }) => !isPath).map(({ name }) => name);
+  }
+
+  names(): AttributeNames {
+    const records = [...this.#read.values()];
+    if (records.every((record) => userOf(record) === undefined)) this.#choose("user", isId);
+    if (records.every((record) => conversationNameOf(record) === undefined))
+      this.#choose("conversation", isId);
+    // The members of JSON are mostly those of a provider's request and response, which are read already.
+    const owners = this.#free;
+    this.#free = this.#free.filter(({ isPath }) => !isPath);
+    this.#chooseForCalls();
+    this.#chooseForTools();
+    this.#chooseForTalk();
+    const conversation = this.#conversation(owners);
+    return {
+      ...Object.fromEntries(Array.from(this.#chosen, ([fact, { name }]) => [fact, name])),
+      ...(conversation !== undefined && { conversation }),
+    };
+  }
+
+  #chooseForCalls(): void {
+    const lacks =
+      (fact: Parameters<typeof factName>[1]): Test =>
+      (attribute) =>
+        this.#someRecord(
+          attribute,
+          (record) => isUnknownModelCall(record) || factName(record.attributes, fact) === undefined,
+        );
+    const isOnSpansOfModels: Test = (attribute) =>
+      this.#someRecord(attribute, (record) => ["llm", "embedding", "other"].includes(spanKindOf(record)));
+    for (const fact of [
+      "cachedTokens",
+      "cacheWriteTokens",
+      "reasoningTokens",
+      "inputTokens",
+      "outputTokens",
+    ] as const)
+      this.#choose(fact, isCount, isOnSpansOfModels, lacks("inputTokens"));
+    this.#choose("tokens", isUsage, isOnSpansOfModels, lacks("inputTokens"));
+    const hasKnownModels = this.#read
+      .values()
+      .some(
+        (record) =>
+          !isUnknownModelCall(record) &&
+          spanKindOf(record) === "llm" &&
+          (factName(record.attributes, "model") ?? factName(record.attributes, "requestedModel")) !==
+            undefined,
+      );
+    if (!hasKnownModels) {
+      const namesModels: Test = (attribute) => textsOf(attribute).some((text) => modelName.test(text));
+      const isOfCalls: Test = (attribute) =>
+        namesModels(attribute) ||
+        this.#isBeside(attribute, "inputTokens", "outputTokens", "tokens") ||
+        this.#someRecord(attribute, isUnknownModelCall);
+      this.#choose("model", isId, isOfCalls);
+      this.#take(
+        "model",
+        this.#free.find((attribute) => isId(attribute) && namesModels(attribute)),
+      );
+    }
+    this.#choose("cost", isAmount, (attribute) => this.#isOnCalls(attribute));
+  }
+
+  #chooseForTools(): void {
+    const isPlain: Test = (attribute) =>
+      !this.#isOnCalls(attribute) && this.#someRecord(attribute, (record) => spanKindOf(record) === "other");
+    const isAroundCalls: Test = (attribute) =>
+      this.#someRecord(attribute, (record) => this.#hasChildren(record));
+    this.#choose(
+      "tool",
+      isId,
+      isPlain,
+      (attribute) => attribute.words.includes(" tool") || !isAroundCalls(attribute),
+    );
+    const isOnTools: Test = (attribute) => this.#isBeside(attribute, "tool");
+    this.#choose("toolArguments", isOnTools);
+    this.#choose("toolResult", isOnTools);
+    this.#free = this.#free.filter((attribute) => !isOnTools(attribute));
+  }
+
+  #chooseForTalk(): void {
+    const lacks =
+      (side: "input" | "output"): Test =>
+      (attribute) =>
+        this.#someRecord(attribute, (record) => {
+          const hasKnownSide =
+            !isUnknownModelCall(record) && contentsOf(record, [])[side].messages.length > 0;
+          return !hasKnownSide && ["llm", "agent", "chain", "other"].includes(spanKindOf(record));
+        });
+    const isOnCalls: Test = (attribute) => this.#isOnCalls(attribute);
+    this.#choose("prompt", isText, isOnCalls, lacks("input"));
+    this.#choose("completion", isText, isOnCalls, lacks("output"));
+    this.#choose("answer", isProse, varies, lacks("output"));
+    this.#choose("question", isProse, varies, lacks("input"));
+    if (["question", "answer"].some((fact) => this.#has(fact as NamedFact))) return;
+    // An application sets the question when the request begins, and the answer when it ends.
+    const isOnRoots: Test = (attribute) =>
+      this.#someRecord(attribute, ({ record }) => firstText(record["parentSpanId"]) === undefined);
+    const [question, answer, ...others] = this.#free.filter((attribute) =>
+      [isProse, varies, isOnRoots, lacks("input")].every((test) => test(attribute)),
+    );
+    const hasCalls = this.#has("model") || this.#read.values().some((record) => spanKindOf(record) === "llm");
+    if (answer === undefined || others.length > 0 || !hasCalls) return;
+    this.#take("question", question);
+    this.#take("answer", answer);
+  }
+
+  /** Adds the user, or else a tenant, to an id that is not unique by itself. */
+  #conversation(others: readonly Attribute[]): string | undefined {
+    const { records, hasSharedIds, names } = this.#evidence;
+    const proposed = this.#chosen.get("conversation")?.name;
+    const id = proposed ?? names.conversation ?? this.#builtInName(conversationNameOf);
+    const user = this.#chosen.get("user")?.name ?? names.user ?? this.#builtInName(userOf);
+    if (id === undefined || id.includes("+")) return proposed;
+    const naming = records.filter(({ record }) => valueOfFact(record, "conversation", id) !== undefined);
+    const valueIn = ({ record }: SampledRecord, name: string): string | undefined =>
+      scalarText(valueOfFact(record, "user", name));
+    const tenants = others.filter(
+      (each) => tenantEndings.some((ending) => ending.test(each.words)) && isId(each),
+    );
+    const owner = [user, ...tenants.map(({ name }) => name)].find(
+      (name) =>
+        name !== undefined && name !== id && naming.every((each) => valueIn(each, name) !== undefined),
+    );
+    if (owner === undefined) return proposed;
+    const byId = Map.groupBy(naming, (each) => valueIn(each, id) ?? "");
+    const isShared = (group: readonly SampledRecord[]): boolean =>
+      new Set(group.map((each) => valueIn(each, owner))).size > 1;
+    // The users of a group chat share its id too, but that is no counter.
+    const mayRecur = [...byId].some(
+      ([value, group]) => counter.test(value) && (isShared(group) || /^\d{1,3}$/.test(value)),
+    );
+    const needsOwner = hasSharedIds || (proposed !== undefined && mayRecur);
+    return needsOwner ? `${owner}+${id}` : proposed;
+  }
+
+  /** Returns the attribute from which the readers take a fact today. */
+  #builtInName(factOf: (record: TelemetryRecord) => string | undefined): string | undefined {
+    for (const { record } of this.#evidence.records) {
+      const hasFact = (name: string): boolean =>
+        factOf({ record: {}, attributes: { [name]: record.attributes[name] }, resourceAttributes: {} }) ===
+        factOf(record);
+      const name = factOf(record) === undefined ? undefined : Object.keys(record.attributes).find(hasFact);
+      if (name !== undefined) return name;
+    }
+    return undefined;
+  }
+
+  #choose(fact: NamedFact, ...tests: Test[]): void {
+    const candidates = this.#free.toSorted((one, other) => Number(one.isPath) - Number(other.isPath));
+    for (const ending of endings[fact])
+      this.#take(
+        fact,
+        candidates.find(
+          (attribute) =>
+            !this.#has(fact) && ending.test(attribute.words) && tests.every((test) => test(attribute)),
+        ),
+      );
+  }
+
+  #take(fact: NamedFact, attribute: Attribute | undefined): void {
+    if (attribute === undefined || this.#has(fact)) return;
+    this.#chosen.set(fact, attribute);
+    this.#free = this.#free.filter((each) => each !== attribute);
+  }
+
+  #has(fact: NamedFact): boolean {
+    return this.#chosen.has(fact) || this.#evidence.names[fact] !== undefined;
+  }
+
+  #isOnCalls(attribute: Attribute): boolean {
+    return (
+      this.#isBeside(attribute, "model", "inputTokens", "outputTokens", "tokens") ||
+      this.#someRecord(attribute, (record) => spanKindOf(record) === "llm")
+    );
+  }
+
+  /** Tells if a record has the attribute, and the one that is chosen for one of the facts. */
+  #isBeside({ values }: Attribute, ...facts: NamedFact[]): boolean {
+    return facts.some((fact) =>
+      this.#chosen
+        .get(fact)
+        ?.values.keys()
+        .some((sampled) => values.has(sampled)),
+    );
+  }
+
+  #someRecord({ values }: Attribute, test: (record: TelemetryRecord) => boolean): boolean {
+    return values
+      .keys()
+      .take(recordsPerTest)
+      .some((sampled) => test(this.#read.get(sampled) ?? sampled.record));
+  }
+
+  #hasChildren({ record }: TelemetryRecord): boolean {
+    return this.#evidence.records.some((other) => other.record.record["parentSpanId"] === record["spanId"]);
+  }
+}
