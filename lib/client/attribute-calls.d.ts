@@ -35,7 +35,7 @@ export interface AttributeCalls {
     regroup(service: string, options?: RegroupOptions): Promise<RegroupedTraces>;
     /** For evidence: returns the messages with the names that reading a context may need. Takes the scope to read it. */
     ofContext(contextId: string, options?: CallOptions): Promise<wire.ServiceAttributes[]>;
-    /** For evidence: has the server sign some of those messages. */
-    seal(services: readonly wire.ServiceAttributes[], options?: CallOptions): Promise<wire.SealAttributesResponse>;
+    /** For evidence: has the server sign some of those messages for the contexts of one file. */
+    seal(services: readonly wire.ServiceAttributes[], contextIds: readonly string[], options?: CallOptions): Promise<wire.SealAttributesResponse>;
 }
 export declare function attributeCalls(service: Client<typeof wire.AttributeService>, callWithRetries: SendCall): AttributeCalls;

@@ -31,7 +31,7 @@ export function attributeCalls(service, callWithRetries) {
         async ofContext(contextId, { signal } = {}) {
             return (await call(signal, (how) => service.listAttributes({ contextId }, how))).services;
         },
-        seal: (services, { signal } = {}) => call(signal, (how) => service.sealAttributes({ services: [...services] }, how)),
+        seal: (services, contextIds, { signal } = {}) => call(signal, (how) => service.sealAttributes({ services: [...services], contextIds: [...contextIds] }, how)),
     };
 }
 const explain = explainUnimplemented("the server keeps no attribute names: it is of version 0.5.0 or older, or no ledger; update it, or check the address");

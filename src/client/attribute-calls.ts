@@ -42,9 +42,10 @@ export interface AttributeCalls {
   regroup(service: string, options?: RegroupOptions): Promise<RegroupedTraces>;
   /** For evidence: returns the messages with the names that reading a context may need. Takes the scope to read it. */
   ofContext(contextId: string, options?: CallOptions): Promise<wire.ServiceAttributes[]>;
-  /** For evidence: has the server sign some of those messages. */
+  /** For evidence: has the server sign some of those messages for the contexts of one file. */
   seal(
     services: readonly wire.ServiceAttributes[],
+    contextIds: readonly string[],
     options?: CallOptions,
   ): Promise<wire.SealAttributesResponse>;
 }
@@ -86,8 +87,10 @@ export function attributeCalls(
     async ofContext(contextId, { signal } = {}) {
       return (await call(signal, (how) => service.listAttributes({ contextId }, how))).services;
     },
-    seal: (services, { signal } = {}) =>
-      call(signal, (how) => service.sealAttributes({ services: [...services] }, how)),
+    seal: (services, contextIds, { signal } = {}) =>
+      call(signal, (how) =>
+        service.sealAttributes({ services: [...services], contextIds: [...contextIds] }, how),
+      ),
   };
 }
 

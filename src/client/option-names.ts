@@ -260,7 +260,7 @@ export const clientOptionTable: OptionTable<LedgerClient> = {
   attributes: {
     list: [call],
     ofContext: [null, call],
-    seal: [null, call],
+    seal: [null, null, call],
     set: [null, null, { ...call, prefix: true, dryRun: true }],
     remove: [null, { ...call, prefix: true, dryRun: true, facts: true }],
     regroup: [null, { ...call, prefix: true, dryRun: true, onProgress: true }],

@@ -8,7 +8,7 @@ import { attributesContextId } from "../../src/core/own-contexts.ts";
 import { inLanes } from "../../src/system/in-lanes.ts";
 import { otlpRequestsOf } from "../console/recorded-traces.ts";
 import { cli, type Outcome, verify } from "../conversations/evidence-data.ts";
-import { withReading } from "../conversations/evidence-forgery.ts";
+import { citedReadingIn, withReading } from "../conversations/evidence-forgery.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
 import { chatsBelow, ownNames, type OwnTurn, traceIdOf, turnOf } from "./own-spans.ts";
@@ -238,6 +238,9 @@ describe("evidence", () => {
     await say("proven", first, second);
     const { token } = await client.access.issue("proven-reader", ["read:proven/*"]);
     const [file, extract] = [await prove(token), await prove(token, "--extract")];
+    await say("proven", others);
+    const { namesSeal } = citedReadingIn((await run("prove --conversation proven/proven/u-2:1")).out);
+    const replayed = await withReading(file, key, (reading) => ({ ...reading, namesSeal }));
     await client.attributes.remove("proven");
     await client.attributes.regroup("proven");
     for (const text of [file, extract]) {
@@ -256,7 +259,7 @@ describe("evidence", () => {
       })),
     }));
     const unsealed = await withReading(swapped, key, ({ namesSeal: _seal, ...reading }) => reading);
-    for (const forged of [swapped, unsealed]) {
+    for (const forged of [swapped, unsealed, replayed]) {
       const { code, err } = await verify(forged, "--key", key);
       expect([code, err]).toEqual([1, expect.stringContaining("seal")]);
     }
@@ -275,7 +278,7 @@ describe("evidence", () => {
       ...row,
       names: row.names.map((name) => ({ ...name, attribute: "x" })),
     }));
-    await expect(attributes.seal(changed)).rejects.toThrow("not the ledger's attribute names");
+    await expect(attributes.seal(changed, [])).rejects.toThrow("not the ledger's attribute names");
   });
 });
 

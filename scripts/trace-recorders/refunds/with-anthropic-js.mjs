@@ -16,9 +16,13 @@ const provider = new NodeTracerProvider({
 provider.register();
 
 const client = new Anthropic();
-const tools = Object.entries({ find_order: findOrder, refund_order: refundOrder }).map(
-  ([name, { description, inputSchema, execute }]) =>
-    betaZodTool({ name, description, inputSchema, run: execute }),
+const tools = Object.entries({ find_order: findOrder, refund_order: refundOrder }).map(([name, tool]) =>
+  betaZodTool({
+    name,
+    description: tool.description,
+    inputSchema: tool.inputSchema,
+    run: (input) => tool.execute(input),
+  }),
 );
 const attributes = { "session.id": scenario.chat, "user.id": scenario.user };
 const history = [];

@@ -157,7 +157,10 @@ export class Attributes {
   }
 
   /** Only a caller who knows the names gets their seal, so it needs no scope. */
-  async seal(pass: Pass, services: readonly wire.ServiceAttributes[]): Promise<wire.SealAttributesResponse> {
+  async seal(
+    pass: Pass,
+    { services, contextIds }: wire.SealAttributesRequest,
+  ): Promise<wire.SealAttributesResponse> {
     pass.demand("caller");
     const { records, ledger } = this.#parts;
     const table = await records.load();
@@ -173,7 +176,7 @@ export class Attributes {
           remedy: "read the conversation again",
         },
       );
-    const { note, keys } = await ledger.integrity.sealExtract(sealedTextOf(rows));
+    const { note, keys } = await ledger.integrity.sealExtract(sealedTextOf(rows, contextIds));
     return create(wire.SealAttributesResponseSchema, { seal: note, verifierKeys: [...keys] });
   }
 

@@ -149,7 +149,8 @@ async function completeOf(
   if (whole === undefined) throw noConversation(ids[0] ?? "");
   requireHalves(whole.conversation.members, ids);
   const used = whole.reading.attributeNames?.map(serviceMessageOf);
-  const sealed = used && (await options.client.attributes.seal(used, { signal: options.signal }));
+  const sealed =
+    used && (await options.client.attributes.seal(used, [...disclosed.keys()], { signal: options.signal }));
   const cited = { ...(await citedReading(whole, disclosed)), ...(sealed && { namesSeal: sealed.seal }) };
   const reading = resolveCitations(cited, disclosed);
   if (reading === undefined) throw new Error("the conversation's texts cannot be cited; nothing was written");

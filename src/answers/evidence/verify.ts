@@ -154,7 +154,13 @@ async function sealedNamesOf(
     });
   await checkSeal(
     namesSeal,
-    { text: sealedTextOf(attributeNames), subject: "list of attribute names" },
+    {
+      text: sealedTextOf(
+        attributeNames,
+        contexts.map(({ contextId }) => contextId),
+      ),
+      subject: "list of attribute names",
+    },
     contexts,
     options,
   );

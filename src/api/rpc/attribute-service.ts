@@ -10,6 +10,6 @@ export function createAttributeService(attributes: Attributes): ServiceImpl<type
     setAttributes: (request, context) => attributes.set(passOf(context), request, context.signal),
     removeAttributes: (request, context) => attributes.remove(passOf(context), request, context.signal),
     regroupTraces: (request, context) => attributes.regroup(passOf(context), request, context.signal),
-    sealAttributes: ({ services }, context) => attributes.seal(passOf(context), services),
+    sealAttributes: (request, context) => attributes.seal(passOf(context), request),
   };
 }

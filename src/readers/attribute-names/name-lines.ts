@@ -34,7 +34,7 @@ export function namesOfJson(json: unknown): ServiceNames[] {
   });
 }
 
-/** Returns the text that the operator's seal covers. No reading begins like it. */
-export function sealedTextOf(rows: readonly ServiceNames[]): string {
-  return `${JSON.stringify({ attributeNames: jsonOfNames(rows) })}\n`;
+/** Returns the text that the operator's seal covers. No reading begins like it. The contexts keep former names from the files of later traces. */
+export function sealedTextOf(rows: readonly ServiceNames[], contexts: readonly string[]): string {
+  return `${JSON.stringify({ attributeNames: jsonOfNames(rows), contexts })}\n`;
 }

@@ -9,14 +9,12 @@ import type { Entry } from "../../core/entry.ts";
 import { asObject, type JsonObject } from "../../core/json-values.ts";
 import { pricesContextId } from "../../core/own-contexts.ts";
 import type { Clock } from "../../core/ports.ts";
-import { refused } from "../../core/reasons.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
-import type { GetRequest, LedgerApi } from "../../record/ledger/ledger-api.ts";
-import type { GetResult } from "../../record/ledger/reader.ts";
+import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
 import { appendOwnRecord, OwnContextReader, type PagesSince } from "../../record/own-contexts/own-context.ts";
+import { timelyReads } from "../../record/own-contexts/timely-reads.ts";
 import { singleFlight } from "../../system/tasks/serial.ts";
-import { within } from "../../system/tasks/within.ts";
 import { type LoadedList, loadedListIn } from "./list/loaded-list.ts";
 import { checkedDay, checkedModel, checkedPrice, type OwnPrice, type RecordedPrices } from "./own-price.ts";
 
@@ -28,21 +26,18 @@ const removedKey = "price:removed";
 const listKey = "price-list:loaded";
 const listRemovedKey = "price-list:removed";
 const noRecords: RecordedPrices = { version: 0, byModel: new Map() };
-const leaderWaitMs = 1000;
-const copyWaitMs = 4000;
 
 /** Methods reject with LedgerError. */
 export class PriceRecords {
   /** Returns the same object while nothing changes. A replica answers if the context's leader does not. */
   readonly read = singleFlight(() => this.#read(false).catch(() => this.#read(true)));
   readonly #ledger: Pick<LedgerApi, "append" | "get">;
-  readonly #clock: Pick<Clock, "after">;
-  readonly #reader = new OwnContextReader({ get: (request) => this.#getInTime(request) }, pricesContextId);
+  readonly #reader: OwnContextReader;
   #known = noRecords;
 
   constructor(ledger: Pick<LedgerApi, "append" | "get">, clock: Pick<Clock, "after">) {
     this.#ledger = ledger;
-    this.#clock = clock;
+    this.#reader = new OwnContextReader(timelyReads(ledger, clock), pricesContextId);
   }
 
   async set(price: OwnPrice, author: string): Promise<void> {
@@ -67,18 +62,6 @@ export class PriceRecords {
       { anyCopy },
     );
     return this.#known;
-  }
-
-  #getInTime(request: GetRequest): Promise<GetResult> {
-    const late = new AbortController();
-    const waitMs = request.anyCopy ? copyWaitMs : leaderWaitMs;
-    return within(this.#clock, waitMs, this.#ledger.get(request, late.signal), () => {
-      const error = refused("SCAN_INCOMPLETE", `${pricesContextId} was not read in time`, {
-        remedy: "ask again",
-      });
-      late.abort(error);
-      return Promise.reject(error);
-    });
   }
 }
 

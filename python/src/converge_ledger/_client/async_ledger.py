@@ -553,7 +553,7 @@ class AsyncLedger:
         """Returns the own attribute names of all services. Needs the scope `operate`, like the next three."""
         return await list_attributes(self._transport)
 
-    async def set_attributes(self, service: str, *, prefix: str | None = None, **names: str) -> ServiceAttributes:
+    async def set_attributes(self, /, service: str, *, prefix: str | None = None, **names: str) -> ServiceAttributes:
         """Names the attributes of a service's spans, such as `user="app.customer"`, also for stored spans."""
         return await set_attributes(self._transport, service, prefix, names)
 

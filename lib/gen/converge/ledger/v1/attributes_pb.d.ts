@@ -393,6 +393,12 @@ export type SealAttributesRequest = Message<"converge.ledger.v1.SealAttributesRe
      * @generated from field: repeated converge.ledger.v1.ServiceAttributes services = 1;
      */
     services: ServiceAttributes[];
+    /**
+     * Those of the file, in its order. The seal fits no other file.
+     *
+     * @generated from field: repeated string context_ids = 2;
+     */
+    contextIds: string[];
 };
 /**
  * Describes the message converge.ledger.v1.SealAttributesRequest.
