@@ -193,6 +193,11 @@ export const limits = {
   /** Of a data file of genai-prices. */
   priceListBytesMax: 8 * MiB,
   priceListModelsMax: 20_000,
+  priceListRegexesMax: 2000,
+  /** The ways that all its regular expressions together can try on one name. */
+  priceListRegexStepsMax: 500_000,
+  /** The different starts of one model's rates for long prompts. */
+  priceListTierStartsMax: 8,
   /** The tiers without a rate that one sum of costs names. */
   unratedTiersMax: 5,
   /** Services with own attribute names. A service counts once for each prefix. */

@@ -64,6 +64,36 @@ test("a list that is loaded under a late clock applies", async () => {
   expect(await spendWith(list, "gpt-4o")).toEqual([1, builtInDate]);
 });
 
+test.each([
+  ["gpt-4o", { input_mtok: 2, ouput_mtok: 8 }, 10, ["output"]],
+  ["gpt-house", { inptu_mtok: 2, ouput_mtok: 8 }, 10, ["input", "output"]],
+  ["gpt-4o", { input_mtok: 2 }, 0, []],
+  ["gpt-4o", { input_mtok: 2, output_mtok: 0 }, 10, []],
+  ["gpt-4o", {}, 10, []],
+  ["text-embedding-3-small", { input_mtok: 2 }, 10, []],
+])("%s at %j with %d output tokens lacks the rates %j", async (model, prices, output, missingRates) => {
+  const list = listOf(fileWith({ match: { equals: model }, prices }));
+  const pricer = await pricerOf({ version: 1, byModel: new Map(), list });
+  const spend = spendOf(pricer, [
+    { kind: "model", model, tokens: { input: 10, output }, cost: undefined, timeMs: 0 },
+  ]);
+  expect(spend).toMatchObject({ listDate: later, missingRates });
+});
+
+function tieredAt(...starts: number[]): object {
+  return { input_mtok: { base: 1, tiers: starts.map((start) => ({ start, price: 2 })) } };
+}
+
+test("the built-in list is within the limits of a file", async () => {
+  const file = Bun.file(`${import.meta.dir}/../../src/readers/prices/list/built-in.txt`);
+  expect(listOf(await file.text()).models).toBeGreaterThan(1000);
+});
+
+test("signs in a class or after a backslash are no groups and no quantifiers", async () => {
+  const list = listOf(fileWith({ match: { regex: "^gpt[(*+)\\]]*\\)*(-4o)?$" } }));
+  expect(await spendWith(list, "gpt-4o")).toEqual([1, later]);
+});
+
 const nested = Array.from({ length: 9 }).reduce<object>((match) => ({ or: [match] }), { equals: "m" });
 
 test.each([
@@ -86,6 +116,24 @@ test.each([
   ['at "openai/gpt-4o.prices.input_mtok", but has "-1"', fileWith({ prices: { input_mtok: -1 } })],
   ['at "openai/gpt-4o.prices"', fileWith({ prices: undefined })],
   ["a regular expression", fileWith({ match: { regex: "(" } })],
+  ["repeated groups", fileWith({ match: { or: [{ regex: "^([a-z0-9]+-?)+-latest$" }] } })],
+  ["repeated groups", fileWith({ match: { regex: "^(a|a){40}$" } })],
+  ["back-references", fileWith({ match: { and: [{ regex: "(a)\\1" }] } })],
+  ...[".*.*!", "^x|.*.*!", "^.{0,99}.{0,99}.{0,99}!", "a?".repeat(30), "(a|a)".repeat(30)].map(
+    (regex): [string, string] => ["at most 500000 steps", fileWith({ match: { regex } })],
+  ),
+  ["at most 500000 steps", fileWith({ match: { or: Array.from({ length: 20 }, () => ({ regex: ".*!" })) } })],
+  [
+    "at most 2000 regular expressions",
+    fileWith({ match: { or: Array.from({ length: 2001 }, () => ({ regex: "^a" })) } }),
+  ],
+  [
+    'at most 8 different starts of tiers at "openai/gpt-4o.prices", but has "9"',
+    fileWith({
+      prices: tieredAt(1, 2, 3, 4, 5),
+      price_variants: [{ when: { speed: "fast" }, prices: tieredAt(5, 6, 7, 8, 9) }],
+    }),
+  ],
   ['but has "glob"', fileWith({ match: { glob: "*" } })],
   ["nested at most 8 deep", fileWith({ match: nested })],
   ['but has "2026-02-30"', fileWith({ prices: [{ constraint: { start_date: "2026-02-30" }, prices: {} }] })],

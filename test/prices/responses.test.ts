@@ -201,6 +201,24 @@ test("a model's structured answer is no bill and no tier", async () => {
   );
 });
 
+test.each([{ speed: "fast" }, { service_tier: "priority" }, { speed: "fast", usage: { cost: 3 } }])(
+  "%j is no bill and no tier beside a usage from elsewhere",
+  async (answer) => {
+    const attributes = { "mlflow.chat.tokenUsage": JSON.stringify(ofClaude) };
+    for (const facts of [await traced(answer, attributes), answerFactsOf({ usage, metadata: answer })]) {
+      expect(facts.tokens?.input).toBe(100);
+      expect(factsOf(facts)).toEqual({});
+    }
+  },
+);
+
+test.each([
+  { object: "chat.completion", service_tier: "flex" },
+  { generations: [[{ generation_info: { service_tier: "flex" } }]] },
+])("the response %j tells its tier without a usage", async (response) => {
+  expect((await traced(response, counted)).tokens?.tier).toBe("flex");
+});
+
 test.each<[object, string | undefined]>([
   [{ "openai.response.service_tier": "flex" }, "flex"],
   [{ "openai.request.service_tier": "priority", "openai.response.service_tier": "default" }, undefined],

@@ -8,7 +8,7 @@
 import builtInText from "./list/built-in.txt" with { type: "text" };
 import { builtInDate } from "./list/built-in-version.ts";
 import type { ListedProvider } from "./list/list-data.ts";
-import { tariffsOf } from "./list/listed-tariffs.ts";
+import { expectedRatesOf, tariffsOf } from "./list/listed-tariffs.ts";
 import { isSuperseded, type LoadedList, unpackedList } from "./list/loaded-list.ts";
 import { ModelFinder } from "./list/model-finder.ts";
 import type { Tariff } from "./tariff.ts";
@@ -37,7 +37,9 @@ export function listedTariffs(
 ): Tariff[] {
   for (const { date, finder } of lists) {
     const found = finder.find(model, provider);
-    if (found !== undefined) return tariffsOf(found, tier, date);
+    if (found === undefined) continue;
+    const known = finder === builtIn.finder ? found : builtIn.finder.find(model, provider);
+    return tariffsOf(found, tier, date, expectedRatesOf(known));
   }
   return [];
 }

@@ -38,11 +38,16 @@ export interface Period {
   readonly hours: { readonly startMs: number; readonly endMs: number } | undefined;
 }
 
+export const baseRates = ["input", "output"] as const;
+export type BaseRate = (typeof baseRates)[number];
+
 export interface Tariff extends Period {
   /** Of the price list that has it; missing for an own price. */
   readonly listDate?: string;
   /** The highest `aboveInput` first. None if the model is not billed by tokens. */
   readonly bands: readonly Rates[];
+  /** The rates that a loaded list leaves out, although the model is not known to be free of them. */
+  readonly omitted?: readonly BaseRate[];
   /** True if the rates are those of the tier that was asked for, and not the standard ones. */
   readonly hasTier?: boolean;
   /** Set if the rates of that tier change within the period. It returns the tariff that takes the place of this one. */

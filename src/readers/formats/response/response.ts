@@ -4,7 +4,7 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject } from "../../../core/json-values.ts";
+import { firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import type { Finish, Message, Tokens } from "../../message.ts";
 import { type ProviderHints, providerOf } from "../providers.ts";
 import { tokensOf, withDetailsOf } from "../usage.ts";
@@ -30,6 +30,8 @@ export type CallFacts = Pick<Message, "tokens" | "cost" | "finish">;
 interface Layers {
   readonly all: JsonObject[];
   readonly usages: JsonObject[];
+  /** Those that have a usage with tokens, or another mark of a provider's response. */
+  readonly responses: Set<JsonObject>;
   /** Those in which a framework keeps the provider's further fields. */
   readonly details: JsonObject[];
 }
@@ -39,21 +41,24 @@ const usageNames = ["usage_metadata", "usageMetadata", "usage"];
 const lateUsageNames = ["token_usage", "tokenUsage"];
 const detailNames =
   `response_metadata provider_details provider_data providerData providerMetadata provider_metadata
-  _hidden_params gateway openrouter openai azure anthropic bedrock google vertex xai perplexity`.split(/\s+/);
+  generation_info _hidden_params gateway openrouter openai azure anthropic bedrock google vertex xai perplexity`.split(
+    /\s+/,
+  );
 /** The members in which providers and frameworks nest a response. Of a list, the first item has the usage of the whole call. */
 const wrapperNames =
   `llm_output llmOutput raw response body replies message kwargs meta metadata choices candidates generations
-  generation_info additional_kwargs`.split(/\s+/);
+  additional_kwargs`.split(/\s+/);
 const nestedNames = [...wrapperNames, ...detailNames];
+const responseTypes = /^(?:chat\.completion(?:\.chunk)?|text_completion|response)$/;
 const depthMax = 7;
 /** Bounds the work for a value that only looks like a response. */
 const layersMax = 64;
 
 /** `decode` parses the values that a sender has turned into text. */
 export function readResponse(response: unknown, decode: (value: unknown) => unknown = same): ResponseFacts {
-  const layers: Layers = { all: [], usages: [], details: [] };
+  const layers: Layers = { all: [], usages: [], responses: new Set(), details: [] };
   collect(response, 0, false, layers, decode);
-  const { all, usages, details } = layers;
+  const { all, usages, responses, details } = layers;
   let tokens: Tokens | undefined;
   for (const usage of usages) {
     const counted = tokensOf(usage);
@@ -61,10 +66,11 @@ export function readResponse(response: unknown, decode: (value: unknown) => unkn
       tokens === undefined || counted === undefined ? (tokens ?? counted) : withDetailsOf(tokens, counted);
   }
   // A model's structured answer may have members named `cost` or `service_tier` too, but it has no tokens.
+  const terms = all.filter((layer) => responses.has(layer) || details.includes(layer));
   const billing = tokens === undefined ? details : [...usages, ...details];
   return {
     tokens,
-    tier: tierIn(tokens === undefined ? details : [...usages, ...all]),
+    tier: tierIn(tokens === undefined ? terms : [...usages, ...terms]),
     bill: firstIn(billing, billIn) ?? firstIn(details, gatewayBillIn),
     estimate: firstIn(billing, estimateIn),
     finish: finishIn(all),
@@ -110,16 +116,25 @@ function collect(
   const addUsages = (names: readonly string[]): void => {
     for (const name of names) {
       const usage = decode(value[name]);
-      if (isJsonObject(usage)) layers.usages.push(usage);
+      if (!isJsonObject(usage)) continue;
+      const hasTokens = tokensOf(usage) !== undefined;
+      if (hasTokens) layers.responses.add(value);
+      if (hasTokens || isDetail || depth === 0) layers.usages.push(usage);
     }
   };
   layers.all.push(value);
   if (isDetail) layers.details.push(value);
+  if (isMarkedResponse(value)) layers.responses.add(value);
   addUsages(usageNames);
   for (const name of nestedNames)
     if (value[name] !== undefined)
       collect(value[name], depth + 1, detailNames.includes(name), layers, decode);
   addUsages(lateUsageNames);
+}
+
+/** A streamed response may lack its usage, and the result of a batch has it further inside. */
+function isMarkedResponse({ object, id }: JsonObject): boolean {
+  return responseTypes.test(firstText(object) ?? "") || /^(?:chatcmpl-|batch_req_)/.test(firstText(id) ?? "");
 }
 
 function firstIn(

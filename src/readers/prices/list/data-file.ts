@@ -24,6 +24,7 @@ import {
   timeOfDayMs,
   type Variant,
 } from "./list-data.ts";
+import { regexStepsOf } from "./regex-steps.ts";
 
 const remedy = "give a data.json of genai-prices as it was published; see docs/guide/costs.md";
 const textClauses = ["equals", "starts_with", "ends_with", "contains"];
@@ -45,7 +46,36 @@ export function checkedDataFile(bytes: Uint8Array): ListedProvider[] {
   const providers = listOf(listed, "providers", providerOf, limit);
   if (modelCountOf(providers) > limit) throw invalid(`has more than ${limit} models`, { limit });
   if (modelCountOf(providers) === 0) throw invalid("has no model");
+  checkRegexes(providers);
   return providers;
+}
+
+/** A look-up of a model may run all of them. */
+function checkRegexes(providers: readonly ListedProvider[]): void {
+  const { priceListRegexesMax: countMax, priceListRegexStepsMax: stepsMax } = limits;
+  let count = 0;
+  let steps = 0;
+  const check = (match: Match | undefined, place: string): void => {
+    if (match === undefined) return;
+    if ("or" in match) for (const clause of match.or) check(clause, place);
+    if ("and" in match) for (const clause of match.and) check(clause, place);
+    if (!("regex" in match)) return;
+    const { regex } = match;
+    const ownSteps = regexStepsOf(regex);
+    if (ownSteps === undefined)
+      throw fault(place, "a regular expression without back-references and repeated groups", regex);
+    count += 1;
+    steps += ownSteps;
+    if (count > countMax)
+      throw fault(place, `at most ${countMax} regular expressions in all`, count, countMax);
+    if (steps > stepsMax)
+      throw fault(place, `simpler regular expressions (at most ${stepsMax} steps in all)`, regex, stepsMax);
+  };
+  for (const { id, model_match, provider_match, models } of providers) {
+    check(model_match, `${id}.model_match`);
+    check(provider_match, `${id}.provider_match`);
+    for (const model of models) check(model.match, `${id}/${model.id}.match`);
+  }
 }
 
 function jsonOf(bytes: Uint8Array): unknown {
@@ -69,7 +99,7 @@ function providerOf(value: unknown, place: string): ListedProvider {
     fallback_model_providers: optional(
       fallback_model_providers,
       `${name}.fallback_model_providers`,
-      (ids, at) => listOf(ids, at, nameOf),
+      (ids, at) => [...new Set(listOf(ids, at, nameOf))],
     ),
     models: listOf(
       models,
@@ -84,7 +114,7 @@ function modelOf(value: unknown, position: string, provider: string): ListedMode
   const { id, match, prices, price_variants } = objectOf(value, position);
   const name = nameOf(id, `${position}.id`);
   const place = `${provider}/${name}`;
-  return {
+  const model: ListedModel = {
     id: name,
     match: matchOf(match, `${place}.match`),
     prices: Array.isArray(prices)
@@ -94,6 +124,17 @@ function modelOf(value: unknown, position: string, provider: string): ListedMode
       listOf(variants, at, variantOf),
     ),
   };
+  const starts = tierStartCountOf(model);
+  const limit = limits.priceListTierStartsMax;
+  if (starts > limit)
+    throw fault(`${place}.prices`, `at most ${limit} different starts of tiers`, starts, limit);
+  return model;
+}
+
+function tierStartCountOf({ prices, price_variants = [] }: ListedModel): number {
+  const rates = [...prices, ...price_variants].flatMap((conditional) => Object.values(conditional.prices));
+  const tiers = rates.flatMap((rate) => (typeof rate === "object" ? rate.tiers : []));
+  return new Set(tiers.map(({ start }) => start)).size;
 }
 
 function matchOf(value: unknown, place: string, depth = 0): Match {
@@ -216,11 +257,14 @@ function optional<Value>(
   return value === undefined || value === null ? undefined : valueOf(value, place);
 }
 
-function fault(place: string, expected: string, given?: unknown): LedgerError {
+function fault(place: string, expected: string, given?: unknown, limit?: number): LedgerError {
   const value =
     typeof given === "string" || typeof given === "number" ? String(given).slice(0, 64).toWellFormed() : "";
   const at = JSON.stringify(place.slice(0, 200).toWellFormed());
-  return invalid(`needs ${expected} at ${at}${value && `, but has ${quote(value)}`}`, { value });
+  return invalid(`needs ${expected} at ${at}${value && `, but has ${quote(value)}`}`, {
+    value,
+    ...(limit !== undefined && { limit }),
+  });
 }
 
 function invalid(

@@ -4,7 +4,15 @@
  * @module
  */
 
-import { appliesAt, type Period, type Rates, ratesOf, type Tariff } from "../tariff.ts";
+import {
+  appliesAt,
+  type BaseRate,
+  baseRates,
+  type Period,
+  type Rates,
+  ratesOf,
+  type Tariff,
+} from "../tariff.ts";
 import {
   type Constraint,
   type ListedModel,
@@ -17,8 +25,16 @@ import {
 /** The conditions of variants that a response tells. */
 const tierKeys: ReadonlySet<string> = new Set(["service_tier", "speed", "processing"]);
 
-/** `tier` is as in `Tokens`. The first tariff that applies at a time is the one in force. */
-export function tariffsOf(model: ListedModel, tier: string | undefined, listDate: string): Tariff[] {
+/**
+ * `tier` is as in `Tokens`, and `expected` has the rates that the model should have. The first tariff that applies at a time is the
+ * one in force.
+ */
+export function tariffsOf(
+  model: ListedModel,
+  tier: string | undefined,
+  listDate: string,
+  expected: readonly BaseRate[],
+): Tariff[] {
   const words = tier?.split("+") ?? [];
   const variants = (model.price_variants ?? [])
     .filter(({ when }) =>
@@ -27,13 +43,29 @@ export function tariffsOf(model: ListedModel, tier: string | undefined, listDate
     .map((variant) => ({ ...variant, ...periodOf(variant.constraint) }));
   return model.prices
     .map(({ constraint, prices }, at): Tariff => {
+      const omitted = expected.filter((name) => omits(prices, name));
       // The first price also applies whenever no other does.
-      const standard = { listDate, ...periodOf(at === 0 ? undefined : constraint), bands: bandsOf(prices) };
+      const standard = {
+        listDate,
+        omitted,
+        ...periodOf(at === 0 ? undefined : constraint),
+        bands: bandsOf(prices),
+      };
       return variants.length === 0
         ? standard
         : { ...standard, atTime: variedTariffs(standard, prices, variants, words) };
     })
     .reverse();
+}
+
+/** Takes the built-in entry of a model. Embeddings and classifiers have no rate of output. */
+export function expectedRatesOf(model: ListedModel | undefined): BaseRate[] {
+  return baseRates.filter((name) => model?.prices.some(({ prices }) => omits(prices, name)) !== true);
+}
+
+/** A model without any rate is free. */
+function omits(prices: ListedRates, name: BaseRate): boolean {
+  return Object.keys(prices).length > 0 && prices[`${name}_mtok`] === undefined;
 }
 
 /** Returns the function that gives the tariff with the variants that apply at a time. */
