@@ -35,6 +35,7 @@ const tracerAttributes: readonly string[] = [
   "spring.ai.chat.client.conversation.id",
   "mastra.metadata.threadId",
   "genkit:sessionId",
+  "lmnr.association.properties.session_id",
 ];
 
 /** `gen_ai.conversation.id` comes first, and of each attribute that of the record before that of its resource. */

@@ -323,6 +323,12 @@ const dialects: Readonly<Record<string, Dialect>> = {
     input: ["genkit:input"],
     output: ["genkit:output"],
   },
+  Laminar: {
+    operation: ["lmnr.span.type"],
+    user: ["lmnr.association.properties.user_id"],
+    input: ["lmnr.span.input"],
+    output: ["lmnr.span.output"],
+  },
   "any-agent": {
     inputCost: ["gen_ai.usage.input_cost"],
     outputCost: ["gen_ai.usage.output_cost"],

@@ -35,10 +35,14 @@ export function argumentsIn(value: unknown): unknown {
   return inputs ?? input_str ?? kwargs;
 }
 
-/** LangSmith and OpenLLMetry wrap a result. */
+/** LangSmith, OpenLLMetry and Genkit's newer tools wrap a result, and LangChain.js wraps a serialized message. */
 export function resultIn(value: unknown, attributes: JsonObject): unknown {
   const { output, outputs, kwargs, ...rest } = asObject(value);
-  const mayWrap = kwargs !== undefined || "langsmith.span.kind" in attributes;
+  const mayWrap =
+    kwargs !== undefined ||
+    "langsmith.span.kind" in attributes ||
+    attributes["genkit:metadata:subtype"] === "tool.v2" ||
+    "lc" in asObject(output);
   if (!mayWrap || Object.keys(rest).length > 0) return value;
   return output ?? outputs ?? (output === null ? undefined : value);
 }

@@ -15,7 +15,7 @@ const kindNames = [...namesOf("kind"), ...namesOf("operation")];
 const kindPatterns = Object.entries({
   llm: /^(?:llm|model|generation|chat(?:_model)?|a?(?:text_)?completion|a?responses|generate_content|call_llm|ai\.\w+\.do(?:generate|stream))$/,
   embedding: /^(?:a?embeddings?|embedder|ai\.\w+\.doembed)$/,
-  tool: /^(?:tool|tool_call|execute_tool|ai\.toolcall)$/,
+  tool: /^(?:tool(?:\.v2)?|tool_call|execute_tool|ai\.toolcall)$/,
   agent: /^(?:agent|invoke_agent|create_agent|chat_client|ai\.(?:generate|stream)(?:text|object))$/,
   chain:
     /^(?:chain|prompt|parser|(?:work)?flow|task|invoke_workflow|agent_step|model_generation|ai\.embed(?:many)?|ai\.rerank)$/,
