@@ -8,6 +8,7 @@ import type { Entry } from "../../../core/entry.ts";
 import { attributeValue } from "../../../core/span-conversation.ts";
 import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
 import { decodedPayload } from "../../../core/payload.ts";
+import { voltAgentScope, withVoltAgentNames } from "./voltagent.ts";
 
 export interface TelemetryRecord {
   readonly record: JsonObject;
@@ -28,9 +29,10 @@ export function telemetryRecordOf(entry: Entry): TelemetryRecord | undefined {
 export function recordIn(record: unknown): TelemetryRecord | undefined {
   if (!isJsonObject(record) || !isJsonObject(record["resource"]) || !isJsonObject(record["scope"]))
     return undefined;
+  const attributes = objectAt(record, "attributes");
   return {
     record,
-    attributes: objectAt(record, "attributes"),
+    attributes: record["scope"]["name"] === voltAgentScope ? withVoltAgentNames(attributes) : attributes,
     resourceAttributes: objectAt(record["resource"], "attributes"),
   };
 }

@@ -7,6 +7,7 @@
 
 import type { Message } from "../../../message.ts";
 import type { Span } from "../trace.ts";
+import { voltAgentScope } from "../voltagent.ts";
 import { foundAnswerOf } from "./answers.ts";
 import { type Exchange, instructionsOf } from "./exchanges.ts";
 import { type CallsBelow, type ModelCall, modelCallOf } from "./model-calls.ts";
@@ -100,7 +101,9 @@ export function wholeRunCalls(
   const withAnswer = new Set<Span | undefined>();
   const calls: ModelCall[] = [];
   for (const span of tree.spans.toReversed()) {
-    const hasUsage = span.ownUsage !== undefined && !withUsage.has(span) && !startsDuring(traced, span);
+    // The usage of an agent of VoltAgent leaves out that of its subagents.
+    const isCountedBelow = withUsage.has(span) && span.instrumentation.name !== voltAgentScope;
+    const hasUsage = span.ownUsage !== undefined && !isCountedBelow && !startsDuring(traced, span);
     const isCall = hasUsage || (isTurn(span) && !withAnswer.has(span) && !startsDuring(chatting, span));
     if (hasUsage || span.kind === "llm" || span.tokens || withUsage.has(span)) withUsage.add(span.parent);
     const isAnswered = isCall || span.kind === "llm" || withAnswer.has(span);
