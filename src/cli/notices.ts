@@ -25,8 +25,18 @@ export async function notify(
 export const unlinkedText =
   "entries that were read from a ledger are appended without their causes, which name the originals; snapshot and load keep causes";
 
-export const notRecordedText =
+const notRecordedText =
   '"(not recorded)": the instrumentation sent no text; for most, set OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT=true in the traced program; "converge-ledger senders" names the setting for yours';
+
+const unknownNamesText =
+  '"(not recorded)": no known attribute has the text; "converge-ledger senders" proposes names for your own attributes';
+
+/** Takes the problems of the conversations that lack text. No setting helps spans that a program writes itself. */
+export function notRecordedTextFor(problems: readonly string[]): string {
+  const hasOwnNames = (problem: string): boolean =>
+    /no known instrumentation|but text in others/.test(problem);
+  return problems.every(hasOwnNames) ? unknownNamesText : notRecordedText;
+}
 
 /** True if a conversation's problem has the setting of a coding agent, for which `notRecordedText` would be wrong. */
 export function namesTextSetting(problem: string): boolean {

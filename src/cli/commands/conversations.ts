@@ -10,7 +10,7 @@ import { type Grammar, serverCommand } from "../command.ts";
 import { countsTextOf, pipedLineOf, terminalTableOf } from "../conversation-lines.ts";
 import { UsageError } from "../errors.ts";
 import { filterOptions, givenFilters } from "../filter-options.ts";
-import { namesTextSetting, notify, notRecordedText } from "../notices.ts";
+import { namesTextSetting, notify, notRecordedTextFor } from "../notices.ts";
 import { countUpTo } from "../options.ts";
 import { BarLine } from "../progress.ts";
 import type { Session } from "../session.ts";
@@ -67,7 +67,7 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
   const limit = flags.all === true ? limits.conversationsMax : flags.limit;
   let { pageToken = "" } = flags;
   let isEmpty = true;
-  let lacksText = false;
+  const textProblems = new Set<string>();
   let upgradeNotice = "";
   await using progress = new BarLine(io.stderr);
   const onProgress = (examined: number): Promise<void> =>
@@ -82,9 +82,8 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
     for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
     upgradeNotice ||= page.behind?.notice ?? "";
     isEmpty &&= conversations.length === 0;
-    lacksText ||= conversations.some(
-      ({ firstQuestion, problem }) => firstQuestion === "(not recorded)" && !namesTextSetting(problem),
-    );
+    for (const { firstQuestion, problem } of conversations)
+      if (firstQuestion === "(not recorded)" && !namesTextSetting(problem)) textProblems.add(problem);
     pageToken = page.nextPageToken;
   } while (flags.all === true && pageToken !== "");
   if (upgradeNotice !== "") await notify(session, "outdated", escapeText(upgradeNotice));
@@ -92,7 +91,7 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
   const isFiltered = [given, flags.pageToken, ...Object.values({ ...chosen, timeZone: "" })].some(Boolean);
   if (isEmpty) await notify(session, "empty", await emptyText(session, isFiltered));
   if (chosen.changedFile !== undefined) await notify(session, "unseen-changes", unseenChangesText);
-  if (lacksText) await notify(session, "not-recorded", notRecordedText);
+  if (textProblems.size > 0) await notify(session, "not-recorded", notRecordedTextFor([...textProblems]));
   if (pageToken !== "")
     await notify(session, "next-page", `for the next page, add --page-token ${pageToken}`, { pageToken });
 });

@@ -1,6 +1,6 @@
 import { type Grammar, serverCommand } from "../command.ts";
 import { entryUnlessContext } from "../entry-or-context.ts";
-import { namesTextSetting, notify, notRecordedText } from "../notices.ts";
+import { namesTextSetting, notify, notRecordedTextFor } from "../notices.ts";
 
 const grammar = {
   description: "print the messages of a conversation, with tool calls beside their results",
@@ -32,7 +32,7 @@ export const showCommand = serverCommand(grammar, async (session, given) => {
     parts.some(({ text }) => text === "(not recorded)"),
   );
   if (lacksText && !namesTextSetting(transcript.problem))
-    await notify(session, "not-recorded", notRecordedText);
+    await notify(session, "not-recorded", notRecordedTextFor([transcript.problem]));
 });
 
 /** Takes the first of several addresses, without a name or password in it. */

@@ -56,6 +56,10 @@ const general: Remedies = {
     "trace the model's calls with gen_ai.usage.input_tokens and gen_ai.usage.output_tokens; a stream of OpenAI's chat API has them only with stream_options={\"include_usage\":true}",
 };
 
+/** No setting turns on the texts of spans that a program writes itself. */
+const ownTextNames =
+  'name the attributes that have the texts with "converge-ledger attributes set", or record gen_ai.input.messages and gen_ai.output.messages';
+
 /** Their caveats name the settings for texts. */
 const ofCodingAgents: Remedies = {
   user: "sign in with an account, or set OTEL_RESOURCE_ATTRIBUTES=enduser.id=NAME",
@@ -204,5 +208,5 @@ export function traceRemediesOf(spans: readonly Span[]): Remedies {
     const [, remedies] = byScope.find(([scope]) => scope.test(name)) ?? [];
     if (remedies !== undefined) return { ...general, ...remedies };
   }
-  return general;
+  return modelCalls.some(({ isGuessed }) => isGuessed) ? { ...general, text: ownTextNames } : general;
 }

@@ -60,7 +60,8 @@ export function turnsOf(
   const turns = lines.map((line, at): Turn => {
     const { first } = line.opening;
     if (isHandedOn(line, lines[at - 1])) return { ...line, question: undefined, preface: new Set() };
-    const question = questionOf(line, prompting, queries.get(first.span.traceId));
+    const question =
+      joinedQuestionOf(line, lines[at - 1]) ?? questionOf(line, prompting, queries.get(first.span.traceId));
     if (question !== undefined && question.isGuess !== true && first.request !== undefined) {
       prompting.frame = frameOf(textOf(first.request), textOf(question.message)) ?? prompting.frame;
       if (first.otherRequests.includes(question.message)) prompting.reminder = first.request;
@@ -107,6 +108,27 @@ function isHandedOn({ opening: { first } }: MainLine, before: MainLine | undefin
 function confirmedWordsOf({ run, closing }: MainLine): Set<string> | undefined {
   const history = run.question?.span.contents.input.messages ?? closing.next.at(-1)?.first.readInput();
   return history && new Set(history.filter(isRequest).map(wordsOf));
+}
+
+/**
+ * Spring AI records the instructions, the history and the question as one text, joined by line breaks. The question follows the
+ * answer of the turn before. Without that, nothing tells where the instructions end.
+ */
+function joinedQuestionOf({ run, opening }: MainLine, before: MainLine | undefined): Question | undefined {
+  const { request, layers, span, readInput } = opening.first;
+  const isJoined = span.instrumentation.name?.startsWith("org.springframework.") === true;
+  if (!isJoined || run.question !== undefined || request === undefined || readInput().length > 1)
+    return undefined;
+  const prompt = textOf(request).trim();
+  const answer = before?.closing.last.answer;
+  const boundary = answer === undefined || wordsOf(answer) === "" ? undefined : `\n${textOf(answer)}\n`;
+  if (boundary !== undefined && prompt.includes(boundary))
+    return { message: userMessageOf(prompt.slice(prompt.lastIndexOf(boundary) + boundary.length)), layers };
+  // Retrieved documents follow the question.
+  const lastLineAt = hasContextHeading(prompt) ? 0 : prompt.lastIndexOf("\n") + 1;
+  return lastLineAt === 0
+    ? undefined
+    : { message: userMessageOf(prompt.slice(lastLineAt)), layers, isGuess: true };
 }
 
 /** A program adds documents to a question when it is asked, and keeps it in the history without them. */

@@ -5,6 +5,7 @@
  */
 
 import type { Span } from "../trace.ts";
+import { askedToolsOf, completeFromTools } from "./asked-tools.ts";
 import { type Turn, turnsOf } from "./chat.ts";
 import { crashesOf } from "./crashes.ts";
 import { withEarlyEnds } from "./early-ends.ts";
@@ -60,7 +61,10 @@ export function* outlineOf(spans: readonly Span[]): Generator<void, Outline> {
   completeFromAncestors(tree, below);
   const queries = queriesOf(tree.operations);
   const { runs, guessedTraces } = runsBySpan(tree, below, queries);
-  const exchanges = yield* exchangesOf([...traced, ...wholeRunCalls(tree, runs, traced)].toSorted(byStart));
+  const exchanges = yield* exchangesOf(
+    [...traced, ...wholeRunCalls(tree, runs, traced)].toSorted(byStart),
+    askedToolsOf(tree, traced),
+  );
 
   const candidates = exchanges.filter(
     ({ first, delegatedBy }) => (first.tool ?? first.helper ?? delegatedBy) === undefined,
@@ -102,12 +106,16 @@ export function* outlineOf(spans: readonly Span[]): Generator<void, Outline> {
 }
 
 /** Each run of a tool or a helper has a history of its own. */
-function* exchangesOf(calls: readonly ModelCall[]): Generator<void, Exchange[]> {
+function* exchangesOf(
+  calls: readonly ModelCall[],
+  askedTools: ReadonlyMap<ModelCall, readonly Operation[]>,
+): Generator<void, Exchange[]> {
   const all: Exchange[][] = [];
   for (const own of Map.groupBy(calls, ({ tool, helper }) => helper ?? tool).values()) {
     const exchanges = new Exchanges();
     for (const [at, call] of own.entries()) {
       completeFromHistory(call, own.slice(at + 1, at + 1 + neighboursMax));
+      completeFromTools(call, askedTools.get(call));
       yield exchanges.add(call);
     }
     all.push(exchanges.all);
