@@ -8,6 +8,7 @@ import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
 import { contextsOf, type RecordedSpan, recordedSpans, withAttributes } from "./altered-recordings.ts";
 import { cli, entriesWith } from "./erasing.ts";
+import { conversationIn, storedSpans } from "./written-traces.ts";
 
 setDefaultTimeout(4 * patienceMs);
 
@@ -75,4 +76,44 @@ test("the user in a request erases nothing if the application names another, who
   const kept = await erased(contextsOf(spans), "--user hash");
   expect(kept.after).toEqual(kept.before);
   expect((await erased(contextsOf(spans), user)).after).toEqual([0, 0]);
+});
+
+/** Returns one conversation, with a trace for each word. */
+function turnsWith(users: Record<string, Record<string, string>>): Promise<Map<string, Entry[]>> {
+  return storedSpans(
+    Object.entries(users).map(([word, attributes], at) => ({
+      trace: at + 1,
+      id: at + 1,
+      attributes: {
+        "gen_ai.operation.name": "chat",
+        "session.id": "chat-7",
+        "gen_ai.input.messages": JSON.stringify([{ role: "user", parts: [{ type: "text", content: word }] }]),
+        ...attributes,
+      },
+    })),
+  );
+}
+
+const hashed = { "llm.user": "hash" };
+
+test("a turn with only the user of a request is no other person's than the named user's", async () => {
+  const contexts = await turnsWith({ money: { "user.id": "user-42", ...hashed }, deposit: hashed });
+  const { users, caveats } = await conversationIn(contexts, "otel/shop/chat-7");
+  expect(users).toEqual(["user-42"]);
+  expect(caveats.filter(({ text }) => text.includes("unrelated users"))).toEqual([]);
+  expect(await erased(contexts, user)).toEqual({ before: [1, 1], after: [0, 0] });
+  expect((await erased(contexts, "--user hash")).after[0]).toBe(1);
+});
+
+test("the user of a request is none among several named users", async () => {
+  const named = { money: { "user.id": "user-42" }, deposit: { "user.id": "user-43" } };
+  const contexts = await turnsWith({ ...named, refund: hashed });
+  const { messages } = await conversationIn(contexts, "otel/shop/chat-7");
+  expect(messages.map((message) => message.user)).not.toContain("hash");
+  expect((await erased(contexts, user)).after).toEqual([0, 1]);
+});
+
+test("where only requests name users, another user's turn stays", async () => {
+  const contexts = await turnsWith({ money: { "llm.user": "user-42" }, deposit: hashed });
+  expect((await erased(contexts, user)).after).toEqual([0, 1]);
 });

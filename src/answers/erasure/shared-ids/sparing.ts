@@ -77,7 +77,10 @@ async function judgeParts(
   );
   if (!needsWords && !users.some((user) => person.isOther(user))) return [];
   for (const part of parts) await readTurns(part);
-  const ordered: TurnsByPart = new Map(parts.map((part) => [part, turns.get(part) ?? []]));
+  const ordered = withoutRequestUsers(new Map(parts.map((part) => [part, turns.get(part) ?? []])), person);
+  const namesOther = (turnsByPart: TurnsByPart): boolean =>
+    turnsByPart.values().some((ofPart) => ofPart.some(({ user }) => person.isOther(user)));
+  if (!needsWords && namesOther(turns) && !namesOther(ordered)) return [];
   const judgements = await person.judgeTurns(outlines, ordered);
   return Array.from(ordered, ([part, ofPart]) =>
     judgedPart(
@@ -88,6 +91,16 @@ async function judgeParts(
       }),
     ),
   );
+}
+
+/** The user of a request may be a hash of the person. It is another person only where requests alone name users. */
+function withoutRequestUsers(turns: TurnsByPart, person: Person): TurnsByPart {
+  const all = [...turns.values()].flat();
+  const named = new Set(all.flatMap(({ user, hasRequestUser }) => (hasRequestUser ? [] : (user ?? []))));
+  if (named.size === 0) return turns;
+  const cleared = (turn: Turn): Turn =>
+    person.isOther(turn.user) && !named.has(turn.user) ? { ...turn, user: undefined } : turn;
+  return new Map(Array.from(turns, ([part, ofPart]) => [part, ofPart.map(cleared)]));
 }
 
 /** The log records of a context that is planned whole are also planned as copies. */

@@ -20,6 +20,8 @@ import { visitRecords } from "./stored-records.ts";
 export interface Turn {
   readonly contextId: string;
   readonly user: string | undefined;
+  /** True if `user` is only that of a request to a provider. */
+  readonly hasRequestUser: boolean;
   /** True for a single span above the spans of other users, such as the root of a batch. */
   readonly isCommon: boolean;
   /** In the order of their erasure: children before their parents, and the records that name the user last. */
@@ -52,6 +54,7 @@ export async function turnsOf(
     turns.push({
       contextId,
       user: userOf(dialect(record)),
+      hasRequestUser: false,
       isCommon: false,
       sequences,
       startNs,
@@ -136,6 +139,7 @@ function turnOf(
   return {
     contextId,
     user,
+    hasRequestUser: user !== undefined && spans.some(({ hasOnlyRequestUsers }) => hasOnlyRequestUsers),
     isCommon: false,
     sequences: ordered.flatMap(sequencesOf),
     startNs: times.reduce((least, time) => (time < least ? time : least)),

@@ -52,8 +52,10 @@ export function assignConversations(
 /** An application may give the provider a hash of its user, or its own name. That is no second user. */
 function dropRequestUsers(spans: readonly Span[], logs: readonly PlacedRecord[]): void {
   const namesUser = ({ user, isRequestUser }: PlacedRecord): boolean => user !== undefined && !isRequestUser;
-  if (!spans.some(namesUser) && !logs.some(namesUser)) return;
-  for (const span of spans) if (span.isRequestUser) span.user = undefined;
+  const hasNamedUser = spans.some(namesUser) || logs.some(namesUser);
+  for (const span of spans)
+    if (!hasNamedUser) span.hasOnlyRequestUsers = true;
+    else if (span.isRequestUser) span.user = undefined;
 }
 
 /** Mastra runs a subagent for the user `USER-AGENT`, in the thread `THREAD-UUID`. */
@@ -154,20 +156,25 @@ function ownUsersOf(span: Span): string[] {
   return [span, ...span.logs].flatMap(({ user }) => user ?? []);
 }
 
-/** The users of one conversation. Those of the spans around it count only if none of its own names one. */
+/**
+ * The users of one conversation. Those of the spans around it count only if none of its own names one, and those of requests only
+ * if none of its traces names another.
+ */
 export class SpanUsers {
-  readonly #own = new Set<string>();
-  readonly #outer = new Set<string>();
+  readonly #named = { own: new Set<string>(), outer: new Set<string>() };
+  readonly #ofRequests = { own: new Set<string>(), outer: new Set<string>() };
 
   add(spans: readonly Span[]): this {
     for (const span of spans) {
-      for (const user of ownUsersOf(span)) this.#own.add(user);
-      if (span.outerUser !== undefined) this.#outer.add(span.outerUser);
+      const { own, outer } = span.hasOnlyRequestUsers ? this.#ofRequests : this.#named;
+      for (const user of ownUsersOf(span)) own.add(user);
+      if (span.outerUser !== undefined) outer.add(span.outerUser);
     }
     return this;
   }
 
   get all(): string[] {
-    return [...(this.#own.size > 0 ? this.#own : this.#outer)];
+    const ranked = [this.#named, this.#ofRequests].flatMap(({ own, outer }) => [own, outer]);
+    return [...(ranked.find(({ size }) => size > 0) ?? [])];
   }
 }

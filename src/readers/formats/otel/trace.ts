@@ -27,6 +27,8 @@ export interface Span extends SpanFacts, PlacedRecord {
   user: string | undefined;
   /** The user of the nearest ancestor that names one. */
   outerUser?: string | undefined;
+  /** True if its trace has no users but those of requests to providers. */
+  hasOnlyRequestUsers: boolean;
   /** The last part of the id of its conversation's context: its own, or inherited. */
   conversation: string | undefined;
   readonly logs: readonly PlacedRecord[];
@@ -47,7 +49,7 @@ export interface Trace {
 
 /** A shared getter gives all spans one shape, which makes each access to them faster. */
 const spanPrototype: object = Object.defineProperty({}, "contents", { get: contentsWithLogs });
-const unlinked = { facts: undefined, parent: undefined, outerUser: undefined };
+const unlinked = { facts: undefined, parent: undefined, outerUser: undefined, hasOnlyRequestUsers: false };
 
 export function traceOf(contextId: string, stored: readonly PlacedRecord[], apart?: string): Trace {
   const records = withLoggedCalls(stored);

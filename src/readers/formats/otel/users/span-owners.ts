@@ -57,7 +57,7 @@ function namedUsersOf(spans: readonly Span[], users: ReadonlySet<string>): Map<S
       user: users.has(outerUser) ? outerUser : undefined,
       isInAgent: false,
     };
-    const own = ownUserOf(span);
+    const own = span.hasOnlyRequestUsers && !users.has(span.user ?? "") ? undefined : ownUserOf(span);
     const isDelegate =
       own !== undefined &&
       outer !== undefined &&
