@@ -50,3 +50,9 @@ export const unloggedCalls: Caveat = {
   text: "an answer is logged without the tokens of its model call: check that the agent's log records all arrive, at servers newer than 0.5.0",
   affectsSums: true,
 };
+
+export const doubtfulCopies: Caveat = {
+  kind: "missing",
+  text: "a coding agent has logged calls during a span of the same model with other tokens, and only the span is counted: give the agent a service.name of its own to see its calls",
+  affectsSums: true,
+};

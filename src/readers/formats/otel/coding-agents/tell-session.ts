@@ -28,13 +28,6 @@ export function agentSpansAmong(spans: readonly Span[]): AgentSpan[] | undefined
   return isOfOthers || own.length === 0 ? undefined : own;
 }
 
-/** Among an application's spans, the agent's log records count only if no span tells of a model's call. */
-export function withoutLoggedCopies(spans: readonly Span[]): readonly Span[] {
-  const isLogged = ({ agentEvent, loggedCall }: Span): boolean => (agentEvent && loggedCall) !== undefined;
-  const hasCalls = spans.some((span) => span.kind === "llm" && !isLogged(span));
-  return hasCalls ? spans.filter((span) => !isLogged(span)) : spans;
-}
-
 /** With `userOf`, each message has a `user`. Yields after each event, so that the caller can pause. */
 export function* tellSession(
   spans: readonly AgentSpan[],

@@ -8,7 +8,8 @@
 import { type Caveat, distinctCaveats } from "../../../caveat.ts";
 import type { PlacedMessage } from "../../../conversation.ts";
 import { noUser } from "../../../message.ts";
-import { agentSpansAmong, tellSession, withoutLoggedCopies } from "../coding-agents/tell-session.ts";
+import { withoutLoggedCopies } from "../coding-agents/logged-copies.ts";
+import { agentSpansAmong, tellSession } from "../coding-agents/tell-session.ts";
 import { tellSpans, type ToldSpans } from "../messages.ts";
 import { caveatsOfProjects } from "../projects.ts";
 import type { Span } from "../trace.ts";
@@ -29,9 +30,17 @@ export function* tellChats(
   return isShared ? { ...told, caveats: [sharingCaveatOf(id), ...told.caveats] } : told;
 }
 
-function tellChat(spans: readonly Span[], userOf?: (span: Span) => string): Generator<void, ToldSpans> {
+function* tellChat(spans: readonly Span[], userOf?: (span: Span) => string): Generator<void, ToldSpans> {
   const ofAgent = agentSpansAmong(spans);
-  return ofAgent === undefined ? tellSpans(withoutLoggedCopies(spans), userOf) : tellSession(ofAgent, userOf);
+  if (ofAgent !== undefined) return yield* tellSession(ofAgent, userOf);
+  const { traced, logged, caveats } = withoutLoggedCopies(spans);
+  const told = yield* tellSpans(traced, userOf);
+  if (logged.length === 0) return { ...told, caveats: [...told.caveats, ...caveats] };
+  const session = yield* tellSession(logged, userOf);
+  return {
+    messages: interleaved([told.messages, session.messages]),
+    caveats: distinctCaveats([...told.caveats, ...session.caveats, ...caveats]),
+  };
 }
 
 function* tellSeveralUsers(
