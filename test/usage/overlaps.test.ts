@@ -17,7 +17,7 @@ import { selection } from "../search/scan/scanning.ts";
 import { append } from "../support/ledger-world.ts";
 import { sized } from "../support/sized.ts";
 import { recordedWorld, reportOf } from "./reporting.ts";
-import { type Call, exchange, refundChat, responseId, send } from "./told-calls.ts";
+import { type Call, exchange, refundChat, responseId, said, send } from "./told-calls.ts";
 
 interface Asked {
   readonly prefix?: string;
@@ -163,6 +163,69 @@ test("a failed call counts once", async () => {
   const failed = { error: "overloaded", responseId: null, tokens: null };
   const { listed, steps } = await figuresOf(await worldWith({ ...app, ...failed }, { ...sdk, ...failed }));
   expect([listed, steps["model error"]]).toEqual([[chatId], 1]);
+});
+
+const slow: Call = { ...app, responseId: null, endMs: 3000 };
+const failure = { error: "overloaded", responseId: null, tokens: null };
+const within = (nth: number): Call => ({
+  trace: 20 + nth,
+  startMs: 100 + nth,
+  responseId: `${responseId}${nth}`,
+});
+
+test.each<[string, Partial<Call>, Partial<Call>?]>([
+  ["another user", { user: "user-2" }],
+  ["another question", { messages: [said("user", "Is it safe?"), ...exchange.slice(1)] }],
+  ["another answer", { messages: [...exchange.slice(0, 1), said("assistant", "Call us.")] }],
+  ["another user's failure", { ...failure, user: "user-2" }, failure],
+])("%s within a span without an id is a call of its own", async (_, inner, outer = {}) => {
+  const world = await worldWith({ ...slow, ...outer }, { ...within(0), ...inner });
+  expect((await figuresOf(world)).listed).toEqual([chatId, traceContext(20)]);
+});
+
+test.each<[string, Call[], number]>([
+  ["two response ids", [slow, within(0), within(1)], 3],
+  ["two answers without ids", [slow, ...[0, 1].map((nth) => ({ ...within(nth), responseId: null }))], 3],
+  ["two failures with ids", [slow, within(0), within(1)].map((call) => ({ ...failure, ...call })), 3],
+  ["two failed attempts", [slow, within(0), within(1)].map((call) => ({ ...call, ...failure })), 1],
+  ["two records of one response", [slow, sdk, gateway], 1],
+  ["its own call and a stranger's", [slow, within(0), { ...within(1), user: "user-2" }], 2],
+])("a span without an id around %s has one sum in any order", async (_, calls, count) => {
+  for (const first of calls.keys()) {
+    const world = await worldWith(...calls.slice(first), ...calls.slice(0, first));
+    expect((await figuresOf(world)).listed).toHaveLength(count);
+  }
+});
+
+test("a span is joined with the one call that an erasure leaves within it", async () => {
+  const world = await worldWith(slow, within(0), within(1));
+  await eraseAll(world.ledger, traceContext(21));
+  expect(await figuresOf(world)).toMatchObject(once);
+});
+
+test.each([15_000, 290_000])("a span of %d ms without an id finds a call at its start", async (endMs) => {
+  expect(await figuresOf(await worldWith({ ...slow, endMs }, sdk))).toMatchObject(once);
+});
+
+test.each<[string, Partial<Call>, number]>([
+  ["failures in a burst", failure, 5],
+  ["calls with equal tokens", { responseId: null }, 1000],
+])("many %s count once each", async (_, facts, apartMs) => {
+  const world = catalogWorld();
+  for (let nth = 0; nth < 100; nth += 1) {
+    const startMs = nth * apartMs;
+    await send(world.ledger, { ...app, ...facts, trace: 100 + nth, session: `chat-${nth}`, startMs });
+  }
+  await viewOf(world.call());
+  for (let nth = 0; nth < 100; nth += 1)
+    await send(world.ledger, {
+      ...facts,
+      trace: 300 + nth,
+      startMs: nth * apartMs + 1,
+      endMs: nth * apartMs + 399,
+    });
+  for (const call of [world.call(), { ...world.call(), catalog: undefined }])
+    expect((await reportOf([call])).models[0]?.calls).toBe(100);
 });
 
 test("a call that is stored, and traced without an id, counts once with the tokens of its span", async () => {

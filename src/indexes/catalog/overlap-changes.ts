@@ -5,9 +5,14 @@
  * @module
  */
 
-import { bestOverlaps, overlapOf } from "../../readers/overlaps/compare.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import { bestOverlaps } from "../../readers/overlaps/compare.ts";
 import type { Overlap } from "../../readers/overlaps/overlap.ts";
-import { candidatesPerKeyMax, TellingIndex } from "../../readers/overlaps/telling-index.ts";
+import {
+  candidatesByTokensMax,
+  candidatesPerKeyMax,
+  TellingIndex,
+} from "../../readers/overlaps/telling-index.ts";
 import { keysOfTelling, type Telling, tellingOf } from "../../readers/overlaps/telling.ts";
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
 import type { CatalogStore } from "../../record/store/catalog-store.ts";
@@ -45,11 +50,12 @@ export class OverlapChanges {
       const telling = row && this.#add(row);
       if (telling !== undefined) changed.push(telling);
     }
-    await this.#loadCandidates(
-      changed,
+    const versions = [...changed, ...(await this.#replacedTraces(replacedIds))];
+    const outer = await this.#loadAround(
+      versions,
       replacedIds.map((id) => this.#keys.overlap(id)),
     );
-    const overlaps = await this.#ofStoredRows(changed);
+    const overlaps = await this.#ofStoredRows(changed, outer);
     const rows = await findRows(this.#store, { ids: [...overlaps.keys()] });
     for (const telling of changed) {
       await this.#pause();
@@ -61,18 +67,28 @@ export class OverlapChanges {
     return rows.map((row) => ({ ...copyOf(row), overlaps: overlaps.get(row.id) }));
   }
 
-  /** Returns the new overlaps of the stored rows in which they differ from the old. */
-  async #ofStoredRows(changed: readonly Telling[]): Promise<Map<string, Overlap[] | undefined>> {
+  /** The old form of a trace may have made an outer call ambiguous, which no overlap records. */
+  async #replacedTraces(replacedIds: readonly string[]): Promise<Telling[]> {
+    const ids = replacedIds.filter((id) => tracePrefixOf(id) !== undefined);
+    const rows = ids.length === 0 ? [] : await findRows(this.#store, { ids });
+    return rows.flatMap((row) => tellingOf(row) ?? []);
+  }
+
+  /** Returns the new overlaps of the stored rows in which they differ from the old. `outer` have gained or lost an inner call. */
+  async #ofStoredRows(
+    changed: readonly Telling[],
+    outer: readonly Telling[],
+  ): Promise<Map<string, Overlap[] | undefined>> {
     const added = new Map<Telling, Overlap[]>();
     for (const telling of changed) {
       await this.#pause();
       for (const other of this.#index.candidatesOf(telling)) {
-        const overlap = this.#changed.has(other.row.id) ? undefined : overlapOf(other, telling);
+        const overlap = this.#changed.has(other.row.id) ? undefined : this.#index.overlapOf(other, telling);
         if (overlap !== undefined) added.getOrInsert(other, []).push(overlap);
       }
     }
     const results = new Map<string, Overlap[] | undefined>();
-    const bereft: Telling[] = [];
+    const stale = new Set([...outer, ...(await this.#storedPartnersOf(outer, "outer"))]);
     for (const telling of this.#tellings.values()) {
       const { id, overlaps: before = [] } = telling.row;
       if (this.#changed.has(id)) continue;
@@ -81,22 +97,52 @@ export class OverlapChanges {
       if (isSame(before, after ?? [])) continue;
       results.set(id, after);
       // Another conversation may tell what a changed one has lost.
-      if (kept.length < before.length) bereft.push(telling);
+      if (kept.length < before.length) stale.add(telling);
     }
-    await this.#loadCandidates(bereft);
-    for (const telling of bereft) results.set(telling.row.id, this.#index.overlapsOf(telling));
+    await this.#loadAround([...stale]);
+    for (const telling of stale) {
+      await this.#pause();
+      const { id, overlaps: before = [] } = telling.row;
+      const after = this.#index.overlapsOf(telling);
+      if (results.has(id) || !isSame(before, after ?? [])) results.set(id, after);
+    }
     return results;
+  }
+
+  /** Loads all that decides the overlaps of `tellings`. Returns the stored rows with an outer call around one of theirs. */
+  async #loadAround(tellings: readonly Telling[], dependentKeys?: readonly number[]): Promise<Telling[]> {
+    await this.#loadCandidates(tellings, dependentKeys);
+    const outer = await this.#storedPartnersOf(tellings, "inner");
+    if (outer.length > 0) await this.#loadCandidates(outer);
+    return outer;
+  }
+
+  async #storedPartnersOf(tellings: readonly Telling[], layer: "inner" | "outer"): Promise<Telling[]> {
+    const partners = new Set<Telling>();
+    for (const telling of tellings) {
+      await this.#pause();
+      for (const other of this.#index.partnersOf(telling, layer))
+        if (!this.#changed.has(other.row.id)) partners.add(other);
+    }
+    return [...partners];
   }
 
   /** Also loads all rows with one of `dependentKeys`. It asks for all keys at once, unless one has very many rows. */
   async #loadCandidates(tellings: readonly Telling[], dependentKeys: readonly number[] = []): Promise<void> {
-    const lists = tellings.map((telling) => this.#soughtBy(telling));
-    const keys = [...new Set([...lists.flat(), ...dependentKeys])];
+    const all = tellings.map(keysOfTelling);
+    const hashesOf = (keys: readonly string[]): number[] => keys.map((key) => this.#keys.event(key));
+    const lists = all.map(({ sought, soughtByTokens }) =>
+      hashesOf(sought.filter((key) => !soughtByTokens.has(key))),
+    );
+    const byTokens = hashesOf([...new Set(all.flatMap(({ soughtByTokens }) => [...soughtByTokens]))]);
+    const keys = [...new Set([...lists.flat(), ...byTokens, ...dependentKeys])];
     const limitOf = ({ length }: readonly number[]): number => candidatesPerKeyMax + 2 * length;
     if (await this.#load(keys, limitOf(keys))) return;
     await this.#load(dependentKeys);
     for (const list of new Map(lists.map((each) => [each.join(), each])).values())
       await this.#load(list, limitOf(list));
+    if (await this.#load(byTokens, candidatesByTokensMax + byTokens.length)) return;
+    for (const key of byTokens) await this.#load([key], candidatesByTokensMax);
   }
 
   /** Returns false if there may be more rows than the limit. */
@@ -116,10 +162,6 @@ export class OverlapChanges {
     this.#tellings.set(row.id, telling);
     this.#index.add(telling);
     return telling;
-  }
-
-  #soughtBy(telling: Telling): number[] {
-    return keysOfTelling(telling).sought.map((key) => this.#keys.event(key));
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Compares a conversation with another. The result depends on these two alone, so the order of their arrival does not matter.
+ * Compares a conversation with another. The order of their arrival does not matter.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { changed } from "../twins/counted-usage.ts";
 import { markAt } from "../twins/step-marks.ts";
 import { haveOtherIds } from "../twins/step-pairs.ts";
 import type { Addition, Overlap } from "./overlap.ts";
-import { type CallPair, callPairsOf } from "./same-call.ts";
+import { type AmbiguityTest, areStrangers, type CallPair, callPairsOf } from "./same-call.ts";
 import type { Telling } from "./telling.ts";
 
 interface Findings {
@@ -26,10 +26,10 @@ type Placed = readonly [number, StepRow];
 const overlapsPerStepMax = 2;
 
 /** Returns undefined if the other conversation does not change the sums of `own`. */
-export function overlapOf(own: Telling, other: Telling): Overlap | undefined {
+export function overlapOf(own: Telling, other: Telling, isAmbiguous: AmbiguityTest): Overlap | undefined {
   if (own.row.id === other.row.id || own.tenant !== other.tenant) return undefined;
   const found: Findings = { copies: [], additions: [], contexts: new Set(), distanceMs: 0 };
-  const pairs = callPairsOf(own, other);
+  const pairs = callPairsOf(own, other, isAmbiguous);
   for (const pair of pairs) addCall(found, own, other, pair);
   if (pairs.length === 0 && mayBeOneChat(own, other)) {
     addRepeatedHistory(found, own, other);
@@ -110,9 +110,7 @@ function detailOf({ tokens }: StepRow): number {
 }
 
 function mayBeOneChat(one: Telling, other: Telling): boolean {
-  const [users, others] = [one.row.users, other.row.users];
-  const areStrangers = users.length > 0 && others.length > 0 && !users.some((user) => others.includes(user));
-  return one.tracePrefix === other.tracePrefix && !areStrangers;
+  return one.tracePrefix === other.tracePrefix && !areStrangers(one, other);
 }
 
 /** The history of `own` counts in the conversation that gave its answer, and in those before that. */

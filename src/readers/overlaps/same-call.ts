@@ -8,7 +8,7 @@
 import type { StepRow } from "../rows/step-rows.ts";
 import { markAt } from "../twins/step-marks.ts";
 import { haveOtherIds } from "../twins/step-pairs.ts";
-import { apartMsMax, type Telling, type ToldCall } from "./telling.ts";
+import { apartMsMax, roundingMs, type Telling, type ToldCall, usageNameOf } from "./telling.ts";
 
 export interface CallPair {
   readonly own: ToldCall;
@@ -17,23 +17,51 @@ export interface CallPair {
   readonly isOwnRicher: boolean;
 }
 
-/** Tracers round their times. */
-const roundingMs = 2;
+export type CallRecord = readonly [Telling, ToldCall];
+
+/** Tells if an outer call has further inner calls, so that nothing says which of them is its own. */
+export type AmbiguityTest = (outer: CallRecord, inner: CallRecord) => boolean;
 
 /** Each call is in at most one pair. */
-export function callPairsOf(own: Telling, other: Telling): CallPair[] {
+export function callPairsOf(own: Telling, other: Telling, isAmbiguous: AmbiguityTest): CallPair[] {
   const pairs: CallPair[] = [];
   if (!mayShareCalls(own, other)) return pairs;
   const paired = new Set<ToldCall>();
+  const isCertain = (call: ToldCall, copy: ToldCall): boolean => {
+    if (call.layer === "outer") return !isAmbiguous([own, call], [other, copy]);
+    return copy.layer !== "outer" || !isAmbiguous([other, copy], [own, call]);
+  };
   for (const name of (own.calls.size <= other.calls.size ? own : other).calls.keys())
     for (const call of own.calls.get(name) ?? []) {
-      const isSame = (each: ToldCall): boolean => !paired.has(each) && isSameCall(own, call, other, each);
+      const isSame = (each: ToldCall): boolean =>
+        !paired.has(each) && isSameCall(own, call, other, each) && isCertain(call, each);
       const copy = paired.has(call) ? undefined : other.calls.get(name)?.find(isSame);
       if (copy === undefined) continue;
       paired.add(call).add(copy);
       pairs.push({ own: call, other: copy, isOwnRicher: isRicher(own, call, other, copy) });
     }
   return pairs;
+}
+
+/** Returns the calls of `other` that fit a call by time and tokens. */
+export function fittingCallsOf([own, call]: CallRecord, other: Telling): ToldCall[] {
+  if (own.row.id === other.row.id || !mayShareCalls(own, other)) return [];
+  const alike = other.calls.get(usageNameOf(call.step)) ?? [];
+  return alike.filter((copy) => copy.layer !== call.layer && isSameCall(own, call, other, copy));
+}
+
+/** An SDK tries again after a failure, so an outer call may have many inner calls that got no response. */
+export function hasResponse({ id, step }: ToldCall): boolean {
+  return id !== undefined || step.status !== "error";
+}
+
+/** Tells if two inner calls cannot both belong to one outer call. */
+export function areRivals([one, call]: CallRecord, [other, copy]: CallRecord): boolean {
+  return call !== copy && hasResponse(copy) && !isSameCall(one, call, other, copy);
+}
+
+export function areStrangers({ row: { users } }: Telling, { row: { users: others } }: Telling): boolean {
+  return users.length > 0 && others.length > 0 && !users.some((user) => others.includes(user));
 }
 
 /** One service tells a call in one of its conversations. */
@@ -49,13 +77,29 @@ function isSameCall(one: Telling, call: ToldCall, other: Telling, copy: ToldCall
   if (a.contextId === b.contextId || haveOtherIds(a, b)) return false;
   if (call.id === undefined || copy.id === undefined) {
     const [inner, outer] = call.layer === "inner" ? [a, b] : [b, a];
-    return call.layer !== copy.layer && isWithin(inner, outer) && haveSameModel(a, b);
+    if (call.layer === copy.layer || !isWithin(inner, outer) || !haveSameModel(a, b)) return false;
+    return !haveOtherUsers([one, call], [other, copy]) && !haveOtherTexts([one, call], [other, copy]);
   }
   const isStored = one.side === "stored" || other.side === "stored";
   if (isStored ? Math.abs(a.timeMs - b.timeMs) > apartMsMax : !runTogether(a, b)) return false;
   // A gateway's clients know a model by another name.
   const isRenamed = one.service !== other.service && agreeingCounts(a, b) === 2;
   return agreeingCounts(a, b) !== 0 && (isRenamed || haveSameModel(a, b));
+}
+
+/** In a conversation of several people, each step names its own. */
+function haveOtherUsers([one, { step: a }]: CallRecord, [other, { step: b }]: CallRecord): boolean {
+  return a.user && b.user ? a.user !== b.user : areStrangers(one, other);
+}
+
+/** Compares the questions and the answers, as far as both have them. */
+function haveOtherTexts(one: CallRecord, other: CallRecord): boolean {
+  const textsOf = ([{ row }, { step, position }]: CallRecord): (number | undefined)[] => {
+    const before = row.steps[position - 1];
+    return [before?.kind === "user" ? before.marks[markAt.text] : undefined, step.marks[markAt.text]];
+  };
+  const others = textsOf(other);
+  return textsOf(one).some((mark, at) => Boolean(mark) && Boolean(others[at]) && mark !== others[at]);
 }
 
 function runTogether(a: StepRow, b: StepRow): boolean {

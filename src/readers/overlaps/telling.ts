@@ -39,12 +39,18 @@ export interface TellingKeys {
   readonly held: readonly string[];
   /** If one telling seeks a key of another, the other seeks one of its keys too. */
   readonly sought: readonly string[];
+  /** The part of `sought` for the comparison by tokens. */
+  readonly soughtByTokens: ReadonlySet<string>;
 }
 
 /** A framework may store an answer only at the end of its turn. */
 export const apartMsMax: number = 5 * 60_000;
 /** A key has the period of its call, because a cache gives one id for months. */
 const periodMs = 60 * 60_000;
+/** All failures of an outage have one name, so the comparison by tokens has short periods. The longer one is for slow calls. */
+const layerPeriodsMs = { quick: 4000, slow: 64_000 } as const;
+/** Tracers round their times. */
+export const roundingMs = 2;
 
 /** Returns undefined for a row that can have no overlaps. A coding agent's traces have the id of its session. */
 export function tellingOf(row: Row): Telling | undefined {
@@ -93,15 +99,33 @@ export function keysOfTelling({ row, side, tenant, calls }: Telling): TellingKey
   };
   // A stored conversation and a traced one with an id are joined by their names.
   const otherSides = side === "lone" ? ["traced", "stored"] : ["traced"];
+  const soughtByTokens = new Set<string>();
   for (const [name, named] of calls)
-    for (const { step, id, layer } of named)
-      if (id !== undefined && name === idNameOf(id))
-        add(name, side === "stored" ? "stored" : "traced", otherSides, step.timeMs);
-      else if (layer !== undefined) add(name, layer, [layer === "inner" ? "outer" : "inner"], step.timeMs);
+    for (const call of named)
+      if (call.id !== undefined && name === idNameOf(call.id))
+        add(name, side === "stored" ? "stored" : "traced", otherSides, call.step.timeMs);
+      else {
+        for (const key of layerKeysOf(tenant, call, "held")) held.add(key);
+        for (const key of layerKeysOf(tenant, call, "sought")) soughtByTokens.add(key);
+      }
   const { lastAnswer, repeated = [] } = row.history ?? {};
   if (lastAnswer !== undefined) add(String(lastAnswer), "answer", ["history"]);
   for (const { mark } of repeated) add(String(mark), "history", ["answer"]);
-  return { held: [...held], sought: [...sought] };
+  return { held: [...held], sought: [...sought, ...soughtByTokens], soughtByTokens };
+}
+
+/** An inner call has the periods of its end, and an outer call all in which one of its inner calls may end. */
+export function layerKeysOf(tenant: string, { step, layer }: ToldCall, use: "held" | "sought"): string[] {
+  const name = `${tenant} ${(layer === "inner") === (use === "held") ? "inner" : "outer"} ${usageNameOf(step)}`;
+  const keysOf = (lengthMs: number, fromMs: number, toMs: number): string[] => {
+    const [first, last] = [Math.floor(fromMs / lengthMs), Math.floor(toMs / lengthMs)];
+    return Array.from({ length: last - first + 1 }, (_, nth) => `${name} ${lengthMs} ${first + nth}`);
+  };
+  const { timeMs, durationMs = 0 } = step;
+  const { quick, slow } = layerPeriodsMs;
+  if (layer === "inner") return [quick, slow].flatMap((lengthMs) => keysOf(lengthMs, timeMs, timeMs));
+  const reachMs = Math.min(durationMs + 2 * roundingMs, apartMsMax);
+  return keysOf(reachMs <= 4 * quick ? quick : slow, timeMs - reachMs, timeMs + roundingMs);
 }
 
 function layerOf(
@@ -120,6 +144,6 @@ function idNameOf(id: number): string {
   return `id ${id}`;
 }
 
-function usageNameOf({ tokens, status }: StepRow): string {
+export function usageNameOf({ tokens, status }: StepRow): string {
   return status === "error" ? "failed" : `tokens ${tokens?.input} ${tokens?.output}`;
 }
