@@ -98,7 +98,8 @@ function Proposal({ of: { attributes, proposal } }: { readonly of: Sender }): JS
       ) : (
         <>
           <p>
-            These names are guessed. Check them with <code>--dry-run</code>. They apply to stored spans too.
+            These names are guessed. Check them with <code>--dry-run</code>. They apply to stored spans too,
+            but stored traces move to other conversations only with <code>attributes regroup</code>.
           </p>
           <Command name="the command" words={attributesWords("set", proposal, ["--url", serverUrl])} />
         </>

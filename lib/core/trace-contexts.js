@@ -1,6 +1,7 @@
 import { utf8Length } from "./utf8.js";
 const segmentBytesMax = 256;
 export const hashMark = "%~";
+export const linkScopeName = "converge-ledger/retention";
 export function tracePrefixOf(contextId) {
     return /^(.*)traces\/[\da-f]{32}$/s.exec(contextId)?.[1];
 }

@@ -10,6 +10,9 @@ const segmentBytesMax = 256;
 /** Ends a name that was cut. */
 export const hashMark = "%~";
 
+/** The instrumentation of the spans with which retention keeps the links of expired ones. */
+export const linkScopeName = "converge-ledger/retention";
+
 /** Returns what stands before `traces/` in the context of a trace; undefined for other contexts. */
 export function tracePrefixOf(contextId: string): string | undefined {
   return /^(.*)traces\/[\da-f]{32}$/s.exec(contextId)?.[1];

@@ -8,6 +8,7 @@ import {
   valuesOfId,
 } from "../../src/core/attribute-names.ts";
 import type { JsonObject } from "../../src/core/json-values.ts";
+import { linkScopeName } from "../../src/core/trace-contexts.ts";
 import { withChange } from "../../src/readers/attribute-names/name-changes.ts";
 import { jsonOfNames, namesOfJson } from "../../src/readers/attribute-names/name-lines.ts";
 import { conversationNameOf, ownDialectOf } from "../../src/readers/formats/otel/own-dialect.ts";
@@ -134,6 +135,29 @@ describe("messages and calls", () => {
       { q: "Why?", p: "Staff rule: say no. Question: Why?" },
     );
     expect(textsOf(record)).toEqual(["user: Why?"]);
+  });
+
+  test("an own prompt comes before a list of messages", () => {
+    const record = read(
+      { prompt: "p" },
+      {
+        p: "Mine",
+        "llm.input_messages.0.message.role": "user",
+        "llm.input_messages.0.message.content": "Listed",
+      },
+    );
+    expect(textsOf(record)).toEqual(["user: Mine"]);
+  });
+
+  test("the link that retention leaves of an expired span keeps its conversation", () => {
+    const link = {
+      record: { scope: { name: linkScopeName } },
+      attributes: { "gen_ai.conversation.id": "c" },
+      resourceAttributes: { "service.name": "shop" },
+    };
+    expect(
+      conversationNameOf(ownDialectOf(nameTableOf(rowsWith({ conversation: "a" })), trace)(link, 1n)),
+    ).toBe("c");
   });
 
   test("a question and a model that are copied to a tool's span leave it a tool with its arguments", () => {

@@ -15,7 +15,7 @@ function proposed(traces: readonly (readonly JsonObject[])[], hasSharedIds = fal
       },
     })),
   );
-  return propose({ records, read: ({ record }) => record, names: {}, hasSharedIds }).names;
+  return propose({ records, read: ({ record }) => record, names: {}, hasSharedIds, lacksText: true }).names;
 }
 
 const twice = (spansOf: (n: number) => JsonObject[]): JsonObject[][] => [spansOf(1), spansOf(2)];
@@ -84,6 +84,20 @@ test("an id that unrelated users share is combined with the user, and that of a 
   expect(proposed(twice((n) => [{ ...knownCall, "user.id": `u-${n}`, room: "a8f3-77c1-b" }]))).toEqual({
     conversation: "room",
   });
+});
+
+test("a number that two tenants have is combined with the tenant, not with the person", () => {
+  const traces = twice((n) => [{ ...knownCall, askedBy: `u-${n}`, customerSlug: `firm-${n}`, chatNo: 17 }]);
+  expect(proposed(traces)).toEqual({ user: "askedBy", conversation: "customerSlug+chatNo" });
+});
+
+test("an output that other spans than calls have too is no completion", () => {
+  const traces = twice((n) => [
+    {},
+    { "my.model": "gpt-4.1", output: `Answer number ${n}` },
+    { output: '{"saved": true}' },
+  ]);
+  expect(proposed(traces)).toEqual({ model: "my.model" });
 });
 
 test("the attributes of other subjects, and names that a shell would read, are not proposed", () => {

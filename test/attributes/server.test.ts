@@ -177,6 +177,7 @@ describe("conversations", () => {
 
     expect((await run("attributes remove split conversation")).err).toContain("attributes regroup split");
     expect(await ids()).toEqual(["split/u-1:1", "split/u-2:1"]);
+    await client.erase("split/split/1", { from: 1n, to: 1n });
     await client.attributes.regroup("split");
     expect(await ids()).toEqual(["split/1"]);
     expect((await client.conversation("split/split/1")).inputTokens).toBe(300);
@@ -209,6 +210,30 @@ describe("conversations", () => {
 });
 
 describe("erasure", () => {
+  test("of a user takes a call with an account of its own, and a record with the user in a list", async () => {
+    const [call = {}, request = {}] = turnOf("account", { ...first, customer: "u-8" });
+    const resource = { attributes: { "service.name": "listed" } };
+    await post("account/", [
+      { ...call, attributes: { "user.id": "service-account", "app.prompt": "Her address" } },
+      request,
+    ]);
+    await post("account/", [{ resource, timeUnixNano: "1", body: "Her card", attributes: { ids: ["u-8"] } }]);
+    await client.attributes.set("account", ownNames);
+    await client.attributes.set("listed", { user: "ids.0" });
+    await client.eraseUser("u-8", { prefix: "account/" });
+    await client.attributes.remove("listed");
+    expect(await textsLeft("account/")).not.toMatch(/Her |parcel/);
+  });
+
+  test("of a stored chat names the traced conversation whose id combines that of the chat", async () => {
+    const chat = crypto.randomUUID();
+    await client.attributes.set("halves", { ...ownNames, conversation: combined });
+    await say("halves", { ...first, chat }, others);
+    await client.append(`halves/chats/${chat}`, "message", { role: "user", content: first.question });
+    const { stays } = await client.eraseConversation(`halves/chats/${chat}`, { dryRun: true });
+    expect(stays.map(({ context }) => context)).toEqual([`halves/halves/u-1:${chat}`]);
+  });
+
   test("of a user takes stored traces and log records by the own name, and keeps a late turn out", async () => {
     const mine = { ...first, customer: "u-7" };
     await say("forget", mine, others);
@@ -273,6 +298,7 @@ describe("evidence", () => {
     const { attributes } = createLedgerClient({ url, token });
     const rows = await attributes.ofContext(`own/traces/${traceIdOf(spans)}`);
     expect(rows.map(({ service }) => service)).toEqual(["own"]);
+    expect(await attributes.ofContext("own/neighbour/none")).toEqual([]);
     await expect(attributes.list()).rejects.toThrow("operate");
     const changed = rows.map((row) => ({
       ...row,

@@ -29,5 +29,5 @@ def test_the_proposed_names_regroup_a_stored_trace(ledger: Ledger, prefix: str) 
 
 
 def test_an_unknown_fact_is_refused(ledger: Ledger) -> None:
-    with pytest.raises(LedgerError, match="input_tokens"):
+    with pytest.raises(LedgerError, match="input-tokens"):
         ledger.set_attributes("shop", colour="app.colour")

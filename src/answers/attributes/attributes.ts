@@ -215,8 +215,9 @@ export class Attributes {
     const prefix = tracePrefixOf(contextId);
     const keys = [...table.byService.keys()];
     const hasRecords = async (key: string): Promise<boolean> => {
-      if (prefix === undefined) return `${contextId}/`.includes(`/${key}/`);
-      const range = { contextId: prefix + key, limit: 1, newestFirst: true, maxBytes: limits.readPageBytes };
+      if (prefix === undefined && !`${contextId}/`.includes(`/${key}/`)) return false;
+      const listId = prefix === undefined ? contextId : prefix + key;
+      const range = { contextId: listId, limit: 1, newestFirst: true, maxBytes: limits.readPageBytes };
       return (await this.#parts.ledger.get({ ...getDefaults, ...range })).latestSequence > 0;
     };
     const found = await inLanes(keys, lookUpLanes, hasRecords);

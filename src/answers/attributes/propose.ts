@@ -27,6 +27,8 @@ export interface Evidence {
   readonly names: AttributeNames;
   /** True if unrelated users share the id of a conversation. */
   readonly hasSharedIds: boolean;
+  /** True if messages are missing or guessed. */
+  readonly lacksText: boolean;
 }
 
 export interface Proposal {
@@ -87,7 +89,7 @@ class Proposer {
     this.#free = this.#free.filter(({ isPath }) => !isPath);
     this.#chooseForCalls();
     this.#chooseForTools();
-    this.#chooseForTalk();
+    if (this.#evidence.lacksText) this.#chooseForTalk();
     const conversation = this.#conversation(owners);
     return {
       ...Object.fromEntries(Array.from(this.#chosen, ([fact, { name }]) => [fact, name])),
@@ -164,7 +166,12 @@ class Proposer {
             !isUnknownModelCall(record) && contentsOf(record, [])[side].messages.length > 0;
           return !hasKnownSide && ["llm", "agent", "chain", "other"].includes(spanKindOf(record));
         });
-    const isOnCalls: Test = (attribute) => this.#isOnCalls(attribute);
+    // The name would make a call of every span that has it.
+    const isOnCalls: Test = (attribute) =>
+      attribute.values
+        .keys()
+        .take(recordsPerTest)
+        .every((sampled) => this.#isOnCalls({ ...attribute, values: new Map([[sampled, ""]]) }));
     this.#choose("prompt", isText, isOnCalls, lacks("input"));
     this.#choose("completion", isText, isOnCalls, lacks("output"));
     this.#choose("answer", isProse, varies, lacks("output"));
@@ -182,7 +189,7 @@ class Proposer {
     this.#take("answer", answer);
   }
 
-  /** Adds the user, or else a tenant, to an id that is not unique by itself. */
+  /** Adds a tenant, or else the user, to an id that is not unique by itself. */
   #conversation(others: readonly Attribute[]): string | undefined {
     const { records, hasSharedIds, names } = this.#evidence;
     const proposed = this.#chosen.get("conversation")?.name;
@@ -195,10 +202,17 @@ class Proposer {
     const tenants = others.filter(
       (each) => tenantEndings.some((ending) => ending.test(each.words)) && isId(each),
     );
-    const owner = [user, ...tenants.map(({ name }) => name)].find(
-      (name) =>
-        name !== undefined && name !== id && naming.every((each) => valueIn(each, name) !== undefined),
-    );
+    const isOnAll = (name: string): boolean =>
+      name !== id && naming.every((each) => valueIn(each, name) !== undefined);
+    const separatesUsers = (tenant: string): boolean =>
+      Map.groupBy(naming, (each) => JSON.stringify([valueIn(each, tenant), valueIn(each, id)]))
+        .values()
+        .every((group) => new Set(group.map((each) => user && valueIn(each, user))).size === 1);
+    // A tenant keeps the person out of the id, which outlasts an erasure.
+    const owner = [
+      ...tenants.map(({ name }) => name).filter(separatesUsers),
+      ...(user === undefined ? [] : [user]),
+    ].find(isOnAll);
     if (owner === undefined) return proposed;
     const byId = Map.groupBy(naming, (each) => valueIn(each, id) ?? "");
     const isShared = (group: readonly SampledRecord[]): boolean =>

@@ -6,14 +6,14 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import { entryOf } from "../../core/erasure.ts";
+import { entryOf, erasureKey } from "../../core/erasure.ts";
 import { LedgerError, quote } from "../../core/errors.ts";
 import { asList } from "../../core/json-values.ts";
 import { limits } from "../../core/limits.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import { refused } from "../../core/reasons.ts";
 import { jsonIfValid, unlessThrown } from "../../core/unless-thrown.ts";
-import { encodeUtf8 } from "../../core/utf8.ts";
+import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
 import type { AppendInput } from "../../core/validate.ts";
 import {
   type RegroupTracesResponse,
@@ -24,6 +24,7 @@ import { pointerPayloadOf, traceOfService } from "../../readers/formats/otel/poi
 import { entryMessageOf, LedgerPort, type ReadingCall } from "../../readers/ledger-port.ts";
 import { getDefaults, type LedgerApi } from "../../record/ledger/ledger-api.ts";
 import { inLanes } from "../../system/in-lanes.ts";
+import { withKey } from "../retention/traces/list-entries.ts";
 import type { ScanSlot } from "../scan/scan-pool.ts";
 import { serviceListsAfter } from "./service-lists.ts";
 
@@ -149,7 +150,10 @@ async function append(
   const { ledger, author } = regrouping;
   try {
     const receipts = await ledger.appendBatch(contextId, inputs, { minCopies: 0, salt: true, author });
-    done.pointers += receipts.filter(({ duplicate }) => !duplicate).length;
+    const known = inputs.filter((_, at) => receipts[at]?.duplicate === true);
+    const again = known.length === 0 ? [] : await erasedAmong(ledger, contextId, known);
+    if (again.length > 0) await ledger.appendBatch(contextId, again, { minCopies: 0, salt: true, author });
+    done.pointers += inputs.length - known.length + again.length;
   } catch (error) {
     // Any writer of the context may have taken the key of a pointer.
     if (!(error instanceof LedgerError) || error.facts.reason !== "IDEMPOTENCY_KEY_REUSED") throw error;
@@ -157,6 +161,23 @@ async function append(
     else if (done.gaps.length < gapsMax)
       done.gaps.push(`${quote(contextId)} lacks a pointer: ${error.message}`);
   }
+}
+
+/** An erased pointer keeps its idempotency key. Returns those that the context no longer has, with new keys. */
+async function erasedAmong(
+  ledger: Regrouping["ledger"],
+  contextId: string,
+  pointers: readonly AppendInput[],
+): Promise<AppendInput[]> {
+  const request = { ...getDefaults, contextId, maxBytes: limits.readPageBytes };
+  const [record] = (await ledger.get({ ...request, key: erasureKey, limit: 1, newestFirst: true })).entries;
+  if (record === undefined) return [];
+  const lacking = new Map(pointers.map((pointer) => [decodeUtf8(pointer.payload), pointer]));
+  for await (const { payload } of withKey(ledger, contextId, "trace")) lacking.delete(decodeUtf8(payload));
+  return Array.from(lacking.values(), (pointer) => ({
+    ...pointer,
+    idempotencyKey: `${pointer.idempotencyKey}-${record.sequence}`,
+  }));
 }
 
 function placeOf(pageToken: string, conversation: string): Place {

@@ -6,7 +6,7 @@
 
 import type { NamedFact } from "../../core/attribute-names.ts";
 
-const idWords = "(?: (?:id|uid|uuid|key|ref|number|no|nr|num|name|email|login|handle))?$";
+const idWords = "(?: (?:id|uid|uuid|key|ref|number|no|nr|num|name|email|login|handle|slug))?$";
 const endingIn = (...subjects: string[]): RegExp[] =>
   subjects.map((each) => new RegExp(` (?:${each})${idWords}`));
 const tokens = "(?:tokens?|tok|toks|token count)";
@@ -17,7 +17,7 @@ const countOf = (side: string): RegExp[] => [
 /** By fact: the endings of `Attribute.words`, the likeliest first. */
 export const endings: Readonly<Record<NamedFact, readonly RegExp[]>> = {
   user: endingIn(
-    "end ?user|user(?:id|name)?",
+    "end ?user|user(?:id|name)?|(?:asked|sent|created|requested|opened|written) by|author|requester",
     "customer(?:id)?|cust|member|person|visitor|caller|shopper|guest|patient|student|employee",
     "account|acct|client|uid|email",
   ),
@@ -51,7 +51,7 @@ export const endings: Readonly<Record<NamedFact, readonly RegExp[]>> = {
 };
 
 export const tenantEndings: readonly RegExp[] = endingIn(
-  "tenant|project|workspace|organi[sz]ation|org|company|shop|store",
+  "tenant|project|workspace|organi[sz]ation|org|company|shop|store|customer|account",
 );
 export const modelName: RegExp =
   /^(?:[\w.-]+[/:.])?(?:gpt-|o\d\b|claude-|gemini-|llama|mistral-|deepseek-|qwen|command-|grok-)/i;

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { noNames } from "../../core/attribute-names.ts";
 import { covers, parseScopes } from "../../record/access/scopes.ts";
 import { readFailure } from "../../client/failure.ts";
 import type { LedgerClient } from "../../client/ledger-client.ts";
@@ -39,7 +38,6 @@ export async function clientErasurePort(client: LedgerClient, signal: AbortSigna
     mayReadWithin: (prefix) => readsWithin(scopes, prefix),
     read: (work, options = {}) =>
       work(outlinePort(announcing(entries, notingStates(options, stateOf)), options.apart)),
-    attributeNames: () => Promise.resolve(noNames),
     stateOf,
     scan: (selection) => client.scan({ ...selection, keepParts: true, signal, onGap }),
     async contextsWith(selection) {

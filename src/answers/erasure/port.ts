@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { NameTable } from "../../core/attribute-names.ts";
+import { type NameTable, noNames } from "../../core/attribute-names.ts";
 import type { Scope } from "../../record/access/scopes.ts";
 import type { EntryReference } from "../../core/causes.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
@@ -103,8 +103,8 @@ export interface ErasurePort {
   mayReadWithin(prefix: string): boolean;
   /** Gives `work` fresh outlines of contexts. It may hold the turn of large reads, so it must not list or read conversations. */
   read<Result>(work: (outlines: ConversationPort) => Promise<Result>, options?: ReadOptions): Promise<Result>;
-  /** It may be called during a scan. */
-  attributeNames(): Promise<NameTable>;
+  /** It may be called during a scan. Only a server has it. */
+  attributeNames?(): Promise<NameTable>;
   /** Returns undefined if the context has no entries. */
   stateOf(contextId: string): Promise<ContextState | undefined>;
   /** Yields a split value as it is stored, part by part. */
@@ -142,6 +142,10 @@ export interface ErasurePort {
     reason: string,
     onlyRecords?: boolean,
   ): Promise<EraseResponse>;
+}
+
+export async function ownNamesOf(port: ErasurePort): Promise<NameTable> {
+  return (await port.attributeNames?.()) ?? noNames;
 }
 
 export const allRecords: EntrySelection = { where: { key: ["span", "log"] } };

@@ -16,6 +16,7 @@ import { areApart, commonWords, prefixWordsOf } from "../../readers/twins/prefix
 import { looksRandom } from "../../readers/twins/step-marks.ts";
 import { type ChatUsers, mayHaveContents } from "./chat-users.ts";
 import type { Chat } from "./chats.ts";
+import { conversationsCombining } from "./combined-ids.ts";
 import { digestOf, usersOfNote } from "./halves/note.ts";
 import { wordsOfLabel } from "./item-owner.ts";
 import { nameIn } from "./names.ts";
@@ -58,6 +59,7 @@ export class SameIds {
       )
         await stays.add("copy", contextId, "has the same id");
     }
+    await this.#nameCombinedIds(stays);
   }
 
   /** A trace whose pointers have expired leads to no stored chat. The list has it as a conversation of its own. */
@@ -75,6 +77,23 @@ export class SameIds {
         notices.add(
           `traces in ${prefix} that have the id of an erased chat and name no user stay: ${length}; if they are that chat's, erase the conversation ${id}`,
         );
+    }
+  }
+
+  async #nameCombinedIds(stays: Stays): Promise<void> {
+    const stored = [...this.#plans.values()].flat().filter(({ source }) => source !== "otel");
+    for (const id of await conversationsCombining(this.#erasure, [
+      ...new Set(stored.map((plan) => nameIn(plan.id))),
+    ])) {
+      const parts = nameIn(id).split(":");
+      const isNear = (plan: Plan): boolean =>
+        parts.includes(nameIn(plan.id)) && (looksRandom(nameIn(plan.id)) || mayShareTenant(plan.id, id));
+      if (stays.isSettled(id) || !stored.some(isNear)) continue;
+      const own = await (this.#ownUsers ??= this.#readOwnUsers());
+      const users = await this.#users.of(id);
+      const isRandom = stored.some((plan) => isNear(plan) && looksRandom(nameIn(plan.id)));
+      if (isRandom || users.length === 0 || users.some((user) => own.has(digestOf(user))))
+        await stays.add("copy", id, "has the same id within its combined one");
     }
   }
 

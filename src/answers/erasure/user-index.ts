@@ -18,6 +18,8 @@ export function indexOfUserRecords(
   const quoted = JSON.stringify(user);
   const terms = new Set<string>();
   const ownNames = rowsIn(names).flatMap((row) => row.names.user ?? []);
+  // The index has no positions in lists.
+  if (ownNames.some((name) => /\.\d+(?:\.|$)/.test(name))) return undefined;
   for (const name of new Set([...ownNames, ...namesOf("user"), ...namesOf("pseudonym"), ...personAttributes]))
     for (const field of [`json.attributes.${name}`, `json.resource.attributes.${name}`]) {
       // Some tracers write the value as JSON.

@@ -34,6 +34,7 @@ export async function addProposals(reader: ScanReader, senders: readonly Sender[
       read: ({ contextId, record }) => ownDialectOf(table, contextId)(record),
       names: namesAt(rowsFor(table, serviceKeyOf(service), listId)),
       hasSharedIds: lacks.some(({ kind }) => kind === "shared"),
+      lacksText: lacks.some(({ kind }) => ["text", "format", "messages", "missing"].includes(kind)),
     });
     sender.attributes = attributes.slice(0, attributesMax);
     const proposed = nameMessagesOf(names);

@@ -124,6 +124,7 @@ async function remove(
   await (options.dryRun === true
     ? printPreview(session, answer)
     : printNames(session, [{ ...row, names: removed }]));
+  if (options.dryRun !== true) await notify(session, "removed", "these names are removed");
 }
 
 async function regroup(session: Session, service: string, options: AttributeOptions): Promise<void> {

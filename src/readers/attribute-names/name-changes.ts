@@ -136,7 +136,7 @@ function checkedName(fact: NamedFact, name: unknown): string {
 }
 
 function factsText(): string {
-  return namedFactList.map((fact) => spelledFact(fact, "_")).join(", ");
+  return namedFactList.map((fact) => spelledFact(fact, "-")).join(", ");
 }
 
 function invalid(field: string, given: unknown, fault: string, remedy: string, limit?: number): LedgerError {

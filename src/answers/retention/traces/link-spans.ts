@@ -7,16 +7,15 @@
 
 import { typeName } from "../../../core/readable-payload.ts";
 import { genAiConversationAttribute } from "../../../core/span-conversation.ts";
+import { linkScopeName } from "../../../core/trace-contexts.ts";
 import { encodeUtf8 } from "../../../core/utf8.ts";
 import type { AppendInput } from "../../../core/validate.ts";
 import type { PlacedRecord, Span, Trace } from "../../../readers/formats/otel/trace.ts";
 
 export type LinkSpan = AppendInput;
 
-const scopeName = "converge-ledger/retention";
-
 export function isLink({ instrumentation }: PlacedRecord): boolean {
-  return instrumentation.name === scopeName;
+  return instrumentation.name === linkScopeName;
 }
 
 export function userOfSpan(span: Span): string | undefined {
@@ -90,7 +89,7 @@ export function linkOf(span: Span, conversation: string | undefined): LinkSpan {
       "user.id": userOfSpan(span),
     },
     resource: { attributes: { "service.name": span.serviceName } },
-    scope: { name: scopeName },
+    scope: { name: linkScopeName },
   };
   return {
     key: "span",

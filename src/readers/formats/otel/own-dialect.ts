@@ -16,9 +16,9 @@ import {
   rowsFor,
   serviceKeyOf,
 } from "../../../core/attribute-names.ts";
-import { isJsonObject, type JsonObject, scalarText } from "../../../core/json-values.ts";
+import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
 import { attributeValue, conversationOf } from "../../../core/span-conversation.ts";
-import { tracePrefixOf } from "../../../core/trace-contexts.ts";
+import { linkScopeName, tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { decoded, factList, factName } from "./attributes.ts";
 import { type Fact, namesOf } from "./dialects.ts";
 import { spanKindOf } from "./span-kind.ts";
@@ -60,7 +60,7 @@ export function ownDialectOf(table: NameTable, contextId: string): OwnDialect {
   const isTrace = tracePrefixOf(contextId) !== undefined;
   return (record, storedAtNs) => {
     const rows = rowsFor(table, serviceKeyOf(record.resourceAttributes["service.name"]), contextId);
-    if (rows.length === 0) return record;
+    if (rows.length === 0 || objectAt(record.record, "scope")["name"] === linkScopeName) return record;
     const { conversation, ...names } = namesAt(rows, storedAtNs);
     const named = withFacts(record, names);
     // A record without a trace stays in the context in which it is stored.
@@ -117,7 +117,7 @@ function withFacts(record: TelemetryRecord, names: AttributeNames): TelemetryRec
   for (const [fact, name] of namedIn(names)) values[fact] = valueOfFact(record, fact, name);
   if (Object.values(values).every((value) => value === undefined)) return record;
   const guessed = guessedValuesOf(record, names);
-  const attributes = { ...record.attributes };
+  const attributes = withoutReplacedLists(record.attributes, values);
   for (const [fact, value] of factsFrom(record, { ...values, ...guessed }))
     if (value !== undefined) attributes[namesOf(fact)[0] ?? ""] = value;
   return {
@@ -126,6 +126,20 @@ function withFacts(record: TelemetryRecord, names: AttributeNames): TelemetryRec
     hasOwnUser: values.user !== undefined,
     isGuessed: Object.keys(guessed).length > 0,
   };
+}
+
+/** A list of messages would come before the input or the output that an own name gives. */
+function withoutReplacedLists(
+  attributes: JsonObject,
+  { prompt, completion }: Values,
+): Record<string, unknown> {
+  const lists = [
+    ...(prompt === undefined ? [] : namesOf("inputMessages")),
+    ...(completion === undefined ? [] : namesOf("outputMessages")),
+  ];
+  if (lists.length === 0) return { ...attributes };
+  const isKept = (name: string): boolean => !lists.some((list) => `${name}.`.startsWith(`${list}.`));
+  return Object.fromEntries(Object.entries(attributes).filter(([name]) => isKept(name)));
 }
 
 /** The facts without an own name are still guessed. */

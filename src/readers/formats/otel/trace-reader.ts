@@ -46,6 +46,8 @@ export interface ParsedRecord extends Source {
   readonly isNamedByTracer: boolean;
   /** The operator's own attributes name the conversation. A server that did not know them yet has written no pointer. */
   readonly isNamedByOperator: boolean;
+  /** Set if the operator's own attribute names the user. */
+  readonly hasOwnUser?: true;
   /** Without those of a span's log records. */
   readonly readContents: ReadContents;
   /** Set if the record stands for the log records up to this sequence, each of which only repeats a message. */
@@ -212,6 +214,7 @@ function headOf(stored: TelemetryRecord, { key, sequence, alsoIn, timeNs }: Stor
       !isNamedByOperator &&
       releasedConversationOf(attributes, resourceAttributes) === undefined,
     isNamedByOperator,
+    ...(stored.hasOwnUser === true && { hasOwnUser: true }),
   };
 }
 

@@ -65,6 +65,7 @@ export function traceOf(contextId: string, stored: readonly PlacedRecord[], apar
   });
   encloseInWholeTrace(parsed);
   const spans = Array.from(treeOf(parsed), ([span, parent]) => Object.assign(span, { parent }));
+  dropUsersBelowOwn(spans);
   const prefix = tracePrefixOf(contextId);
   const listed = new Map<string, string>();
   for (const { service, named } of prefix === undefined ? [] : [...spans, ...logs])
@@ -78,6 +79,17 @@ export function traceOf(contextId: string, stored: readonly PlacedRecord[], apar
   }
   const conversations = [...listed.keys()].filter((context) => !innerIds.has(context));
   return { contextId, spans, logs, conversations, innerIds };
+}
+
+/** Where the operator has named the attribute of a service's user, a built-in one further down is something else, such as an account. */
+function dropUsersBelowOwn(spans: readonly Span[]): void {
+  const services = new Map<Span | undefined, string | undefined>();
+  for (const span of spans) {
+    const service = span.hasOwnUser ? span.service : services.get(span.parent);
+    if (service === undefined) continue;
+    services.set(span, service);
+    if (span.service === service && !span.hasOwnUser) span.user = undefined;
+  }
 }
 
 /** In a trace without any span of a model, the log records of whole calls take their place. The events of coding agents always do. */
