@@ -108,8 +108,14 @@ function runTogether(a: StepRow, b: StepRow): boolean {
 }
 
 function isWithin(inner: StepRow, outer: StepRow): boolean {
+  if (haveSameExactTimes(inner, outer)) return false;
   const lateMs = outer.timeMs - inner.timeMs;
   return startOf(inner) >= startOf(outer) - roundingMs && lateMs >= -roundingMs && lateMs <= apartMsMax;
+}
+
+/** A span around another takes longer, unless both are rounded to milliseconds. Equal times come from a replayed recording. */
+function haveSameExactTimes(a: StepRow, b: StepRow): boolean {
+  return a.restNs !== 0 && a.restNs === b.restNs && a.timeMs === b.timeMs && a.durationMs === b.durationMs;
 }
 
 /** The time of a call is that of its end. */
