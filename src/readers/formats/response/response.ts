@@ -30,6 +30,8 @@ export type CallFacts = Pick<Message, "tokens" | "cost" | "finish">;
 interface Layers {
   readonly all: JsonObject[];
   readonly usages: JsonObject[];
+  /** The tokens of the usages that have some. */
+  readonly counts: Tokens[];
   /** Those that have a usage with tokens, or another mark of a provider's response. */
   readonly responses: Set<JsonObject>;
   /** Those in which a framework keeps the provider's further fields. */
@@ -56,15 +58,10 @@ const layersMax = 64;
 
 /** `decode` parses the values that a sender has turned into text. */
 export function readResponse(response: unknown, decode: (value: unknown) => unknown = same): ResponseFacts {
-  const layers: Layers = { all: [], usages: [], responses: new Set(), details: [] };
+  const layers: Layers = { all: [], usages: [], counts: [], responses: new Set(), details: [] };
   collect(response, 0, false, layers, decode);
-  const { all, usages, responses, details } = layers;
-  let tokens: Tokens | undefined;
-  for (const usage of usages) {
-    const counted = tokensOf(usage);
-    tokens =
-      tokens === undefined || counted === undefined ? (tokens ?? counted) : withDetailsOf(tokens, counted);
-  }
+  const { all, usages, counts, responses, details } = layers;
+  const tokens = counts.length === 0 ? undefined : counts.reduce((one, other) => withDetailsOf(one, other));
   // A model's structured answer may have members named `cost` or `service_tier` too, but it has no tokens.
   const terms = all.filter((layer) => responses.has(layer) || details.includes(layer));
   const billing = tokens === undefined ? details : [...usages, ...details];
@@ -117,9 +114,12 @@ function collect(
     for (const name of names) {
       const usage = decode(value[name]);
       if (!isJsonObject(usage)) continue;
-      const hasTokens = tokensOf(usage) !== undefined;
-      if (hasTokens) layers.responses.add(value);
-      if (hasTokens || isDetail || depth === 0) layers.usages.push(usage);
+      const tokens = tokensOf(usage);
+      if (tokens !== undefined) {
+        layers.responses.add(value);
+        layers.counts.push(tokens);
+      }
+      if (tokens !== undefined || isDetail || depth === 0) layers.usages.push(usage);
     }
   };
   layers.all.push(value);
