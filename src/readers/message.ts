@@ -5,6 +5,7 @@
  */
 
 import type { Json } from "../core/json-view.ts";
+import type { Labels } from "../core/labels.ts";
 
 export interface Message {
   /**
@@ -43,6 +44,8 @@ export interface Message {
   readonly agent?: string | undefined;
   /** Only in a conversation of several users: the one whose turn it is a part of, or `noUser`. */
   readonly user?: string | undefined;
+  /** The environment, release, prompt version, tags and metadata of its turn. */
+  readonly labels?: Labels | undefined;
   /** True for a call that the application makes beside the chat, such as a rewriter, a judge or a guardrail. `agent` names it. */
   readonly isSideCall?: boolean | undefined;
   /** True for an answer that stands for no recorded call of a model: the application's own, or one that only a history has. */

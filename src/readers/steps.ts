@@ -5,10 +5,18 @@
  * @module
  */
 
+import type { Labels } from "../core/labels.ts";
 import type { Conversation, PlacedMessage } from "./conversation.ts";
 import { isRoutineError } from "./formats/coding-agents.ts";
 import { frameworkFormatOf } from "./formats/formats.ts";
-import { type Part, type Tokens, type ToolCall, toolDurationOf, type ToolResult } from "./message.ts";
+import {
+  type Finish,
+  type Part,
+  type Tokens,
+  type ToolCall,
+  toolDurationOf,
+  type ToolResult,
+} from "./message.ts";
 import { pairsOf } from "./pairs.ts";
 
 export interface Step {
@@ -34,6 +42,10 @@ export interface Step {
   /** Set for a call without a `cost` if a later step reports a total that includes it. */
   readonly isCostInTotal?: true | undefined;
   readonly durationMs?: number | undefined;
+  /** Of a model's call. */
+  readonly finish?: Finish | undefined;
+  /** Those of its whole turn. */
+  readonly labels?: Labels | undefined;
   /** As in `ToolResult`. */
   readonly isRoutine?: boolean | undefined;
   /** The beginning of a failure's text. */

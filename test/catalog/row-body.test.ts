@@ -57,6 +57,9 @@ const step = fc.record<StepRow>({
   cost: optional(number),
   isCostInTotal: optional(fc.constant(true)),
   durationMs: optional(number),
+  finish: optional(fc.constantFrom("stop", "tool_calls", "length", "filtered", "other")),
+  labels: optional(fc.array(fc.oneof(text, fc.constant("release=1.5")), { minLength: 1, maxLength: 3 })),
+  feedback: optional(fc.record({ up: fc.nat(300), down: fc.nat(3), notes: fc.nat(3) })),
   marks: fc.array(optional(fc.integer({ min: 0, max: 2 ** 32 - 1 })), { maxLength: 7 }),
   origin: optional(fc.double({ noNaN: true })),
 });

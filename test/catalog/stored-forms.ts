@@ -55,6 +55,9 @@ const fullStep: Required<StepRow> = {
   cost: 0.25,
   isCostInTotal: true,
   durationMs: Math.PI,
+  finish: "length",
+  labels: ["release=1.5", "tag=beta"],
+  feedback: { up: 1, down: 2, notes: 3 },
   marks: [1, undefined, 3],
   origin: 77,
 };

@@ -5,8 +5,10 @@
  * @module
  */
 
+import { areSameLabels, type Labels } from "../../core/labels.ts";
 import type { ExtraCounts, Tokens, VisualCounts } from "../../readers/message.ts";
 import { type StepCursor, stepKinds, type StepRow } from "../../readers/rows/step-rows.ts";
+import { labelPacker, PackedLabels } from "./packed-labels.ts";
 import { type Packer, Unpacker } from "./packing.ts";
 
 /** The parts of steps that most questions do not use. The row decodes them on demand. */
@@ -18,6 +20,11 @@ export interface StepDetails {
 type WritableTokens = { -readonly [Name in keyof Tokens]: Tokens[Name] };
 
 const statuses: readonly StepRow["status"][] = ["ok", "error", "pending", "rejected"];
+
+/** The usual ends of a model's call take the numbers after those of the kinds, so that they need no further byte. */
+const usualFinishes: readonly StepRow["finish"][] = ["stop", "tool_calls"];
+const kindsByNumber = [...stepKinds, ...usualFinishes.map(() => "model" as const)];
+const finishesByNumber = [...stepKinds.map(() => undefined), ...usualFinishes];
 
 /** The kind takes the lowest three bits. Frequent values come first, so that most steps need one or two bytes. */
 const kindMask = 7;
@@ -45,6 +52,9 @@ const hasUser = 1 << 23;
 const hasTier = 1 << 24;
 const hasVisual = 1 << 25;
 const isBilled = 1 << 26;
+const hasOtherLabels = 1 << 27;
+const hasRareFinish = 1 << 28;
+const hasFeedback = 1 << 29;
 
 /** `contexts` has the context of every step. */
 export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: readonly string[]): void {
@@ -56,12 +66,15 @@ export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: r
     packer.varint(names.getOrInsert(name, names.size));
     if (isNew) packer.text(name);
   };
+  const packLabels = labelPacker(packer, steps);
   packer.varint(steps.length);
   let previous: StepRow | undefined;
   for (const step of steps) {
-    const { tokens } = step;
+    const { tokens, finish, feedback, labels } = step;
     const isElsewhere = step.contextId !== (previous?.contextId ?? contexts[0]);
-    packer.varint(bitsOf(step) | (isElsewhere ? hasOtherContext : 0));
+    const isRelabelled = !areSameLabels(labels, previous?.labels);
+    const bits = bitsOf(step) | (isElsewhere ? hasOtherContext : 0) | (isRelabelled ? hasOtherLabels : 0);
+    packer.varint(bits);
     if (isElsewhere) packer.varint(contextIndexes.get(step.contextId) ?? 0);
     packer.number(step.sequence - (previous?.sequence ?? 0));
     if (step.requestSequence !== undefined) packer.number(step.sequence - step.requestSequence);
@@ -73,6 +86,10 @@ export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: r
     for (const value of [...counts, step.cost, step.durationMs])
       if (value !== undefined) packer.number(value);
     if (step.origin !== undefined) packer.double(step.origin);
+    if (isRelabelled) packLabels(labels);
+    if (bits & hasRareFinish) packName(finish ?? "");
+    if (feedback !== undefined)
+      for (const count of [feedback.up, feedback.down, feedback.notes]) packer.varint(count);
     if (tokens?.provider !== undefined) packName(tokens.provider);
     if (tokens?.extras !== undefined) packExtras(packer, tokens.extras);
     if (tokens?.tier !== undefined) packName(tokens.tier);
@@ -82,8 +99,12 @@ export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: r
 
 function bitsOf(step: StepRow): number {
   const bitFor = (value: unknown, bit: number): number => (value === undefined ? 0 : bit);
+  const usualFinish = step.kind === "model" ? usualFinishes.indexOf(step.finish) : -1;
   return (
-    stepKinds.indexOf(step.kind) |
+    (usualFinish < 0
+      ? stepKinds.indexOf(step.kind) | bitFor(step.finish, hasRareFinish)
+      : stepKinds.length + usualFinish) |
+    bitFor(step.feedback, hasFeedback) |
     (statuses.indexOf(step.status) << statusShift) |
     (step.isRoutine ? isRoutine : 0) |
     (step.restNs === 0 ? 0 : hasRestNs) |
@@ -112,10 +133,11 @@ function bitsOf(step: StepRow): number {
 /** Returns each step as an object of its own. */
 export function unpackSteps(unpacker: Unpacker, details: StepDetails): StepRow[] {
   const names = new RowNames();
+  const labels = new PackedLabels();
   const steps: StepRow[] = [];
   let previous = beforeFirstStep;
   for (let left = unpacker.varint(); left > 0; left -= 1) {
-    const step = new PackedStep(details);
+    const step = new PackedStep(details, labels);
     step.read(unpacker, names, previous);
     steps.push(step);
     previous = step;
@@ -127,7 +149,8 @@ export function unpackSteps(unpacker: Unpacker, details: StepDetails): StepRow[]
 export class PackedCursor implements StepCursor {
   readonly #unpacker = new Unpacker(new Uint8Array(0), 0);
   readonly #names = new RowNames();
-  readonly #step = new PackedStep(noDetails);
+  readonly #labels = new PackedLabels();
+  readonly #step = new PackedStep(noDetails, this.#labels);
   #previous = beforeFirstStep;
   #left = 0;
 
@@ -135,6 +158,7 @@ export class PackedCursor implements StepCursor {
     this.#unpacker.bytes = bytes;
     this.#unpacker.at = offset;
     this.#names.clear();
+    this.#labels.clear();
     this.#step.details = details;
     this.#previous = beforeFirstStep;
     this.#left = this.#unpacker.varint();
@@ -188,13 +212,20 @@ class PackedStep implements StepRow {
   declare isCostInTotal: true | undefined;
   declare durationMs: number | undefined;
   declare origin: number | undefined;
+  declare finish: StepRow["finish"];
+  declare feedback: StepRow["feedback"];
+  declare private rowLabels: PackedLabels;
+  /** The argument of `rowLabels.at`, or 0. */
+  declare private labelsAt: number;
+  /** Set in a copy that `changed` has given other labels. */
+  declare private ownLabels: Labels | undefined;
   declare private position: number;
   declare private contextIndex: number;
   /** Outlasts the steps without tokens that are read into this object. */
   declare private ownTokens: WritableTokens | undefined;
   declare details: StepDetails;
 
-  constructor(details: StepDetails) {
+  constructor(details: StepDetails, rowLabels: PackedLabels) {
     this.sequence = 0;
     this.requestSequence = undefined;
     this.timeMs = 0;
@@ -212,6 +243,11 @@ class PackedStep implements StepRow {
     this.isCostInTotal = undefined;
     this.durationMs = undefined;
     this.origin = undefined;
+    this.finish = undefined;
+    this.feedback = undefined;
+    this.rowLabels = rowLabels;
+    this.labelsAt = 0;
+    this.ownLabels = undefined;
     this.position = -1;
     this.contextIndex = 0;
     this.ownTokens = undefined;
@@ -226,7 +262,7 @@ class PackedStep implements StepRow {
     this.requestSequence = bits & hasRequest ? this.sequence - unpacker.number() : undefined;
     this.timeMs = previous.timeMs + unpacker.number();
     this.restNs = bits & hasRestNs ? unpacker.varint() : 0;
-    this.kind = stepKinds[bits & kindMask] ?? "run";
+    this.kind = kindsByNumber[bits & kindMask] ?? "run";
     this.status = statuses[(bits >> statusShift) & statusMask] ?? "ok";
     this.isRoutine = (bits & isRoutine) !== 0;
     this.tool = bits & hasTool ? names.read(unpacker) : undefined;
@@ -240,6 +276,10 @@ class PackedStep implements StepRow {
     this.isCostInTotal = bits & isCostInTotal ? true : undefined;
     this.durationMs = bits & hasDuration ? unpacker.number() : undefined;
     this.origin = bits & hasOrigin ? unpacker.double() : undefined;
+    this.labelsAt = bits & hasOtherLabels ? this.rowLabels.skip(unpacker) : previous.labelsAt;
+    this.finish =
+      bits & hasRareFinish ? (names.read(unpacker) as StepRow["finish"]) : finishesByNumber[bits & kindMask];
+    this.feedback = bits & hasFeedback ? unpackFeedback(unpacker) : undefined;
     if (this.tokens === undefined) return;
     this.tokens.provider = bits & hasProvider ? names.read(unpacker) : undefined;
     this.tokens.extras = bits & hasExtras ? unpackExtras(unpacker, bits) : undefined;
@@ -251,6 +291,15 @@ class PackedStep implements StepRow {
     return this.details.contextAt(this.contextIndex);
   }
 
+  get labels(): Labels | undefined {
+    return this.labelsAt === 0 ? this.ownLabels : this.rowLabels.at(this.labelsAt);
+  }
+
+  set labels(labels: Labels | undefined) {
+    this.labelsAt = 0;
+    this.ownLabels = labels;
+  }
+
   get marks(): StepRow["marks"] {
     return this.details.marksAt(this.position);
   }
@@ -258,7 +307,7 @@ class PackedStep implements StepRow {
 
 const noDetails: StepDetails = { contextAt: () => "", marksAt: () => [] };
 /** The base of the first step's differences. */
-const beforeFirstStep = new PackedStep(noDetails);
+const beforeFirstStep = new PackedStep(noDetails, new PackedLabels());
 
 function emptyTokens(): WritableTokens {
   return {
@@ -281,6 +330,10 @@ function unpackTokens(unpacker: Unpacker, bits: number, target: WritableTokens):
   target.cacheWritten = bits & hasCacheWritten ? unpacker.number() : undefined;
   target.reasoning = bits & hasReasoning ? unpacker.number() : undefined;
   return target;
+}
+
+function unpackFeedback(unpacker: Unpacker): StepRow["feedback"] {
+  return { up: unpacker.varint(), down: unpacker.varint(), notes: unpacker.varint() };
 }
 
 function packExtras(packer: Packer, extras: ExtraCounts): void {
@@ -350,6 +403,9 @@ export function copyOfStep(step: StepRow): StepRow {
     cost: step.cost,
     isCostInTotal: step.isCostInTotal,
     durationMs: step.durationMs,
+    finish: step.finish,
+    labels: step.labels,
+    feedback: step.feedback,
     marks: step.marks,
     origin: step.origin,
   };

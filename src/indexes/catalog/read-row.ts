@@ -109,7 +109,13 @@ async function rowOf(port: RowPort, conversation: Conversation, reads?: ContextR
   const { id, source, users, members } = conversation;
   const ownerOf = ownerFinder(() => port.outlines(reads));
   const steps = stepsOf(conversation);
-  const { rows, notices } = await conversationSteps(conversation, { ownerOf }, port.options.pause, steps);
+  const rated = await withFeedback(port, conversation, { acceptsGaps: port.acceptsGaps });
+  const { rows, notices } = await conversationSteps(
+    { ...conversation, feedback: rated.feedback ?? [] },
+    { ownerOf },
+    port.options.pause,
+    steps,
+  );
   return {
     ...emptyRow("conversation", id),
     source,
@@ -120,9 +126,7 @@ async function rowOf(port: RowPort, conversation: Conversation, reads?: ContextR
     // The marks count steps, so they do not fit a row that leaves some to another service.
     history: rows.length === steps.length ? historyMarksOf(conversation, steps) : undefined,
     notices,
-    line: copyOfData(
-      lineOf(await withFeedback(port, conversation, { acceptsGaps: port.acceptsGaps }), steps),
-    ),
+    line: copyOfData(lineOf(rated, steps)),
   };
 }
 

@@ -43,7 +43,7 @@ export function feedbackSummaryOf(items: readonly FeedbackRecord[] = []): Feedba
   return create(FeedbackSummarySchema, {
     thumbsUp: items.filter(({ thumb }) => thumb === "up").length,
     thumbsDown: items.filter(({ thumb }) => thumb === "down").length,
-    notes: items.filter((item) => item.note !== undefined && !isScore(item)).length,
+    notes: items.filter(isNote).length,
     scores: items.filter(isScore).length,
     ranges: joinedRanges(ranges),
   });
@@ -86,6 +86,10 @@ export function parseFeedbackFilter(text: string): FeedbackTest {
 }
 
 /** The note of a score is its explanation. */
+export function isNote(item: FeedbackRecord): boolean {
+  return item.note !== undefined && !isScore(item);
+}
+
 function isScore({ source, score, label }: FeedbackRecord): boolean {
   return source === "otel" || (score ?? label) !== undefined;
 }

@@ -4,6 +4,8 @@
  * @module
  */
 
+import { feedbackOfSteps, type StepFeedback } from "../feedback/of-steps.ts";
+import type { Labels } from "../../core/labels.ts";
 import { isThreadOrigin } from "../formats/coding-agents.ts";
 import type { Conversation } from "../conversation.ts";
 import { copyOfData } from "../formats/otel/plain-data.ts";
@@ -36,6 +38,10 @@ export interface StepRow {
   readonly cost: number | undefined;
   readonly isCostInTotal?: true | undefined;
   readonly durationMs: number | undefined;
+  readonly finish?: Step["finish"];
+  readonly labels?: Labels | undefined;
+  /** Only if the conversation was read with its feedback. */
+  readonly feedback?: StepFeedback | undefined;
   readonly marks: StepMarks;
   /** Equal for the copies of the step in forked conversations: a finite number other than 0, whose bits are a hash. */
   readonly origin: number | undefined;
@@ -67,6 +73,8 @@ export async function conversationSteps(
   const hasServices = members.some(({ role }) => role === "service");
   const rows: StepRow[] = [];
   const occurrences = new Map<string, number>();
+  const feedback = feedbackOfSteps(conversation, steps);
+  const keptLabels = new Map<Labels, Labels>();
   for (const step of steps) {
     // An await for each of many steps adds up.
     const paused = pause();
@@ -74,12 +82,18 @@ export async function conversationSteps(
     // Each service of a trace has a context for the conversation. The trace counts for one of them.
     const owner = (hasServices ? await owners.ownerOf(step.message.contextId) : undefined) ?? id;
     if (owner !== id && conversationSegmentOf(owner) === conversationSegmentOf(id)) continue;
-    rows.push(rowOf(step, occurrences));
+    const labels = step.labels && keptLabels.getOrInsertComputed(step.labels, (all) => all.map(keptText));
+    rows.push(rowOf(step, labels, feedback.get(step), occurrences));
   }
   return { rows, notices: noticesOf(conversation) };
 }
 
-function rowOf(step: Step, occurrences: Map<string, number>): StepRow {
+function rowOf(
+  step: Step,
+  labels: Labels | undefined,
+  feedback: StepFeedback | undefined,
+  occurrences: Map<string, number>,
+): StepRow {
   const { message, request = message } = step;
   const { contextId, sequence, timeNs = 0n } = message;
   const isRequestApart = request.contextId === contextId && request.sequence !== sequence;
@@ -102,6 +116,9 @@ function rowOf(step: Step, occurrences: Map<string, number>): StepRow {
     cost: step.cost && Number(step.cost.toPrecision(12)),
     isCostInTotal: step.isCostInTotal,
     durationMs: step.durationMs,
+    finish: step.finish,
+    labels,
+    feedback,
     marks,
     origin: originOf(step, marks, occurrences),
   };

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { joinedStepFeedback, type StepFeedback } from "../feedback/of-steps.ts";
 import { noUser } from "../message.ts";
 import { changed, type CostedStep, withCopiedUsage } from "./counted-usage.ts";
 
@@ -11,6 +12,7 @@ export interface UsersStep extends CostedStep {
   /** As in `Message`. */
   readonly user?: string | undefined;
   readonly contextId?: string | undefined;
+  readonly feedback?: StepFeedback | undefined;
 }
 
 interface UsersHalf<Step> {
@@ -19,12 +21,17 @@ interface UsersHalf<Step> {
   readonly steps: readonly Step[];
 }
 
-/** Takes the result of `standIns`. Returns for each step that lacks a cost, tokens or a user which the chat has the same step with them. */
+/** Takes the result of `standIns`. Returns for each step that lacks a cost, tokens, feedback or a user which the chat has the same step with them. */
 export function completedSteps<Step extends UsersStep>(
   halves: readonly UsersHalf<Step>[],
   standIns: ReadonlyMap<Step, Step>,
 ): Map<Step, Step> {
   const completed = withCopiedUsage(standIns);
+  for (const [{ feedback }, standIn] of standIns) {
+    if (feedback === undefined) continue;
+    const step = completed.get(standIn) ?? standIn;
+    completed.set(standIn, changed(step, { feedback: joinedStepFeedback(step.feedback, feedback) }));
+  }
   if (halves.every(({ steps }) => steps[0]?.user === undefined)) return completed;
   for (const [step, user] of usersOfSteps(halves, standIns))
     if (step.user !== user) completed.set(step, changed(completed.get(step) ?? step, { user }));

@@ -5,7 +5,7 @@
  */
 
 import { withDetailsOf } from "../formats/usage.ts";
-import type { Message } from "../message.ts";
+import type { StepRow } from "../rows/step-rows.ts";
 import type { Step as WholeStep } from "../steps.ts";
 
 export type CostedStep = Pick<WholeStep, "cost" | "isCostInTotal" | "tokens">;
@@ -63,7 +63,7 @@ function lacksOutput({ tokens }: CostedStep, { tokens: ofCopy }: CostedStep): bo
 }
 
 /** The catalog's steps have getters, which a spread would lose. */
-export function changed<Step extends object>(step: Step, changes: CostedStep | Pick<Message, "user">): Step {
+export function changed<Step extends object>(step: Step, changes: Partial<StepRow>): Step {
   const ofSameClass = Object.create(Reflect.getPrototypeOf(step)) as Step;
   return Object.assign(ofSameClass, step, changes);
 }
