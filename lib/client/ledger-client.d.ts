@@ -31,6 +31,7 @@ import { type Failure } from "./failure.js";
 import { type FeedbackCalls } from "./feedback.js";
 import type { Fetch } from "./foreign-answer.js";
 import { type GroupCalls } from "./group-calls.js";
+import { type InputCalls } from "./inputs.js";
 import { type IntegrityCalls } from "./integrity-calls.js";
 import { type LatestOptions, type LatestPage } from "./latest.js";
 import { type ListRecentOptions, type RecentContexts } from "./list-recent.js";
@@ -128,7 +129,7 @@ export interface LoadOptions extends CallOptions {
     /** Accept a version 1 snapshot of the first implementation, which carries no root. */
     readonly allowUnverified?: boolean;
 }
-export interface LedgerClient extends ConversationCalls, ConversationErasureCalls, ErasureCalls, ExportCalls, FeedbackCalls, UsageCalls, ValueCalls {
+export interface LedgerClient extends ConversationCalls, ConversationErasureCalls, ErasureCalls, ExportCalls, FeedbackCalls, InputCalls, UsageCalls, ValueCalls {
     /** Adds one entry; the answer means that it is on disk. The payload is text, bytes, or any value that JSON has. */
     append(contextId: string, key: string, payload: Payload, options?: EntryOptions): Promise<Appended>;
     append(contextId: string, entry: NewEntry, options?: AppendOptions): Promise<Appended>;

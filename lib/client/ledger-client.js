@@ -34,6 +34,7 @@ import { Nodes } from "./failover.js";
 import { readFailure } from "./failure.js";
 import { feedbackCalls } from "./feedback.js";
 import { groupCalls } from "./group-calls.js";
+import { inputCalls } from "./inputs.js";
 import { integrityCalls } from "./integrity-calls.js";
 import { latest } from "./latest.js";
 import { listRecent } from "./list-recent.js";
@@ -174,6 +175,7 @@ export function clientWithRotation(options, rotation) {
         },
         ...usageCalls(createClient(UsageService, transport), call),
         ...conversationCalls(createClient(ConversationService, transport), call),
+        ...inputCalls(createClient(ConversationService, transport), call, addresses[0] ?? ""),
         ...erasureCalls(createClient(ErasureService, transport), call, callOneNode),
         ...conversationErasureCalls(createClient(ErasureService, transport), policy),
         ...exportCalls(createClient(ErasureService, transport), policy),

@@ -62,6 +62,7 @@ import { type Failure, readFailure } from "./failure.ts";
 import { feedbackCalls, type FeedbackCalls } from "./feedback.ts";
 import type { Fetch } from "./foreign-answer.ts";
 import { groupCalls, type GroupCalls } from "./group-calls.ts";
+import { inputCalls, type InputCalls } from "./inputs.ts";
 import { integrityCalls, type IntegrityCalls, type SendCall } from "./integrity-calls.ts";
 import { latest, type LatestOptions, type LatestPage } from "./latest.ts";
 import { listRecent, type ListRecentOptions, type RecentContexts } from "./list-recent.ts";
@@ -180,6 +181,7 @@ export interface LedgerClient
     ErasureCalls,
     ExportCalls,
     FeedbackCalls,
+    InputCalls,
     UsageCalls,
     ValueCalls {
   /** Adds one entry; the answer means that it is on disk. The payload is text, bytes, or any value that JSON has. */
@@ -395,6 +397,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
     },
     ...usageCalls(createClient(UsageService, transport), call),
     ...conversationCalls(createClient(ConversationService, transport), call),
+    ...inputCalls(createClient(ConversationService, transport), call, addresses[0] ?? ""),
     ...erasureCalls(createClient(ErasureService, transport), call, callOneNode),
     ...conversationErasureCalls(createClient(ErasureService, transport), policy),
     ...exportCalls(createClient(ErasureService, transport), policy),

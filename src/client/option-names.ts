@@ -196,6 +196,8 @@ export const clientOptionTable: OptionTable<LedgerClient> = {
   countConversations: [{ ...filterNames(countFilters), ...call, quick: true }],
   usage: [{ ...filterNames(usageFilters), ...call, onProgress: true }],
   conversation: [null, call],
+  input: [null, { ...call, conversation: true }],
+  flaggedAnswers: [{ ...filterNames(listFilters), ...call, limit: true, onProgress: true, onGap: true }],
   halves: [null, call],
   senders: [{ ...call, prefix: true, since: true }],
   sealExtract: [null, call],

@@ -195,6 +195,11 @@ export function createConversationService(parts: QueryParts): ServiceImpl<typeof
       yield* streamConversation(callOf(parts, context), contextId, view, { isBinary });
     },
 
+    async *readInputs(request, context) {
+      const { streamInputs } = await import("../../answers/inputs/stream-inputs.ts");
+      yield* streamInputs(callOf(parts, context), request);
+    },
+
     async listHalves({ contextId }, context) {
       const { listHalves } = await import("../../answers/list-halves.ts");
       return await listHalves(callOf(parts, context), contextId);

@@ -118,6 +118,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     CountConversations: onEach("read"),
     ListSenders: onEach("read"),
     ReadConversation: on("read"),
+    ReadInputs: on("read"),
     ListHalves: on("read"),
     SealExtract: on("read"),
   },

@@ -1,6 +1,7 @@
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import type { AttributeProposal } from "./attributes_pb.js";
 import type { Feedback, FeedbackSummary, MessagePlace } from "./feedback_pb.js";
+import type { CostTerm, InputChanges, InputDocument, InputHistory, InputParameter, InputTool, MissingInput } from "./inputs_pb.js";
 import type { Spend } from "./prices_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
@@ -586,6 +587,177 @@ export type ReadConversationResponse = Message<"converge.ledger.v1.ReadConversat
  * Use `create(ReadConversationResponseSchema)` to create a new message.
  */
 export declare const ReadConversationResponseSchema: GenMessage<ReadConversationResponse>;
+/**
+ * @generated from message converge.ledger.v1.ReadInputsRequest
+ */
+export type ReadInputsRequest = Message<"converge.ledger.v1.ReadInputsRequest"> & {
+    /**
+     * Any context of the conversation, such as that of the answer.
+     *
+     * @generated from field: string context_id = 1;
+     */
+    contextId: string;
+    /**
+     * The last answer, if neither this nor flagged_in is given.
+     *
+     * @generated from field: converge.ledger.v1.MessagePlace message = 2;
+     */
+    message?: MessagePlace | undefined;
+    /**
+     * Asks for the answers that are flagged in this list: those with its feedback, by default a thumb down or a note, and those that
+     * its failed, error or finish ask for. Its labels, during, user and model narrow them. These inputs have no changes.
+     *
+     * @generated from field: converge.ledger.v1.ListConversationsRequest flagged_in = 3;
+     */
+    flaggedIn?: ListConversationsRequest | undefined;
+};
+/**
+ * Describes the message converge.ledger.v1.ReadInputsRequest.
+ * Use `create(ReadInputsRequestSchema)` to create a new message.
+ */
+export declare const ReadInputsRequestSchema: GenMessage<ReadInputsRequest>;
+/**
+ * @generated from message converge.ledger.v1.ReadInputsResponse
+ */
+export type ReadInputsResponse = Message<"converge.ledger.v1.ReadInputsResponse"> & {
+    /**
+     * @generated from field: converge.ledger.v1.ModelInput input = 1;
+     */
+    input?: ModelInput | undefined;
+};
+/**
+ * Describes the message converge.ledger.v1.ReadInputsResponse.
+ * Use `create(ReadInputsResponseSchema)` to create a new message.
+ */
+export declare const ReadInputsResponseSchema: GenMessage<ReadInputsResponse>;
+/**
+ * What a model was given for one answer.
+ *
+ * @generated from message converge.ledger.v1.ModelInput
+ */
+export type ModelInput = Message<"converge.ledger.v1.ModelInput"> & {
+    /**
+     * @generated from field: string conversation_id = 1;
+     */
+    conversationId: string;
+    /**
+     * With its finish, tier, tokens, spend and feedback.
+     *
+     * @generated from field: converge.ledger.v1.ConversationMessage answer = 2;
+     */
+    answer?: ConversationMessage | undefined;
+    /**
+     * Of its turn, each as NAME=VALUE.
+     *
+     * @generated from field: repeated string labels = 3;
+     */
+    labels: string[];
+    /**
+     * Set if the messages of the request are not stored. The other fields then have what is known.
+     *
+     * @generated from field: converge.ledger.v1.MissingInput missing = 4;
+     */
+    missing?: MissingInput | undefined;
+    /**
+     * The entry that records the call: its span, or a stored request.
+     *
+     * @generated from field: converge.ledger.v1.MessagePlace record = 5;
+     */
+    record?: MessagePlace | undefined;
+    /**
+     * The model that was asked for, or else the one that has answered.
+     *
+     * @generated from field: string model = 6;
+     */
+    model: string;
+    /**
+     * @generated from field: repeated converge.ledger.v1.InputParameter parameters = 7;
+     */
+    parameters: InputParameter[];
+    /**
+     * The system messages at the beginning of the request.
+     *
+     * @generated from field: string instructions = 8;
+     */
+    instructions: string;
+    /**
+     * The other messages of the request, in order. A tool's result is a part of its own.
+     *
+     * @generated from field: repeated converge.ledger.v1.InputMessage messages = 9;
+     */
+    messages: InputMessage[];
+    /**
+     * Those that were retrieved in its turn before the call.
+     *
+     * @generated from field: repeated converge.ledger.v1.InputDocument documents = 10;
+     */
+    documents: InputDocument[];
+    /**
+     * @generated from field: repeated converge.ledger.v1.InputTool tools = 11;
+     */
+    tools: InputTool[];
+    /**
+     * False if the record does not tell which tools were offered, or whether any were.
+     *
+     * @generated from field: bool tools_known = 12;
+     */
+    toolsKnown: boolean;
+    /**
+     * Empty unless the cost is estimated.
+     *
+     * @generated from field: repeated converge.ledger.v1.CostTerm cost_terms = 13;
+     */
+    costTerms: CostTerm[];
+    /**
+     * Missing for an agent's first call.
+     *
+     * @generated from field: converge.ledger.v1.InputChanges changes = 14;
+     */
+    changes?: InputChanges | undefined;
+    /**
+     * Missing with missing, and for a side call.
+     *
+     * @generated from field: converge.ledger.v1.InputHistory history = 15;
+     */
+    history?: InputHistory | undefined;
+    /**
+     * Why the input may be incomplete, with the remedy.
+     *
+     * @generated from field: repeated string caveats = 16;
+     */
+    caveats: string[];
+    /**
+     * With flagged_in, why it was selected: down, note, up, score, failed, length, filtered, refused or empty.
+     *
+     * @generated from field: repeated string flags = 17;
+     */
+    flags: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.ModelInput.
+ * Use `create(ModelInputSchema)` to create a new message.
+ */
+export declare const ModelInputSchema: GenMessage<ModelInput>;
+/**
+ * @generated from message converge.ledger.v1.InputMessage
+ */
+export type InputMessage = Message<"converge.ledger.v1.InputMessage"> & {
+    /**
+     * system, user, assistant, tool, or another role as the request has it.
+     *
+     * @generated from field: string role = 1;
+     */
+    role: string;
+    /**
+     * @generated from field: repeated converge.ledger.v1.MessagePart parts = 2;
+     */
+    parts: MessagePart[];
+};
+/**
+ * Describes the message converge.ledger.v1.InputMessage.
+ * Use `create(InputMessageSchema)` to create a new message.
+ */
+export declare const InputMessageSchema: GenMessage<InputMessage>;
 /**
  * @generated from message converge.ledger.v1.ListHalvesRequest
  */
@@ -1338,6 +1510,17 @@ export declare const ConversationService: GenService<{
         methodKind: "server_streaming";
         input: typeof ReadConversationRequestSchema;
         output: typeof ReadConversationResponseSchema;
+    };
+    /**
+     * Streams what the model was given for one answer, or for each flagged answer of a conversation. Each input is read from the
+     * record of its own call. Servers up to version 0.5.0 return UNIMPLEMENTED.
+     *
+     * @generated from rpc converge.ledger.v1.ConversationService.ReadInputs
+     */
+    readInputs: {
+        methodKind: "server_streaming";
+        input: typeof ReadInputsRequestSchema;
+        output: typeof ReadInputsResponseSchema;
     };
     /**
      * Names the halves of a chat that is both stored and traced. NOT_FOUND if the context belongs to no conversation. Servers up to

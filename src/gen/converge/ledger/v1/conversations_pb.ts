@@ -10,6 +10,8 @@ import type { AttributeProposal } from "./attributes_pb.ts";
 import { file_converge_ledger_v1_attributes } from "./attributes_pb.ts";
 import type { Feedback, FeedbackSummary, MessagePlace } from "./feedback_pb.ts";
 import { file_converge_ledger_v1_feedback } from "./feedback_pb.ts";
+import type { CostTerm, InputChanges, InputDocument, InputHistory, InputParameter, InputTool, MissingInput } from "./inputs_pb.ts";
+import { file_converge_ledger_v1_inputs } from "./inputs_pb.ts";
 import type { Spend } from "./prices_pb.ts";
 import { file_converge_ledger_v1_prices } from "./prices_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
@@ -18,7 +20,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/conversations.proto.
  */
 export const file_converge_ledger_v1_conversations: GenFile = /*@__PURE__*/
-  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIp0DChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIEg4KBmR1cmluZxgKIAEoCRIRCgl0aW1lX3pvbmUYCyABKAkSDwoHd2FpdGluZxgMIAEoCBIMCgRzb3J0GA0gASgJEhIKCmpvaW5fdHdpbnMYDiABKAgSDQoFYWdlbnQYDyABKAkSDAoEdG9vbBgQIAEoCRINCgVtb2RlbBgRIAEoCRINCgVlcnJvchgSIAEoCRIQCghmZWVkYmFjaxgTIAEoCRIMCgR0ZXh0GBQgASgJEhUKDWNoYW5nZWRfZmlsZXMYFSADKAkSEAoIcHJlZml4ZXMYFiADKAkSEwoLYWxsb3dfc3RhbGUYFyABKAgiZgoZQ291bnRDb252ZXJzYXRpb25zUmVxdWVzdBI6CgRsaXN0GAEgASgLMiwuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVxdWVzdBINCgVxdWljaxgCIAEoCCLHAgoaQ291bnRDb252ZXJzYXRpb25zUmVzcG9uc2USJgoDYWxsGAEgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5EikKBmZhaWxlZBgCIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5UYWxseRIqCgd3YWl0aW5nGAMgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5EioKB2ZsYWdnZWQYBCABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuVGFsbHkSMAoNb3RoZXJfZW50cmllcxgFIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5UYWxseRIOCgZhZ2VudHMYBiADKAkSDAoEZ2FwcxgHIAMoCRIuCgZiZWhpbmQYCCABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuUm93c0JlaGluZCI/CgpSb3dzQmVoaW5kEg8KB2NoYW5nZWQYASABKA0SEAoIb3V0ZGF0ZWQYAiABKA0SDgoGbm90aWNlGAMgASgJIigKBVRhbGx5Eg0KBWNvdW50GAEgASgNEhAKCGF0X2xlYXN0GAIgASgIIlgKEUNvbnZlcnNhdGlvbk1hdGNoEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEcm9sZRgDIAEoCRIPCgdleGNlcnB0GAQgASgJItYBChlMaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlEj4KDWNvbnZlcnNhdGlvbnMYASADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uU3VtbWFyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSDAoEZ2FwcxgDIAMoCRIQCghleGFtaW5lZBgEIAEoDRIQCghyZXZpc2lvbhgFIAEoDRIuCgZiZWhpbmQYBiABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuUm93c0JlaGluZCLlBQoTQ29udmVyc2F0aW9uU3VtbWFyeRIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSDAoEdXNlchgDIAEoCRIWCg5maXJzdF9xdWVzdGlvbhgEIAEoCRINCgV0dXJucxgFIAEoDRISCgp0b29sX2NhbGxzGAYgASgNEhAKCGZhaWx1cmVzGAcgASgNEhQKDGlucHV0X3Rva2VucxgIIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAkgASgEEhEKBGNvc3QYCiABKAFIAIgBARIVCg1zdGFydGVkX2F0X25zGAsgASgEEhUKDXVwZGF0ZWRfYXRfbnMYDCABKAQSFgoOZXJhc2VkX2VudHJpZXMYDSABKA0SDwoHcHJvYmxlbRgOIAEoCRINCgV0aXRsZRgPIAEoCRIOCgZmYWlsZWQYECABKAgSFQoNY2FjaGVkX3Rva2VucxgRIAEoBBIaChJjYWNoZV93cml0ZV90b2tlbnMYEiABKAQSGAoQcmVhc29uaW5nX3Rva2VucxgTIAEoBBINCgV0d2lucxgUIAMoCRITCgtlbmRlZF9hdF9ucxgVIAEoBBIYCgtkdXJhdGlvbl9tcxgWIAEoAUgBiAEBEhMKC2xhc3RfYW5zd2VyGBcgASgJEhIKCmxhc3RfZXJyb3IYGCABKAkSEQoJd2FpdHNfZm9yGBkgASgJEigKBXNwZW5kGBogASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEjUKCGZlZWRiYWNrGBsgASgLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkZlZWRiYWNrU3VtbWFyeRI0CgVtYXRjaBgcIAEoCzIlLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NYXRjaBIZCgxjaGFuZ2VkX2ZpbGUYHSABKAlIAogBAUIHCgVfY29zdEIOCgxfZHVyYXRpb25fbXNCDwoNX2NoYW5nZWRfZmlsZSJcChdSZWFkQ29udmVyc2F0aW9uUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEi0KBHZpZXcYAiABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuVmlld1JlcXVlc3QirwIKGFJlYWRDb252ZXJzYXRpb25SZXNwb25zZRI4CgdzdW1tYXJ5GAEgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvblN1bW1hcnkSNwoHbWVtYmVycxgCIAMoCzImLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NZW1iZXISOQoIbWVzc2FnZXMYAyADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVzc2FnZRI2ChBnZW5lcmFsX2ZlZWRiYWNrGAQgAygLMhwuY29udmVyZ2UubGVkZ2VyLnYxLkZlZWRiYWNrEi0KBHZpZXcYBSABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuVmlld0NoYW5nZXMiJwoRTGlzdEhhbHZlc1JlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCSJYChJMaXN0SGFsdmVzUmVzcG9uc2USNAoGaGFsdmVzGAEgAygLMiQuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbkhhbGYSDAoEZ2FwcxgCIAMoCSJGChBDb252ZXJzYXRpb25IYWxmEgoKAmlkGAEgASgJEg4KBnNvdXJjZRgCIAEoCRIWCg5tYXRjaGluZ190cmFjZRgDIAEoCSKzAQoSU2VhbEV4dHJhY3RSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSNgoMbGFzdF9lbnRyaWVzGAIgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkV4dHJhY3RFbnRyeRIyCgh3aXRoaG9sZBgDIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSHQoVd2l0aF9lYXJsaWVyX3dvcmRpbmdzGAQgASgIIjQKDEV4dHJhY3RFbnRyeRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEIksKE1NlYWxFeHRyYWN0UmVzcG9uc2USDwoHcmVhZGluZxgBIAEoCRIMCgRzZWFsGAIgASgJEhUKDXZlcmlmaWVyX2tleXMYAyADKAkiWQoSQ29udmVyc2F0aW9uTWVtYmVyEhIKCmNvbnRleHRfaWQYASABKAkSDAoEcm9sZRgCIAEoCRIMCgRzaXplGAMgASgEEhMKC3NoYXJlZF93aXRoGAQgAygJIsIEChNDb252ZXJzYXRpb25NZXNzYWdlEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEcm9sZRgDIAEoCRIuCgVwYXJ0cxgEIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGFydBIPCgd0aW1lX25zGAUgASgEEg0KBW1vZGVsGAYgASgJEg0KBWFnZW50GAcgASgJEg8KB2Ryb3BwZWQYCCABKAkSFAoMaW5wdXRfdG9rZW5zGAkgASgEEhUKDW91dHB1dF90b2tlbnMYCiABKAQSFQoNY2FjaGVkX3Rva2VucxgLIAEoBBIaChJjYWNoZV93cml0ZV90b2tlbnMYDCABKAQSGAoQcmVhc29uaW5nX3Rva2VucxgNIAEoBBIYCgtkdXJhdGlvbl9tcxgOIAEoAUgAiAEBEhEKCXNpZGVfY2FsbBgPIAEoCBIzCgdlYXJsaWVyGBAgAygLMiIuY29udmVyZ2UubGVkZ2VyLnYxLkVhcmxpZXJXb3JkaW5nEigKBXNwZW5kGBEgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEg0KBWluZGV4GBIgASgNEi4KCGZlZWRiYWNrGBMgAygLMhwuY29udmVyZ2UubGVkZ2VyLnYxLkZlZWRiYWNrEg4KBmZpbmlzaBgVIAEoCRIMCgR0aWVyGBYgASgJEhQKDGZyb21faGlzdG9yeRgXIAEoCUIOCgxfZHVyYXRpb25fbXMiZgoORWFybGllcldvcmRpbmcSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIuCgVwYXJ0cxgDIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGFydCKaAQoLTWVzc2FnZVBhcnQSDAoEa2luZBgBIAEoCRIMCgR0ZXh0GAIgASgJEgwKBG5hbWUYAyABKAkSDwoHY2FsbF9pZBgEIAEoCRIOCgZmYWlsZWQYBSABKAgSLgoGcmVzdWx0GAYgASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlRvb2xSZXN1bHQSEAoIcmVqZWN0ZWQYByABKAgiagoKVG9vbFJlc3VsdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHRleHQYAyABKAkSGAoLZHVyYXRpb25fbXMYBCABKAFIAIgBAUIOCgxfZHVyYXRpb25fbXMiNgoSTGlzdFNlbmRlcnNSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRIQCghzaW5jZV9ucxgCIAEoBCJzChNMaXN0U2VuZGVyc1Jlc3BvbnNlEisKB3NlbmRlcnMYASADKAsyGi5jb252ZXJnZS5sZWRnZXIudjEuU2VuZGVyEg8KB3NhbXBsZWQYAiABKAgSEAoIY29udGV4dHMYAyABKA0SDAoEZ2FwcxgEIAMoCSLCAgoGU2VuZGVyEg4KBnNvdXJjZRgBIAEoCRIOCgZwcmVmaXgYAiABKAkSDwoHc2VydmljZRgDIAEoCRI9ChBpbnN0cnVtZW50YXRpb25zGAQgAygLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkluc3RydW1lbnRhdGlvbhIUCgxsYXN0X3NlZW5fbnMYBSABKAQSFQoNY29udmVyc2F0aW9ucxgGIAEoDRIOCgZvdGhlcnMYByABKA0SDwoHc2FtcGxlZBgIIAEoCBItCgVsYWNrcxgJIAMoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5TZW5kZXJMYWNrEhIKCmF0dHJpYnV0ZXMYCiADKAkSNwoIcHJvcG9zYWwYCyABKAsyJS5jb252ZXJnZS5sZWRnZXIudjEuQXR0cmlidXRlUHJvcG9zYWwiMAoPSW5zdHJ1bWVudGF0aW9uEgwKBG5hbWUYASABKAkSDwoHdmVyc2lvbhgCIAEoCSJvCgpTZW5kZXJMYWNrEgwKBGtpbmQYASABKAkSDQoFY291bnQYAiABKA0SDQoFY2F1c2UYAyABKAkSDgoGcmVtZWR5GAQgASgJEg8KB2V4YW1wbGUYBSABKAkSFAoMbGFzdF9zZWVuX25zGAYgASgEIvUBCgtWaWV3UmVxdWVzdBIPCgd2ZXJzaW9uGAEgASgNEg4KBnNvdXJjZRgCIAEoCRILCgNrZXkYAyABKAkSDQoFdG9rZW4YBCABKAwSNgoMbGFzdF9lbnRyaWVzGAUgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkV4dHJhY3RFbnRyeRIWCg5hZnRlcl9zZXF1ZW5jZRgGIAEoBBIzCgljYXVzZXNfb2YYByABKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBsYWNlEg8KB2lkX29ubHkYCCABKAgSEwoLc291cmNlX29ubHkYCSABKAgikAEKC1ZpZXdDaGFuZ2VzEi0KBnBpZWNlcxgBIAMoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5WaWV3UGllY2USDQoFdG9rZW4YAiABKAwSEQoJdW5jaGFuZ2VkGAMgASgIEjAKBmNhdXNlcxgEIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGxhY2UiQAoJVmlld1BpZWNlEgwKBGl0ZW0YASABKAkSEQoJa2VwdF9mcm9tGAIgASgNEhIKCmtlcHRfY291bnQYAyABKA0yoAUKE0NvbnZlcnNhdGlvblNlcnZpY2USdQoRTGlzdENvbnZlcnNhdGlvbnMSLC5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXF1ZXN0Gi0uY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVzcG9uc2UiA5ACARJ4ChJDb3VudENvbnZlcnNhdGlvbnMSLS5jb252ZXJnZS5sZWRnZXIudjEuQ291bnRDb252ZXJzYXRpb25zUmVxdWVzdBouLmNvbnZlcmdlLmxlZGdlci52MS5Db3VudENvbnZlcnNhdGlvbnNSZXNwb25zZSIDkAIBEm8KEFJlYWRDb252ZXJzYXRpb24SKy5jb252ZXJnZS5sZWRnZXIudjEuUmVhZENvbnZlcnNhdGlvblJlcXVlc3QaLC5jb252ZXJnZS5sZWRnZXIudjEuUmVhZENvbnZlcnNhdGlvblJlc3BvbnNlMAESYAoKTGlzdEhhbHZlcxIlLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0SGFsdmVzUmVxdWVzdBomLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0SGFsdmVzUmVzcG9uc2UiA5ACARJgCgtTZWFsRXh0cmFjdBImLmNvbnZlcmdlLmxlZGdlci52MS5TZWFsRXh0cmFjdFJlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuU2VhbEV4dHJhY3RSZXNwb25zZTABEmMKC0xpc3RTZW5kZXJzEiYuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RTZW5kZXJzUmVxdWVzdBonLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0U2VuZGVyc1Jlc3BvbnNlIgOQAgFiBnByb3RvMw", [file_converge_ledger_v1_attributes, file_converge_ledger_v1_feedback, file_converge_ledger_v1_prices]);
+  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIp0DChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIEg4KBmR1cmluZxgKIAEoCRIRCgl0aW1lX3pvbmUYCyABKAkSDwoHd2FpdGluZxgMIAEoCBIMCgRzb3J0GA0gASgJEhIKCmpvaW5fdHdpbnMYDiABKAgSDQoFYWdlbnQYDyABKAkSDAoEdG9vbBgQIAEoCRINCgVtb2RlbBgRIAEoCRINCgVlcnJvchgSIAEoCRIQCghmZWVkYmFjaxgTIAEoCRIMCgR0ZXh0GBQgASgJEhUKDWNoYW5nZWRfZmlsZXMYFSADKAkSEAoIcHJlZml4ZXMYFiADKAkSEwoLYWxsb3dfc3RhbGUYFyABKAgiZgoZQ291bnRDb252ZXJzYXRpb25zUmVxdWVzdBI6CgRsaXN0GAEgASgLMiwuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVxdWVzdBINCgVxdWljaxgCIAEoCCLHAgoaQ291bnRDb252ZXJzYXRpb25zUmVzcG9uc2USJgoDYWxsGAEgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5EikKBmZhaWxlZBgCIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5UYWxseRIqCgd3YWl0aW5nGAMgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5EioKB2ZsYWdnZWQYBCABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuVGFsbHkSMAoNb3RoZXJfZW50cmllcxgFIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5UYWxseRIOCgZhZ2VudHMYBiADKAkSDAoEZ2FwcxgHIAMoCRIuCgZiZWhpbmQYCCABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuUm93c0JlaGluZCI/CgpSb3dzQmVoaW5kEg8KB2NoYW5nZWQYASABKA0SEAoIb3V0ZGF0ZWQYAiABKA0SDgoGbm90aWNlGAMgASgJIigKBVRhbGx5Eg0KBWNvdW50GAEgASgNEhAKCGF0X2xlYXN0GAIgASgIIlgKEUNvbnZlcnNhdGlvbk1hdGNoEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEcm9sZRgDIAEoCRIPCgdleGNlcnB0GAQgASgJItYBChlMaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlEj4KDWNvbnZlcnNhdGlvbnMYASADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uU3VtbWFyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSDAoEZ2FwcxgDIAMoCRIQCghleGFtaW5lZBgEIAEoDRIQCghyZXZpc2lvbhgFIAEoDRIuCgZiZWhpbmQYBiABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuUm93c0JlaGluZCLlBQoTQ29udmVyc2F0aW9uU3VtbWFyeRIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSDAoEdXNlchgDIAEoCRIWCg5maXJzdF9xdWVzdGlvbhgEIAEoCRINCgV0dXJucxgFIAEoDRISCgp0b29sX2NhbGxzGAYgASgNEhAKCGZhaWx1cmVzGAcgASgNEhQKDGlucHV0X3Rva2VucxgIIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAkgASgEEhEKBGNvc3QYCiABKAFIAIgBARIVCg1zdGFydGVkX2F0X25zGAsgASgEEhUKDXVwZGF0ZWRfYXRfbnMYDCABKAQSFgoOZXJhc2VkX2VudHJpZXMYDSABKA0SDwoHcHJvYmxlbRgOIAEoCRINCgV0aXRsZRgPIAEoCRIOCgZmYWlsZWQYECABKAgSFQoNY2FjaGVkX3Rva2VucxgRIAEoBBIaChJjYWNoZV93cml0ZV90b2tlbnMYEiABKAQSGAoQcmVhc29uaW5nX3Rva2VucxgTIAEoBBINCgV0d2lucxgUIAMoCRITCgtlbmRlZF9hdF9ucxgVIAEoBBIYCgtkdXJhdGlvbl9tcxgWIAEoAUgBiAEBEhMKC2xhc3RfYW5zd2VyGBcgASgJEhIKCmxhc3RfZXJyb3IYGCABKAkSEQoJd2FpdHNfZm9yGBkgASgJEigKBXNwZW5kGBogASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEjUKCGZlZWRiYWNrGBsgASgLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkZlZWRiYWNrU3VtbWFyeRI0CgVtYXRjaBgcIAEoCzIlLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NYXRjaBIZCgxjaGFuZ2VkX2ZpbGUYHSABKAlIAogBAUIHCgVfY29zdEIOCgxfZHVyYXRpb25fbXNCDwoNX2NoYW5nZWRfZmlsZSJcChdSZWFkQ29udmVyc2F0aW9uUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEi0KBHZpZXcYAiABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuVmlld1JlcXVlc3QirwIKGFJlYWRDb252ZXJzYXRpb25SZXNwb25zZRI4CgdzdW1tYXJ5GAEgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvblN1bW1hcnkSNwoHbWVtYmVycxgCIAMoCzImLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NZW1iZXISOQoIbWVzc2FnZXMYAyADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVzc2FnZRI2ChBnZW5lcmFsX2ZlZWRiYWNrGAQgAygLMhwuY29udmVyZ2UubGVkZ2VyLnYxLkZlZWRiYWNrEi0KBHZpZXcYBSABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuVmlld0NoYW5nZXMinAEKEVJlYWRJbnB1dHNSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSMQoHbWVzc2FnZRgCIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGxhY2USQAoKZmxhZ2dlZF9pbhgDIAEoCzIsLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QiQwoSUmVhZElucHV0c1Jlc3BvbnNlEi0KBWlucHV0GAEgASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLk1vZGVsSW5wdXQilQUKCk1vZGVsSW5wdXQSFwoPY29udmVyc2F0aW9uX2lkGAEgASgJEjcKBmFuc3dlchgCIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NZXNzYWdlEg4KBmxhYmVscxgDIAMoCRIxCgdtaXNzaW5nGAQgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLk1pc3NpbmdJbnB1dBIwCgZyZWNvcmQYBSABKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBsYWNlEg0KBW1vZGVsGAYgASgJEjYKCnBhcmFtZXRlcnMYByADKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuSW5wdXRQYXJhbWV0ZXISFAoMaW5zdHJ1Y3Rpb25zGAggASgJEjIKCG1lc3NhZ2VzGAkgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLklucHV0TWVzc2FnZRI0Cglkb2N1bWVudHMYCiADKAsyIS5jb252ZXJnZS5sZWRnZXIudjEuSW5wdXREb2N1bWVudBIsCgV0b29scxgLIAMoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5JbnB1dFRvb2wSEwoLdG9vbHNfa25vd24YDCABKAgSMAoKY29zdF90ZXJtcxgNIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5Db3N0VGVybRIxCgdjaGFuZ2VzGA4gASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLklucHV0Q2hhbmdlcxIxCgdoaXN0b3J5GA8gASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLklucHV0SGlzdG9yeRIPCgdjYXZlYXRzGBAgAygJEg0KBWZsYWdzGBEgAygJIkwKDElucHV0TWVzc2FnZRIMCgRyb2xlGAEgASgJEi4KBXBhcnRzGAIgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQYXJ0IicKEUxpc3RIYWx2ZXNSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkiWAoSTGlzdEhhbHZlc1Jlc3BvbnNlEjQKBmhhbHZlcxgBIAMoCzIkLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25IYWxmEgwKBGdhcHMYAiADKAkiRgoQQ29udmVyc2F0aW9uSGFsZhIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSFgoObWF0Y2hpbmdfdHJhY2UYAyABKAkiswEKElNlYWxFeHRyYWN0UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEjYKDGxhc3RfZW50cmllcxgCIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSMgoId2l0aGhvbGQYAyADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRXh0cmFjdEVudHJ5Eh0KFXdpdGhfZWFybGllcl93b3JkaW5ncxgEIAEoCCI0CgxFeHRyYWN0RW50cnkSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCJLChNTZWFsRXh0cmFjdFJlc3BvbnNlEg8KB3JlYWRpbmcYASABKAkSDAoEc2VhbBgCIAEoCRIVCg12ZXJpZmllcl9rZXlzGAMgAygJIlkKEkNvbnZlcnNhdGlvbk1lbWJlchISCgpjb250ZXh0X2lkGAEgASgJEgwKBHJvbGUYAiABKAkSDAoEc2l6ZRgDIAEoBBITCgtzaGFyZWRfd2l0aBgEIAMoCSLCBAoTQ29udmVyc2F0aW9uTWVzc2FnZRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHJvbGUYAyABKAkSLgoFcGFydHMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQSDwoHdGltZV9ucxgFIAEoBBINCgVtb2RlbBgGIAEoCRINCgVhZ2VudBgHIAEoCRIPCgdkcm9wcGVkGAggASgJEhQKDGlucHV0X3Rva2VucxgJIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAogASgEEhUKDWNhY2hlZF90b2tlbnMYCyABKAQSGgoSY2FjaGVfd3JpdGVfdG9rZW5zGAwgASgEEhgKEHJlYXNvbmluZ190b2tlbnMYDSABKAQSGAoLZHVyYXRpb25fbXMYDiABKAFIAIgBARIRCglzaWRlX2NhbGwYDyABKAgSMwoHZWFybGllchgQIAMoCzIiLmNvbnZlcmdlLmxlZGdlci52MS5FYXJsaWVyV29yZGluZxIoCgVzcGVuZBgRIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBINCgVpbmRleBgSIAEoDRIuCghmZWVkYmFjaxgTIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5GZWVkYmFjaxIOCgZmaW5pc2gYFSABKAkSDAoEdGllchgWIAEoCRIUCgxmcm9tX2hpc3RvcnkYFyABKAlCDgoMX2R1cmF0aW9uX21zImYKDkVhcmxpZXJXb3JkaW5nEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSLgoFcGFydHMYAyADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQimgEKC01lc3NhZ2VQYXJ0EgwKBGtpbmQYASABKAkSDAoEdGV4dBgCIAEoCRIMCgRuYW1lGAMgASgJEg8KB2NhbGxfaWQYBCABKAkSDgoGZmFpbGVkGAUgASgIEi4KBnJlc3VsdBgGIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Ub29sUmVzdWx0EhAKCHJlamVjdGVkGAcgASgIImoKClRvb2xSZXN1bHQSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIMCgR0ZXh0GAMgASgJEhgKC2R1cmF0aW9uX21zGAQgASgBSACIAQFCDgoMX2R1cmF0aW9uX21zIjYKEkxpc3RTZW5kZXJzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSEAoIc2luY2VfbnMYAiABKAQicwoTTGlzdFNlbmRlcnNSZXNwb25zZRIrCgdzZW5kZXJzGAEgAygLMhouY29udmVyZ2UubGVkZ2VyLnYxLlNlbmRlchIPCgdzYW1wbGVkGAIgASgIEhAKCGNvbnRleHRzGAMgASgNEgwKBGdhcHMYBCADKAkiwgIKBlNlbmRlchIOCgZzb3VyY2UYASABKAkSDgoGcHJlZml4GAIgASgJEg8KB3NlcnZpY2UYAyABKAkSPQoQaW5zdHJ1bWVudGF0aW9ucxgEIAMoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5JbnN0cnVtZW50YXRpb24SFAoMbGFzdF9zZWVuX25zGAUgASgEEhUKDWNvbnZlcnNhdGlvbnMYBiABKA0SDgoGb3RoZXJzGAcgASgNEg8KB3NhbXBsZWQYCCABKAgSLQoFbGFja3MYCSADKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuU2VuZGVyTGFjaxISCgphdHRyaWJ1dGVzGAogAygJEjcKCHByb3Bvc2FsGAsgASgLMiUuY29udmVyZ2UubGVkZ2VyLnYxLkF0dHJpYnV0ZVByb3Bvc2FsIjAKD0luc3RydW1lbnRhdGlvbhIMCgRuYW1lGAEgASgJEg8KB3ZlcnNpb24YAiABKAkibwoKU2VuZGVyTGFjaxIMCgRraW5kGAEgASgJEg0KBWNvdW50GAIgASgNEg0KBWNhdXNlGAMgASgJEg4KBnJlbWVkeRgEIAEoCRIPCgdleGFtcGxlGAUgASgJEhQKDGxhc3Rfc2Vlbl9ucxgGIAEoBCL1AQoLVmlld1JlcXVlc3QSDwoHdmVyc2lvbhgBIAEoDRIOCgZzb3VyY2UYAiABKAkSCwoDa2V5GAMgASgJEg0KBXRva2VuGAQgASgMEjYKDGxhc3RfZW50cmllcxgFIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSFgoOYWZ0ZXJfc2VxdWVuY2UYBiABKAQSMwoJY2F1c2VzX29mGAcgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQbGFjZRIPCgdpZF9vbmx5GAggASgIEhMKC3NvdXJjZV9vbmx5GAkgASgIIpABCgtWaWV3Q2hhbmdlcxItCgZwaWVjZXMYASADKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuVmlld1BpZWNlEg0KBXRva2VuGAIgASgMEhEKCXVuY2hhbmdlZBgDIAEoCBIwCgZjYXVzZXMYBCADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBsYWNlIkAKCVZpZXdQaWVjZRIMCgRpdGVtGAEgASgJEhEKCWtlcHRfZnJvbRgCIAEoDRISCgprZXB0X2NvdW50GAMgASgNMv8FChNDb252ZXJzYXRpb25TZXJ2aWNlEnUKEUxpc3RDb252ZXJzYXRpb25zEiwuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVxdWVzdBotLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlIgOQAgESeAoSQ291bnRDb252ZXJzYXRpb25zEi0uY29udmVyZ2UubGVkZ2VyLnYxLkNvdW50Q29udmVyc2F0aW9uc1JlcXVlc3QaLi5jb252ZXJnZS5sZWRnZXIudjEuQ291bnRDb252ZXJzYXRpb25zUmVzcG9uc2UiA5ACARJvChBSZWFkQ29udmVyc2F0aW9uEisuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXF1ZXN0GiwuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXNwb25zZTABEl0KClJlYWRJbnB1dHMSJS5jb252ZXJnZS5sZWRnZXIudjEuUmVhZElucHV0c1JlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuUmVhZElucHV0c1Jlc3BvbnNlMAESYAoKTGlzdEhhbHZlcxIlLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0SGFsdmVzUmVxdWVzdBomLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0SGFsdmVzUmVzcG9uc2UiA5ACARJgCgtTZWFsRXh0cmFjdBImLmNvbnZlcmdlLmxlZGdlci52MS5TZWFsRXh0cmFjdFJlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuU2VhbEV4dHJhY3RSZXNwb25zZTABEmMKC0xpc3RTZW5kZXJzEiYuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RTZW5kZXJzUmVxdWVzdBonLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0U2VuZGVyc1Jlc3BvbnNlIgOQAgFiBnByb3RvMw", [file_converge_ledger_v1_attributes, file_converge_ledger_v1_feedback, file_converge_ledger_v1_inputs, file_converge_ledger_v1_prices]);
 
 /**
  * @generated from message converge.ledger.v1.ListConversationsRequest
@@ -704,6 +706,208 @@ export const ReadConversationResponseSchema: GenMessage<ReadConversationResponse
   messageDesc(file_converge_ledger_v1_conversations, 9);
 
 /**
+ * @generated from message converge.ledger.v1.ReadInputsRequest
+ */
+export type ReadInputsRequest = Message<"converge.ledger.v1.ReadInputsRequest"> & {
+  /**
+   * Any context of the conversation, such as that of the answer.
+   *
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * The last answer, if neither this nor flagged_in is given.
+   *
+   * @generated from field: converge.ledger.v1.MessagePlace message = 2;
+   */
+  message?: MessagePlace | undefined;
+
+  /**
+   * Asks for the answers that are flagged in this list: those with its feedback, by default a thumb down or a note, and those that
+   * its failed, error or finish ask for. Its labels, during, user and model narrow them. These inputs have no changes.
+   *
+   * @generated from field: converge.ledger.v1.ListConversationsRequest flagged_in = 3;
+   */
+  flaggedIn?: ListConversationsRequest | undefined;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ReadInputsRequest.
+ * Use `create(ReadInputsRequestSchema)` to create a new message.
+ */
+export const ReadInputsRequestSchema: GenMessage<ReadInputsRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 10);
+
+/**
+ * @generated from message converge.ledger.v1.ReadInputsResponse
+ */
+export type ReadInputsResponse = Message<"converge.ledger.v1.ReadInputsResponse"> & {
+  /**
+   * @generated from field: converge.ledger.v1.ModelInput input = 1;
+   */
+  input?: ModelInput | undefined;
+};
+
+/**
+ * Describes the message converge.ledger.v1.ReadInputsResponse.
+ * Use `create(ReadInputsResponseSchema)` to create a new message.
+ */
+export const ReadInputsResponseSchema: GenMessage<ReadInputsResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 11);
+
+/**
+ * What a model was given for one answer.
+ *
+ * @generated from message converge.ledger.v1.ModelInput
+ */
+export type ModelInput = Message<"converge.ledger.v1.ModelInput"> & {
+  /**
+   * @generated from field: string conversation_id = 1;
+   */
+  conversationId: string;
+
+  /**
+   * With its finish, tier, tokens, spend and feedback.
+   *
+   * @generated from field: converge.ledger.v1.ConversationMessage answer = 2;
+   */
+  answer?: ConversationMessage | undefined;
+
+  /**
+   * Of its turn, each as NAME=VALUE.
+   *
+   * @generated from field: repeated string labels = 3;
+   */
+  labels: string[];
+
+  /**
+   * Set if the messages of the request are not stored. The other fields then have what is known.
+   *
+   * @generated from field: converge.ledger.v1.MissingInput missing = 4;
+   */
+  missing?: MissingInput | undefined;
+
+  /**
+   * The entry that records the call: its span, or a stored request.
+   *
+   * @generated from field: converge.ledger.v1.MessagePlace record = 5;
+   */
+  record?: MessagePlace | undefined;
+
+  /**
+   * The model that was asked for, or else the one that has answered.
+   *
+   * @generated from field: string model = 6;
+   */
+  model: string;
+
+  /**
+   * @generated from field: repeated converge.ledger.v1.InputParameter parameters = 7;
+   */
+  parameters: InputParameter[];
+
+  /**
+   * The system messages at the beginning of the request.
+   *
+   * @generated from field: string instructions = 8;
+   */
+  instructions: string;
+
+  /**
+   * The other messages of the request, in order. A tool's result is a part of its own.
+   *
+   * @generated from field: repeated converge.ledger.v1.InputMessage messages = 9;
+   */
+  messages: InputMessage[];
+
+  /**
+   * Those that were retrieved in its turn before the call.
+   *
+   * @generated from field: repeated converge.ledger.v1.InputDocument documents = 10;
+   */
+  documents: InputDocument[];
+
+  /**
+   * @generated from field: repeated converge.ledger.v1.InputTool tools = 11;
+   */
+  tools: InputTool[];
+
+  /**
+   * False if the record does not tell which tools were offered, or whether any were.
+   *
+   * @generated from field: bool tools_known = 12;
+   */
+  toolsKnown: boolean;
+
+  /**
+   * Empty unless the cost is estimated.
+   *
+   * @generated from field: repeated converge.ledger.v1.CostTerm cost_terms = 13;
+   */
+  costTerms: CostTerm[];
+
+  /**
+   * Missing for an agent's first call.
+   *
+   * @generated from field: converge.ledger.v1.InputChanges changes = 14;
+   */
+  changes?: InputChanges | undefined;
+
+  /**
+   * Missing with missing, and for a side call.
+   *
+   * @generated from field: converge.ledger.v1.InputHistory history = 15;
+   */
+  history?: InputHistory | undefined;
+
+  /**
+   * Why the input may be incomplete, with the remedy.
+   *
+   * @generated from field: repeated string caveats = 16;
+   */
+  caveats: string[];
+
+  /**
+   * With flagged_in, why it was selected: down, note, up, score, failed, length, filtered, refused or empty.
+   *
+   * @generated from field: repeated string flags = 17;
+   */
+  flags: string[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.ModelInput.
+ * Use `create(ModelInputSchema)` to create a new message.
+ */
+export const ModelInputSchema: GenMessage<ModelInput> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 12);
+
+/**
+ * @generated from message converge.ledger.v1.InputMessage
+ */
+export type InputMessage = Message<"converge.ledger.v1.InputMessage"> & {
+  /**
+   * system, user, assistant, tool, or another role as the request has it.
+   *
+   * @generated from field: string role = 1;
+   */
+  role: string;
+
+  /**
+   * @generated from field: repeated converge.ledger.v1.MessagePart parts = 2;
+   */
+  parts: MessagePart[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.InputMessage.
+ * Use `create(InputMessageSchema)` to create a new message.
+ */
+export const InputMessageSchema: GenMessage<InputMessage> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 13);
+
+/**
  * @generated from message converge.ledger.v1.ListHalvesRequest
  */
 export type ListHalvesRequest = Message<"converge.ledger.v1.ListHalvesRequest"> & {
@@ -720,7 +924,7 @@ export type ListHalvesRequest = Message<"converge.ledger.v1.ListHalvesRequest"> 
  * Use `create(ListHalvesRequestSchema)` to create a new message.
  */
 export const ListHalvesRequestSchema: GenMessage<ListHalvesRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 10);
+  messageDesc(file_converge_ledger_v1_conversations, 14);
 
 /**
  * @generated from message converge.ledger.v1.ListHalvesResponse
@@ -746,7 +950,7 @@ export type ListHalvesResponse = Message<"converge.ledger.v1.ListHalvesResponse"
  * Use `create(ListHalvesResponseSchema)` to create a new message.
  */
 export const ListHalvesResponseSchema: GenMessage<ListHalvesResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 11);
+  messageDesc(file_converge_ledger_v1_conversations, 15);
 
 /**
  * @generated from message converge.ledger.v1.ConversationHalf
@@ -779,7 +983,7 @@ export type ConversationHalf = Message<"converge.ledger.v1.ConversationHalf"> & 
  * Use `create(ConversationHalfSchema)` to create a new message.
  */
 export const ConversationHalfSchema: GenMessage<ConversationHalf> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 12);
+  messageDesc(file_converge_ledger_v1_conversations, 16);
 
 /**
  * @generated from message converge.ledger.v1.SealExtractRequest
@@ -819,7 +1023,7 @@ export type SealExtractRequest = Message<"converge.ledger.v1.SealExtractRequest"
  * Use `create(SealExtractRequestSchema)` to create a new message.
  */
 export const SealExtractRequestSchema: GenMessage<SealExtractRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 13);
+  messageDesc(file_converge_ledger_v1_conversations, 17);
 
 /**
  * @generated from message converge.ledger.v1.ExtractEntry
@@ -841,7 +1045,7 @@ export type ExtractEntry = Message<"converge.ledger.v1.ExtractEntry"> & {
  * Use `create(ExtractEntrySchema)` to create a new message.
  */
 export const ExtractEntrySchema: GenMessage<ExtractEntry> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 14);
+  messageDesc(file_converge_ledger_v1_conversations, 18);
 
 /**
  * @generated from message converge.ledger.v1.SealExtractResponse
@@ -874,7 +1078,7 @@ export type SealExtractResponse = Message<"converge.ledger.v1.SealExtractRespons
  * Use `create(SealExtractResponseSchema)` to create a new message.
  */
 export const SealExtractResponseSchema: GenMessage<SealExtractResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 15);
+  messageDesc(file_converge_ledger_v1_conversations, 19);
 
 /**
  * A context that belongs to a conversation.
@@ -914,7 +1118,7 @@ export type ConversationMember = Message<"converge.ledger.v1.ConversationMember"
  * Use `create(ConversationMemberSchema)` to create a new message.
  */
 export const ConversationMemberSchema: GenMessage<ConversationMember> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 16);
+  messageDesc(file_converge_ledger_v1_conversations, 20);
 
 /**
  * @generated from message converge.ledger.v1.ConversationMessage
@@ -1062,7 +1266,7 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
  * Use `create(ConversationMessageSchema)` to create a new message.
  */
 export const ConversationMessageSchema: GenMessage<ConversationMessage> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 17);
+  messageDesc(file_converge_ledger_v1_conversations, 21);
 
 /**
  * @generated from message converge.ledger.v1.EarlierWording
@@ -1089,7 +1293,7 @@ export type EarlierWording = Message<"converge.ledger.v1.EarlierWording"> & {
  * Use `create(EarlierWordingSchema)` to create a new message.
  */
 export const EarlierWordingSchema: GenMessage<EarlierWording> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 18);
+  messageDesc(file_converge_ledger_v1_conversations, 22);
 
 /**
  * @generated from message converge.ledger.v1.MessagePart
@@ -1149,7 +1353,7 @@ export type MessagePart = Message<"converge.ledger.v1.MessagePart"> & {
  * Use `create(MessagePartSchema)` to create a new message.
  */
 export const MessagePartSchema: GenMessage<MessagePart> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 19);
+  messageDesc(file_converge_ledger_v1_conversations, 23);
 
 /**
  * @generated from message converge.ledger.v1.ToolResult
@@ -1185,7 +1389,7 @@ export type ToolResult = Message<"converge.ledger.v1.ToolResult"> & {
  * Use `create(ToolResultSchema)` to create a new message.
  */
 export const ToolResultSchema: GenMessage<ToolResult> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 20);
+  messageDesc(file_converge_ledger_v1_conversations, 24);
 
 /**
  * @generated from message converge.ledger.v1.ListSendersRequest
@@ -1211,7 +1415,7 @@ export type ListSendersRequest = Message<"converge.ledger.v1.ListSendersRequest"
  * Use `create(ListSendersRequestSchema)` to create a new message.
  */
 export const ListSendersRequestSchema: GenMessage<ListSendersRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 21);
+  messageDesc(file_converge_ledger_v1_conversations, 25);
 
 /**
  * @generated from message converge.ledger.v1.ListSendersResponse
@@ -1251,7 +1455,7 @@ export type ListSendersResponse = Message<"converge.ledger.v1.ListSendersRespons
  * Use `create(ListSendersResponseSchema)` to create a new message.
  */
 export const ListSendersResponseSchema: GenMessage<ListSendersResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 22);
+  messageDesc(file_converge_ledger_v1_conversations, 26);
 
 /**
  * A traced service, or a format below a prefix.
@@ -1338,7 +1542,7 @@ export type Sender = Message<"converge.ledger.v1.Sender"> & {
  * Use `create(SenderSchema)` to create a new message.
  */
 export const SenderSchema: GenMessage<Sender> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 23);
+  messageDesc(file_converge_ledger_v1_conversations, 27);
 
 /**
  * An instrumentation scope of OpenTelemetry.
@@ -1362,7 +1566,7 @@ export type Instrumentation = Message<"converge.ledger.v1.Instrumentation"> & {
  * Use `create(InstrumentationSchema)` to create a new message.
  */
 export const InstrumentationSchema: GenMessage<Instrumentation> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 24);
+  messageDesc(file_converge_ledger_v1_conversations, 28);
 
 /**
  * @generated from message converge.ledger.v1.SenderLack
@@ -1410,7 +1614,7 @@ export type SenderLack = Message<"converge.ledger.v1.SenderLack"> & {
  * Use `create(SenderLackSchema)` to create a new message.
  */
 export const SenderLackSchema: GenMessage<SenderLack> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 25);
+  messageDesc(file_converge_ledger_v1_conversations, 29);
 
 /**
  * What the console's page of a context shows. A view is a list of items in JSON, whose form may change with any release.
@@ -1487,7 +1691,7 @@ export type ViewRequest = Message<"converge.ledger.v1.ViewRequest"> & {
  * Use `create(ViewRequestSchema)` to create a new message.
  */
 export const ViewRequestSchema: GenMessage<ViewRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 26);
+  messageDesc(file_converge_ledger_v1_conversations, 30);
 
 /**
  * @generated from message converge.ledger.v1.ViewChanges
@@ -1523,7 +1727,7 @@ export type ViewChanges = Message<"converge.ledger.v1.ViewChanges"> & {
  * Use `create(ViewChangesSchema)` to create a new message.
  */
 export const ViewChangesSchema: GenMessage<ViewChanges> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 27);
+  messageDesc(file_converge_ledger_v1_conversations, 31);
 
 /**
  * One item, or else a run of the items of the token's answer.
@@ -1552,7 +1756,7 @@ export type ViewPiece = Message<"converge.ledger.v1.ViewPiece"> & {
  * Use `create(ViewPieceSchema)` to create a new message.
  */
 export const ViewPieceSchema: GenMessage<ViewPiece> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 28);
+  messageDesc(file_converge_ledger_v1_conversations, 32);
 
 /**
  * All calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
@@ -1589,6 +1793,17 @@ export const ConversationService: GenService<{
     methodKind: "server_streaming";
     input: typeof ReadConversationRequestSchema;
     output: typeof ReadConversationResponseSchema;
+  },
+  /**
+   * Streams what the model was given for one answer, or for each flagged answer of a conversation. Each input is read from the
+   * record of its own call. Servers up to version 0.5.0 return UNIMPLEMENTED.
+   *
+   * @generated from rpc converge.ledger.v1.ConversationService.ReadInputs
+   */
+  readInputs: {
+    methodKind: "server_streaming";
+    input: typeof ReadInputsRequestSchema;
+    output: typeof ReadInputsResponseSchema;
   },
   /**
    * Names the halves of a chat that is both stored and traced. NOT_FOUND if the context belongs to no conversation. Servers up to
