@@ -77,6 +77,8 @@ export interface ConversationCalls {
 export declare function conversationCalls(service: Client<typeof wire.ConversationService>, call: SendCall): ConversationCalls;
 /** Returns the fields of a request for the filters among the options. Throws RangeError. */
 export declare function filterFields<Table extends FilterTable>(table: Table, options: object): FilterRequest<Table>;
+/** Throws UNIMPLEMENTED if a server of this revision has ignored one of the filters. */
+export declare function refuseIgnored(table: FilterTable, filters: Readonly<Record<string, unknown>>, revision: number): void;
 export declare function readableTranscript(responses: readonly wire.ReadConversationResponse[]): Transcript;
 export declare function readable<Value>(value: Value): Readable<Value>;
 export declare function readableName(name: string): string;

@@ -34,7 +34,7 @@ export function conversationCalls(service, call) {
                 const size = Math.min(limit - conversations.length, limits.conversationsMax);
                 const request = { ...filters, limit: size, pageToken };
                 const page = await call(signal, (how) => service.listConversations(request, how)).catch(explain);
-                refuseIgnored(filters, page.revision);
+                refuseIgnored(listFilters, filters, page.revision);
                 conversations.push(...readable(page.conversations));
                 for (const gap of page.gaps)
                     gaps.add(gap);
@@ -50,7 +50,7 @@ export function conversationCalls(service, call) {
             // A count does not name its server's revision, so a list is asked if that matters.
             if (ignoredFilterOf(listFilters, request.list, firstCountingRevision) !== undefined) {
                 const probe = call(options.signal, (how) => service.listConversations({ ...request.list, limit: 1 }, how));
-                refuseIgnored(request.list, (await probe.catch(explain)).revision);
+                refuseIgnored(listFilters, request.list, (await probe.catch(explain)).revision);
             }
             const counts = call(options.signal, (how) => service.countConversations(request, how));
             return readable(await counts.catch(explainNoCounts));
@@ -82,8 +82,8 @@ export function filterFields(table, options) {
     const values = valuesOf(table, "javascript", ({ name, kind }) => kind === "time" ? boundOf(name, given[name]) : given[name]);
     return requestOf(table, values);
 }
-function refuseIgnored(filters, revision) {
-    const ignored = ignoredFilterOf(listFilters, filters, revision);
+export function refuseIgnored(table, filters, revision) {
+    const ignored = ignoredFilterOf(table, filters, revision);
     if (ignored === undefined)
         return;
     const { name, release } = ignored;

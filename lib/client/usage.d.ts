@@ -16,6 +16,10 @@ export type UsageReport = Readable<wire.UsageReport> & {
     readonly totals: UsageTotals;
 };
 export type UsageTotals = Readable<wire.UsageTotals>;
+export type Outcomes = Readable<wire.Outcomes>;
+export type UsageInterval = Readable<wire.UsageInterval>;
+export type LabelComparison = Readable<wire.LabelComparison>;
+export type LabelValueUsage = Readable<wire.LabelValueUsage>;
 export type Durations = Readable<wire.Durations>;
 export type DayUsage = Readable<wire.DayUsage>;
 export type FailureGroup = Readable<wire.FailureGroup>;

@@ -1,5 +1,5 @@
 import { usageFilters } from "../core/filters/tables.js";
-import { filterFields, readable, } from "./conversations.js";
+import { filterFields, readable, refuseIgnored, } from "./conversations.js";
 import { explainUnimplemented } from "./failure.js";
 export function usageCalls(service, call) {
     return {
@@ -11,8 +11,11 @@ export function usageCalls(service, call) {
                 const request = { ...filters, pageToken };
                 const response = await call(signal, (how) => service.getUsageReport(request, how)).catch(explain);
                 const report = readable(response.report);
-                if (report?.totals !== undefined)
+                if (report?.totals !== undefined) {
+                    // The first revision of the filters came with the outcomes.
+                    refuseIgnored(usageFilters, filters, report.totals.outcomes === undefined ? 0 : 1);
                     return { ...report, totals: report.totals };
+                }
                 pageToken = response.nextPageToken;
                 await options.onProgress?.();
             } while (pageToken !== "");

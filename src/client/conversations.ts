@@ -135,7 +135,7 @@ export function conversationCalls(
         const size = Math.min(limit - conversations.length, limits.conversationsMax);
         const request = { ...filters, limit: size, pageToken };
         const page = await call(signal, (how) => service.listConversations(request, how)).catch(explain);
-        refuseIgnored(filters, page.revision);
+        refuseIgnored(listFilters, filters, page.revision);
         conversations.push(...readable(page.conversations));
         for (const gap of page.gaps) gaps.add(gap);
         behind ??= readable(page.behind);
@@ -152,7 +152,7 @@ export function conversationCalls(
         const probe = call(options.signal, (how) =>
           service.listConversations({ ...request.list, limit: 1 }, how),
         );
-        refuseIgnored(request.list, (await probe.catch(explain)).revision);
+        refuseIgnored(listFilters, request.list, (await probe.catch(explain)).revision);
       }
       const counts = call(options.signal, (how) => service.countConversations(request, how));
       return readable(await counts.catch(explainNoCounts));
@@ -190,8 +190,13 @@ export function filterFields<Table extends FilterTable>(table: Table, options: o
   return requestOf(table, values);
 }
 
-function refuseIgnored(filters: Readonly<Record<string, unknown>>, revision: number): void {
-  const ignored = ignoredFilterOf(listFilters, filters, revision);
+/** Throws UNIMPLEMENTED if a server of this revision has ignored one of the filters. */
+export function refuseIgnored(
+  table: FilterTable,
+  filters: Readonly<Record<string, unknown>>,
+  revision: number,
+): void {
+  const ignored = ignoredFilterOf(table, filters, revision);
   if (ignored === undefined) return;
   const { name, release } = ignored;
   throw new ConnectError(

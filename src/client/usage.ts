@@ -13,6 +13,7 @@ import {
   type FilterOptions,
   type Readable,
   readable,
+  refuseIgnored,
 } from "./conversations.ts";
 import { explainUnimplemented } from "./failure.ts";
 import type { SendCall } from "./integrity-calls.ts";
@@ -25,6 +26,10 @@ export interface UsageOptions
 
 export type UsageReport = Readable<wire.UsageReport> & { readonly totals: UsageTotals };
 export type UsageTotals = Readable<wire.UsageTotals>;
+export type Outcomes = Readable<wire.Outcomes>;
+export type UsageInterval = Readable<wire.UsageInterval>;
+export type LabelComparison = Readable<wire.LabelComparison>;
+export type LabelValueUsage = Readable<wire.LabelValueUsage>;
 export type Durations = Readable<wire.Durations>;
 export type DayUsage = Readable<wire.DayUsage>;
 export type FailureGroup = Readable<wire.FailureGroup>;
@@ -46,7 +51,11 @@ export function usageCalls(service: Client<typeof wire.UsageService>, call: Send
         const request = { ...filters, pageToken };
         const response = await call(signal, (how) => service.getUsageReport(request, how)).catch(explain);
         const report = readable(response.report);
-        if (report?.totals !== undefined) return { ...report, totals: report.totals };
+        if (report?.totals !== undefined) {
+          // The first revision of the filters came with the outcomes.
+          refuseIgnored(usageFilters, filters, report.totals.outcomes === undefined ? 0 : 1);
+          return { ...report, totals: report.totals };
+        }
         pageToken = response.nextPageToken;
         await options.onProgress?.();
       } while (pageToken !== "");

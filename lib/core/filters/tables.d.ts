@@ -706,6 +706,23 @@ export declare const usageFilters: {
             readonly help: "Only this application or agent. Empty for all.";
         };
     };
+    /** The name of a label, whose values `comparison` then lists. `labelNames` of a report has the names. */
+    readonly compareBy: {
+        readonly kind: "text";
+        readonly help: "compare the values of this label; by default release, if there are two";
+        readonly refusesEmpty: readonly ["command", "http", "javascript"];
+        readonly wanted: "a label's name such as release";
+        readonly ignoredUpTo: "0.5.0";
+        readonly command: {
+            readonly placeholder: "LABEL";
+        };
+        readonly http: {
+            readonly guesses: readonly ["by", "compare", "group_by"];
+        };
+        readonly mcp: {
+            readonly help: "One of label_names. Empty for release.";
+        };
+    };
     /** For polls: accepts figures of running chats that are a few seconds old. `behind.changed` then counts their contexts. */
     readonly allowStale: {
         readonly kind: "flag";

@@ -259,5 +259,15 @@ export const usageFilters = {
         command: { placeholder: "NAME" },
         mcp: { help: "Only this application or agent. Empty for all." },
     },
+    compareBy: {
+        kind: "text",
+        help: "compare the values of this label; by default release, if there are two",
+        refusesEmpty: ["command", "http", "javascript"],
+        wanted: "a label's name such as release",
+        ignoredUpTo: "0.5.0",
+        command: { placeholder: "LABEL" },
+        http: { guesses: ["by", "compare", "group_by"] },
+        mcp: { help: "One of label_names. Empty for release." },
+    },
     allowStale,
 };

@@ -52,7 +52,19 @@ from ._client.selection import Selection
 from ._client.senders import Instrumentation, Sender, SenderLack, SenderList
 from ._client.spend import Spend
 from ._client.split_value import PartList, part_list_of
-from ._client.usage import CallUsage, DayUsage, Durations, FailureGroup, Spender, UsageReport, UsageTotals
+from ._client.usage import (
+    CallUsage,
+    DayUsage,
+    Durations,
+    FailureGroup,
+    LabelComparison,
+    LabelValueUsage,
+    Outcomes,
+    Spender,
+    UsageInterval,
+    UsageReport,
+    UsageTotals,
+)
 from ._client.vector import vector_metadata
 from ._errors import LedgerError
 from ._wire.credentials import Token
@@ -94,6 +106,8 @@ __all__ = [
     "IncompleteErasureError",
     "IncompleteExportError",
     "Instrumentation",
+    "LabelComparison",
+    "LabelValueUsage",
     "LatestPage",
     "Ledger",
     "LedgerError",
@@ -102,6 +116,7 @@ __all__ = [
     "MessagePlace",
     "NewEntry",
     "Notice",
+    "Outcomes",
     "PartList",
     "PendingNode",
     "PlannedConversation",
@@ -130,6 +145,7 @@ __all__ = [
     "Transcript",
     "TranscriptMessage",
     "TranscriptPart",
+    "UsageInterval",
     "UsageReport",
     "UsageTotals",
     "part_list_of",

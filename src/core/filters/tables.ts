@@ -302,6 +302,17 @@ export const usageFilters = {
     command: { placeholder: "NAME" },
     mcp: { help: "Only this application or agent. Empty for all." },
   },
+  /** The name of a label, whose values `comparison` then lists. `labelNames` of a report has the names. */
+  compareBy: {
+    kind: "text",
+    help: "compare the values of this label; by default release, if there are two",
+    refusesEmpty: ["command", "http", "javascript"],
+    wanted: "a label's name such as release",
+    ignoredUpTo: "0.5.0",
+    command: { placeholder: "LABEL" },
+    http: { guesses: ["by", "compare", "group_by"] },
+    mcp: { help: "One of label_names. Empty for release." },
+  },
   /** For polls: accepts figures of running chats that are a few seconds old. `behind.changed` then counts their contexts. */
   allowStale,
 } as const satisfies FilterTable;

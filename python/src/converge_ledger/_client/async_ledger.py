@@ -485,11 +485,19 @@ class AsyncLedger:
         agent: str | None = None,
         during: str | None = None,
         time_zone: str | None = None,
+        compare_by: str | None = None,
         allow_stale: bool = False,
     ) -> UsageReport:
         """Reports the failures, cost and durations of `during`, or of all time. Raises UNIMPLEMENTED up to 0.4.0."""
         return await get_usage(
-            self._transport, prefix, user=user, agent=agent, during=during, time_zone=time_zone, allow_stale=allow_stale
+            self._transport,
+            prefix,
+            user=user,
+            agent=agent,
+            during=during,
+            time_zone=time_zone,
+            compare_by=compare_by,
+            allow_stale=allow_stale,
         )
 
     async def prices(self, model: str | None = None) -> PriceList:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from datetime import datetime
 
+from .._errors import client_error
 from .._wire.protobuf import Message
 from .._wire.transport import Transport
 from .arguments import checked_text, optional_text
@@ -21,6 +22,18 @@ class Durations:
 
 
 @dataclass(frozen=True, slots=True)
+class Outcomes:
+    turns: int
+    failed_turns: int
+    thumbs_up: int
+    thumbs_down: int
+    cut_answers: int
+    filtered_answers: int
+    refused_answers: int
+    empty_answers: int
+
+
+@dataclass(frozen=True, slots=True)
 class UsageTotals:
     since: datetime | None
     until: datetime | None
@@ -29,6 +42,20 @@ class UsageTotals:
     spend: Spend
     input_tokens: int | None
     output_tokens: int | None
+    time_to_answer: Durations | None
+    outcomes: Outcomes | None = None
+    """None from servers up to 0.5.0."""
+
+
+@dataclass(frozen=True, slots=True)
+class UsageInterval:
+    name: str
+    """The beginning of its hour, day, week, month or year in the report's time zone."""
+    since: datetime | None
+    until: datetime | None
+    outcomes: Outcomes
+    spend: Spend
+    tokens: int | None
     time_to_answer: Durations | None
 
 
@@ -81,6 +108,34 @@ class Spender:
 
 
 @dataclass(frozen=True, slots=True)
+class LabelValueUsage:
+    value: str
+    """Empty for the turns without the label."""
+    first_seen: datetime | None
+    last_seen: datetime | None
+    seen_before: bool
+    """True if the period before has the value too."""
+    conversations: int
+    failed_conversations: int
+    outcomes: Outcomes
+    spend: Spend
+    tokens: int | None
+    time_to_answer: Durations | None
+    new_failure_count: int | None
+    """The errors that no earlier value had, in the period or the one before; None without an earlier value."""
+    new_failures: list[FailureGroup]
+    """The five most frequent of them."""
+
+
+@dataclass(frozen=True, slots=True)
+class LabelComparison:
+    label: str
+    values: list[LabelValueUsage]
+    """The newest first, and the turns without the label last."""
+    notices: list[str]
+
+
+@dataclass(frozen=True, slots=True)
 class UsageReport:
     since: datetime | None
     until: datetime | None
@@ -96,6 +151,12 @@ class UsageReport:
     gaps: list[str]
     notices: list[str]
     behind: RowsBehind | None = None
+    comparison: LabelComparison | None = None
+    """By the label `compare_by`, or else by `release` if the period has two or more."""
+    label_names: list[str] = field(default_factory=list)
+    timeline: list[UsageInterval] = field(default_factory=list)
+    timeline_unit: str = ""
+    """`hour`, `day`, `week`, `month` or `year`."""
 
 
 async def get_usage(
@@ -106,6 +167,7 @@ async def get_usage(
     agent: str | None,
     during: str | None,
     time_zone: str | None,
+    compare_by: str | None,
     allow_stale: bool,
 ) -> UsageReport:
     request: Message = {
@@ -117,8 +179,22 @@ async def get_usage(
         if value == "":
             raise ValueError(f"{name} is empty: give a value, or leave it out")
         request[name] = optional_text(name, value)
+    if compare_by == "":
+        raise ValueError("compare_by is empty: give a label's name such as release, or leave it out")
+    if compare_by is not None:
+        request["compareBy"] = checked_text("compare_by", compare_by)
     while True:
         answer = await transport.call("/converge.ledger.v1.UsageService/GetUsageReport", request)
         if "report" in answer:
-            return decode(UsageReport, answer["report"])
+            report = decode(UsageReport, answer["report"])
+            if report.totals.outcomes is None:
+                _refuse_ignored(request)
+            return report
         request["pageToken"] = answer["nextPageToken"]
+
+
+def _refuse_ignored(request: Message) -> None:
+    """Takes the request to a server of 0.5.0, whose totals have no outcomes."""
+    for key, keyword in {"labels": "label", "compareBy": "compare_by"}.items():
+        if request.get(key):
+            raise client_error("UNIMPLEMENTED", f"{keyword} needs a server newer than 0.5.0", "update it")

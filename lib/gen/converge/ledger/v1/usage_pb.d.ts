@@ -44,6 +44,12 @@ export type GetUsageReportRequest = Message<"converge.ledger.v1.GetUsageReportRe
      * @generated from field: bool allow_stale = 7;
      */
     allowStale: boolean;
+    /**
+     * The name of a label, such as release. Servers up to version 0.5.0 ignore it; their totals have no outcomes.
+     *
+     * @generated from field: string compare_by = 9;
+     */
+    compareBy: string;
 };
 /**
  * Describes the message converge.ledger.v1.GetUsageReportRequest.
@@ -144,6 +150,30 @@ export type UsageReport = Message<"converge.ledger.v1.UsageReport"> & {
      * @generated from field: converge.ledger.v1.RowsBehind behind = 13;
      */
     behind?: RowsBehind | undefined;
+    /**
+     * By the label compare_by. Without that, by release if the period has two or more; otherwise it is missing.
+     *
+     * @generated from field: converge.ledger.v1.LabelComparison comparison = 14;
+     */
+    comparison?: LabelComparison | undefined;
+    /**
+     * Of the labels of the selected turns, the built-in ones first.
+     *
+     * @generated from field: repeated string label_names = 15;
+     */
+    labelNames: string[];
+    /**
+     * The period in intervals, the oldest first. Those without a step are included, except for years.
+     *
+     * @generated from field: repeated converge.ledger.v1.UsageInterval timeline = 16;
+     */
+    timeline: UsageInterval[];
+    /**
+     * hour, day, week, month or year: the finest that gives few intervals. Hours are for up to 3 days, and the others for up to 62.
+     *
+     * @generated from field: string timeline_unit = 17;
+     */
+    timelineUnit: string;
 };
 /**
  * Describes the message converge.ledger.v1.UsageReport.
@@ -194,12 +224,211 @@ export type UsageTotals = Message<"converge.ledger.v1.UsageTotals"> & {
      * @generated from field: uint64 until_ns = 8;
      */
     untilNs: bigint;
+    /**
+     * Missing from servers up to version 0.5.0.
+     *
+     * @generated from field: converge.ledger.v1.Outcomes outcomes = 9;
+     */
+    outcomes?: Outcomes | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.UsageTotals.
  * Use `create(UsageTotalsSchema)` to create a new message.
  */
 export declare const UsageTotalsSchema: GenMessage<UsageTotals>;
+/**
+ * How turns went. A turn begins with a person's message. Work that has no such message in the period is one turn too.
+ *
+ * @generated from message converge.ledger.v1.Outcomes
+ */
+export type Outcomes = Message<"converge.ledger.v1.Outcomes"> & {
+    /**
+     * @generated from field: uint32 turns = 1;
+     */
+    turns: number;
+    /**
+     * Those with a failure that is not routine.
+     *
+     * @generated from field: uint32 failed_turns = 2;
+     */
+    failedTurns: number;
+    /**
+     * They count at the time of the rated message.
+     *
+     * @generated from field: uint32 thumbs_up = 3;
+     */
+    thumbsUp: number;
+    /**
+     * @generated from field: uint32 thumbs_down = 4;
+     */
+    thumbsDown: number;
+    /**
+     * The answers whose finish is length, filtered, refused and empty.
+     *
+     * @generated from field: uint32 cut_answers = 5;
+     */
+    cutAnswers: number;
+    /**
+     * @generated from field: uint32 filtered_answers = 6;
+     */
+    filteredAnswers: number;
+    /**
+     * @generated from field: uint32 refused_answers = 7;
+     */
+    refusedAnswers: number;
+    /**
+     * @generated from field: uint32 empty_answers = 8;
+     */
+    emptyAnswers: number;
+};
+/**
+ * Describes the message converge.ledger.v1.Outcomes.
+ * Use `create(OutcomesSchema)` to create a new message.
+ */
+export declare const OutcomesSchema: GenMessage<Outcomes>;
+/**
+ * @generated from message converge.ledger.v1.UsageInterval
+ */
+export type UsageInterval = Message<"converge.ledger.v1.UsageInterval"> & {
+    /**
+     * The beginning of its unit in the request's time zone: 2026-03-14T18:00+01:00, 2026-03-14 (of a week: its Monday), 2026-03 or 2026.
+     *
+     * @generated from field: string name = 1;
+     */
+    name: string;
+    /**
+     * Its part of the period, which ends before until_ns.
+     *
+     * @generated from field: uint64 since_ns = 2;
+     */
+    sinceNs: bigint;
+    /**
+     * @generated from field: uint64 until_ns = 3;
+     */
+    untilNs: bigint;
+    /**
+     * A turn counts where it has first failed, or else where it began.
+     *
+     * @generated from field: converge.ledger.v1.Outcomes outcomes = 4;
+     */
+    outcomes?: Outcomes | undefined;
+    /**
+     * @generated from field: converge.ledger.v1.Spend spend = 5;
+     */
+    spend?: Spend | undefined;
+    /**
+     * @generated from field: optional uint64 tokens = 6;
+     */
+    tokens?: bigint | undefined;
+    /**
+     * @generated from field: converge.ledger.v1.Durations time_to_answer = 7;
+     */
+    timeToAnswer?: Durations | undefined;
+};
+/**
+ * Describes the message converge.ledger.v1.UsageInterval.
+ * Use `create(UsageIntervalSchema)` to create a new message.
+ */
+export declare const UsageIntervalSchema: GenMessage<UsageInterval>;
+/**
+ * @generated from message converge.ledger.v1.LabelComparison
+ */
+export type LabelComparison = Message<"converge.ledger.v1.LabelComparison"> & {
+    /**
+     * The label's name.
+     *
+     * @generated from field: string label = 1;
+     */
+    label: string;
+    /**
+     * The newest first, and the turns without the label last.
+     *
+     * @generated from field: repeated converge.ledger.v1.LabelValueUsage values = 2;
+     */
+    values: LabelValueUsage[];
+    /**
+     * How to read it: how far back it looks, that turns count under several values, what is left out, or which labels exist.
+     *
+     * @generated from field: repeated string notices = 3;
+     */
+    notices: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.LabelComparison.
+ * Use `create(LabelComparisonSchema)` to create a new message.
+ */
+export declare const LabelComparisonSchema: GenMessage<LabelComparison>;
+/**
+ * @generated from message converge.ledger.v1.LabelValueUsage
+ */
+export type LabelValueUsage = Message<"converge.ledger.v1.LabelValueUsage"> & {
+    /**
+     * Empty for the turns without the label.
+     *
+     * @generated from field: string value = 1;
+     */
+    value: string;
+    /**
+     * Within the period.
+     *
+     * @generated from field: uint64 first_seen_ns = 2;
+     */
+    firstSeenNs: bigint;
+    /**
+     * @generated from field: uint64 last_seen_ns = 3;
+     */
+    lastSeenNs: bigint;
+    /**
+     * True if the period before has the value too. The order of the values takes that period into account.
+     *
+     * @generated from field: bool seen_before = 4;
+     */
+    seenBefore: boolean;
+    /**
+     * @generated from field: uint32 conversations = 5;
+     */
+    conversations: number;
+    /**
+     * Those in which a turn with this value has failed.
+     *
+     * @generated from field: uint32 failed_conversations = 6;
+     */
+    failedConversations: number;
+    /**
+     * @generated from field: converge.ledger.v1.Outcomes outcomes = 7;
+     */
+    outcomes?: Outcomes | undefined;
+    /**
+     * @generated from field: converge.ledger.v1.Spend spend = 8;
+     */
+    spend?: Spend | undefined;
+    /**
+     * @generated from field: optional uint64 tokens = 9;
+     */
+    tokens?: bigint | undefined;
+    /**
+     * @generated from field: converge.ledger.v1.Durations time_to_answer = 10;
+     */
+    timeToAnswer?: Durations | undefined;
+    /**
+     * The number of errors that no earlier value had, in the period or the one before. Missing if there is no earlier value, and for
+     * the turns without the label.
+     *
+     * @generated from field: optional uint32 new_failure_count = 11;
+     */
+    newFailureCount?: number | undefined;
+    /**
+     * The five most frequent of them, with their occurrences under this value.
+     *
+     * @generated from field: repeated converge.ledger.v1.FailureGroup new_failures = 12;
+     */
+    newFailures: FailureGroup[];
+};
+/**
+ * Describes the message converge.ledger.v1.LabelValueUsage.
+ * Use `create(LabelValueUsageSchema)` to create a new message.
+ */
+export declare const LabelValueUsageSchema: GenMessage<LabelValueUsage>;
 /**
  * Missing where no duration is known.
  *

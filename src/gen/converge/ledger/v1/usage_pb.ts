@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/usage.proto.
  */
 export const file_converge_ledger_v1_usage: GenFile = /*@__PURE__*/
-  fileDesc("Ch5jb252ZXJnZS9sZWRnZXIvdjEvdXNhZ2UucHJvdG8SEmNvbnZlcmdlLmxlZGdlci52MSKQAQoVR2V0VXNhZ2VSZXBvcnRSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRIMCgR1c2VyGAIgASgJEg0KBWFnZW50GAMgASgJEg4KBmR1cmluZxgEIAEoCRIRCgl0aW1lX3pvbmUYBSABKAkSEgoKcGFnZV90b2tlbhgGIAEoCRITCgthbGxvd19zdGFsZRgHIAEoCCJiChZHZXRVc2FnZVJlcG9ydFJlc3BvbnNlEi8KBnJlcG9ydBgBIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5Vc2FnZVJlcG9ydBIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkigQQKC1VzYWdlUmVwb3J0EhAKCHNpbmNlX25zGAEgASgEEhAKCHVudGlsX25zGAIgASgEEi8KBnRvdGFscxgDIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5Vc2FnZVRvdGFscxIxCghwcmV2aW91cxgEIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5Vc2FnZVRvdGFscxIqCgRkYXlzGAUgAygLMhwuY29udmVyZ2UubGVkZ2VyLnYxLkRheVVzYWdlEjIKCGZhaWx1cmVzGAYgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkZhaWx1cmVHcm91cBIsCgV0b29scxgHIAMoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5DYWxsVXNhZ2USLQoGbW9kZWxzGAggAygLMh0uY29udmVyZ2UubGVkZ2VyLnYxLkNhbGxVc2FnZRIyCg1jb252ZXJzYXRpb25zGAkgAygLMhsuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kZXISKgoFdXNlcnMYCiADKAsyGy5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmRlchIMCgRnYXBzGAsgAygJEg8KB25vdGljZXMYDCADKAkSLgoGYmVoaW5kGA0gASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlJvd3NCZWhpbmQioQIKC1VzYWdlVG90YWxzEhUKDWNvbnZlcnNhdGlvbnMYASABKA0SHAoUZmFpbGVkX2NvbnZlcnNhdGlvbnMYAiABKA0SKAoFc3BlbmQYAyABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmQSGQoMaW5wdXRfdG9rZW5zGAQgASgESACIAQESGgoNb3V0cHV0X3Rva2VucxgFIAEoBEgBiAEBEjUKDnRpbWVfdG9fYW5zd2VyGAYgASgLMh0uY29udmVyZ2UubGVkZ2VyLnYxLkR1cmF0aW9ucxIQCghzaW5jZV9ucxgHIAEoBBIQCgh1bnRpbF9ucxgIIAEoBEIPCg1faW5wdXRfdG9rZW5zQhAKDl9vdXRwdXRfdG9rZW5zIkAKCUR1cmF0aW9ucxIQCghtZWFzdXJlZBgBIAEoDRIRCgltZWRpYW5fbXMYAiABKAESDgoGcDk1X21zGAMgASgBInAKCERheVVzYWdlEgsKA2RheRgBIAEoCRINCgVtb2RlbBgCIAEoCRIoCgVzcGVuZBgDIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBITCgZ0b2tlbnMYBCABKARIAIgBAUIJCgdfdG9rZW5zIoYBCgxGYWlsdXJlR3JvdXASDAoEa2luZBgBIAEoCRIMCgRuYW1lGAIgASgJEg0KBWVycm9yGAMgASgJEg0KBWNvdW50GAQgASgNEhUKDWZpcnN0X3NlZW5fbnMYBSABKAQSFAoMbGFzdF9zZWVuX25zGAYgASgEEg8KB3JvdXRpbmUYByABKAgizAEKCUNhbGxVc2FnZRIMCgRuYW1lGAEgASgJEg0KBWNhbGxzGAIgASgNEhAKCGZhaWx1cmVzGAMgASgNEjAKCWR1cmF0aW9ucxgEIAEoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5EdXJhdGlvbnMSKAoFc3BlbmQYBSABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmQSEwoGdG9rZW5zGAYgASgESACIAQESFAoMbmVlZGVkX3JhdGVzGAcgAygJQgkKB190b2tlbnMikwEKB1NwZW5kZXISCgoCaWQYASABKAkSDQoFdGl0bGUYAiABKAkSDAoEdXNlchgDIAEoCRIVCg1jb252ZXJzYXRpb25zGAQgASgNEigKBXNwZW5kGAUgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEhMKBnRva2VucxgGIAEoBEgAiAEBQgkKB190b2tlbnMyfAoMVXNhZ2VTZXJ2aWNlEmwKDkdldFVzYWdlUmVwb3J0EikuY29udmVyZ2UubGVkZ2VyLnYxLkdldFVzYWdlUmVwb3J0UmVxdWVzdBoqLmNvbnZlcmdlLmxlZGdlci52MS5HZXRVc2FnZVJlcG9ydFJlc3BvbnNlIgOQAgFiBnByb3RvMw", [file_converge_ledger_v1_conversations, file_converge_ledger_v1_prices]);
+  fileDesc("Ch5jb252ZXJnZS9sZWRnZXIvdjEvdXNhZ2UucHJvdG8SEmNvbnZlcmdlLmxlZGdlci52MSKkAQoVR2V0VXNhZ2VSZXBvcnRSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRIMCgR1c2VyGAIgASgJEg0KBWFnZW50GAMgASgJEg4KBmR1cmluZxgEIAEoCRIRCgl0aW1lX3pvbmUYBSABKAkSEgoKcGFnZV90b2tlbhgGIAEoCRITCgthbGxvd19zdGFsZRgHIAEoCBISCgpjb21wYXJlX2J5GAkgASgJImIKFkdldFVzYWdlUmVwb3J0UmVzcG9uc2USLwoGcmVwb3J0GAEgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlVzYWdlUmVwb3J0EhcKD25leHRfcGFnZV90b2tlbhgCIAEoCSKbBQoLVXNhZ2VSZXBvcnQSEAoIc2luY2VfbnMYASABKAQSEAoIdW50aWxfbnMYAiABKAQSLwoGdG90YWxzGAMgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlVzYWdlVG90YWxzEjEKCHByZXZpb3VzGAQgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlVzYWdlVG90YWxzEioKBGRheXMYBSADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuRGF5VXNhZ2USMgoIZmFpbHVyZXMYBiADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRmFpbHVyZUdyb3VwEiwKBXRvb2xzGAcgAygLMh0uY29udmVyZ2UubGVkZ2VyLnYxLkNhbGxVc2FnZRItCgZtb2RlbHMYCCADKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuQ2FsbFVzYWdlEjIKDWNvbnZlcnNhdGlvbnMYCSADKAsyGy5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmRlchIqCgV1c2VycxgKIAMoCzIbLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZGVyEgwKBGdhcHMYCyADKAkSDwoHbm90aWNlcxgMIAMoCRIuCgZiZWhpbmQYDSABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuUm93c0JlaGluZBI3Cgpjb21wYXJpc29uGA4gASgLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkxhYmVsQ29tcGFyaXNvbhITCgtsYWJlbF9uYW1lcxgPIAMoCRIzCgh0aW1lbGluZRgQIAMoCzIhLmNvbnZlcmdlLmxlZGdlci52MS5Vc2FnZUludGVydmFsEhUKDXRpbWVsaW5lX3VuaXQYESABKAki0QIKC1VzYWdlVG90YWxzEhUKDWNvbnZlcnNhdGlvbnMYASABKA0SHAoUZmFpbGVkX2NvbnZlcnNhdGlvbnMYAiABKA0SKAoFc3BlbmQYAyABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmQSGQoMaW5wdXRfdG9rZW5zGAQgASgESACIAQESGgoNb3V0cHV0X3Rva2VucxgFIAEoBEgBiAEBEjUKDnRpbWVfdG9fYW5zd2VyGAYgASgLMh0uY29udmVyZ2UubGVkZ2VyLnYxLkR1cmF0aW9ucxIQCghzaW5jZV9ucxgHIAEoBBIQCgh1bnRpbF9ucxgIIAEoBBIuCghvdXRjb21lcxgJIAEoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5PdXRjb21lc0IPCg1faW5wdXRfdG9rZW5zQhAKDl9vdXRwdXRfdG9rZW5zIrYBCghPdXRjb21lcxINCgV0dXJucxgBIAEoDRIUCgxmYWlsZWRfdHVybnMYAiABKA0SEQoJdGh1bWJzX3VwGAMgASgNEhMKC3RodW1ic19kb3duGAQgASgNEhMKC2N1dF9hbnN3ZXJzGAUgASgNEhgKEGZpbHRlcmVkX2Fuc3dlcnMYBiABKA0SFwoPcmVmdXNlZF9hbnN3ZXJzGAcgASgNEhUKDWVtcHR5X2Fuc3dlcnMYCCABKA0i8gEKDVVzYWdlSW50ZXJ2YWwSDAoEbmFtZRgBIAEoCRIQCghzaW5jZV9ucxgCIAEoBBIQCgh1bnRpbF9ucxgDIAEoBBIuCghvdXRjb21lcxgEIAEoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5PdXRjb21lcxIoCgVzcGVuZBgFIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBITCgZ0b2tlbnMYBiABKARIAIgBARI1Cg50aW1lX3RvX2Fuc3dlchgHIAEoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5EdXJhdGlvbnNCCQoHX3Rva2VucyJmCg9MYWJlbENvbXBhcmlzb24SDQoFbGFiZWwYASABKAkSMwoGdmFsdWVzGAIgAygLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkxhYmVsVmFsdWVVc2FnZRIPCgdub3RpY2VzGAMgAygJIrYDCg9MYWJlbFZhbHVlVXNhZ2USDQoFdmFsdWUYASABKAkSFQoNZmlyc3Rfc2Vlbl9ucxgCIAEoBBIUCgxsYXN0X3NlZW5fbnMYAyABKAQSEwoLc2Vlbl9iZWZvcmUYBCABKAgSFQoNY29udmVyc2F0aW9ucxgFIAEoDRIcChRmYWlsZWRfY29udmVyc2F0aW9ucxgGIAEoDRIuCghvdXRjb21lcxgHIAEoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5PdXRjb21lcxIoCgVzcGVuZBgIIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBITCgZ0b2tlbnMYCSABKARIAIgBARI1Cg50aW1lX3RvX2Fuc3dlchgKIAEoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5EdXJhdGlvbnMSHgoRbmV3X2ZhaWx1cmVfY291bnQYCyABKA1IAYgBARI2CgxuZXdfZmFpbHVyZXMYDCADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRmFpbHVyZUdyb3VwQgkKB190b2tlbnNCFAoSX25ld19mYWlsdXJlX2NvdW50IkAKCUR1cmF0aW9ucxIQCghtZWFzdXJlZBgBIAEoDRIRCgltZWRpYW5fbXMYAiABKAESDgoGcDk1X21zGAMgASgBInAKCERheVVzYWdlEgsKA2RheRgBIAEoCRINCgVtb2RlbBgCIAEoCRIoCgVzcGVuZBgDIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBITCgZ0b2tlbnMYBCABKARIAIgBAUIJCgdfdG9rZW5zIoYBCgxGYWlsdXJlR3JvdXASDAoEa2luZBgBIAEoCRIMCgRuYW1lGAIgASgJEg0KBWVycm9yGAMgASgJEg0KBWNvdW50GAQgASgNEhUKDWZpcnN0X3NlZW5fbnMYBSABKAQSFAoMbGFzdF9zZWVuX25zGAYgASgEEg8KB3JvdXRpbmUYByABKAgizAEKCUNhbGxVc2FnZRIMCgRuYW1lGAEgASgJEg0KBWNhbGxzGAIgASgNEhAKCGZhaWx1cmVzGAMgASgNEjAKCWR1cmF0aW9ucxgEIAEoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5EdXJhdGlvbnMSKAoFc3BlbmQYBSABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmQSEwoGdG9rZW5zGAYgASgESACIAQESFAoMbmVlZGVkX3JhdGVzGAcgAygJQgkKB190b2tlbnMikwEKB1NwZW5kZXISCgoCaWQYASABKAkSDQoFdGl0bGUYAiABKAkSDAoEdXNlchgDIAEoCRIVCg1jb252ZXJzYXRpb25zGAQgASgNEigKBXNwZW5kGAUgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEhMKBnRva2VucxgGIAEoBEgAiAEBQgkKB190b2tlbnMyfAoMVXNhZ2VTZXJ2aWNlEmwKDkdldFVzYWdlUmVwb3J0EikuY29udmVyZ2UubGVkZ2VyLnYxLkdldFVzYWdlUmVwb3J0UmVxdWVzdBoqLmNvbnZlcmdlLmxlZGdlci52MS5HZXRVc2FnZVJlcG9ydFJlc3BvbnNlIgOQAgFiBnByb3RvMw", [file_converge_ledger_v1_conversations, file_converge_ledger_v1_prices]);
 
 /**
  * @generated from message converge.ledger.v1.GetUsageReportRequest
@@ -62,6 +62,13 @@ export type GetUsageReportRequest = Message<"converge.ledger.v1.GetUsageReportRe
    * @generated from field: bool allow_stale = 7;
    */
   allowStale: boolean;
+
+  /**
+   * The name of a label, such as release. Servers up to version 0.5.0 ignore it; their totals have no outcomes.
+   *
+   * @generated from field: string compare_by = 9;
+   */
+  compareBy: string;
 };
 
 /**
@@ -181,6 +188,34 @@ export type UsageReport = Message<"converge.ledger.v1.UsageReport"> & {
    * @generated from field: converge.ledger.v1.RowsBehind behind = 13;
    */
   behind?: RowsBehind | undefined;
+
+  /**
+   * By the label compare_by. Without that, by release if the period has two or more; otherwise it is missing.
+   *
+   * @generated from field: converge.ledger.v1.LabelComparison comparison = 14;
+   */
+  comparison?: LabelComparison | undefined;
+
+  /**
+   * Of the labels of the selected turns, the built-in ones first.
+   *
+   * @generated from field: repeated string label_names = 15;
+   */
+  labelNames: string[];
+
+  /**
+   * The period in intervals, the oldest first. Those without a step are included, except for years.
+   *
+   * @generated from field: repeated converge.ledger.v1.UsageInterval timeline = 16;
+   */
+  timeline: UsageInterval[];
+
+  /**
+   * hour, day, week, month or year: the finest that gives few intervals. Hours are for up to 3 days, and the others for up to 62.
+   *
+   * @generated from field: string timeline_unit = 17;
+   */
+  timelineUnit: string;
 };
 
 /**
@@ -241,6 +276,13 @@ export type UsageTotals = Message<"converge.ledger.v1.UsageTotals"> & {
    * @generated from field: uint64 until_ns = 8;
    */
   untilNs: bigint;
+
+  /**
+   * Missing from servers up to version 0.5.0.
+   *
+   * @generated from field: converge.ledger.v1.Outcomes outcomes = 9;
+   */
+  outcomes?: Outcomes | undefined;
 };
 
 /**
@@ -249,6 +291,237 @@ export type UsageTotals = Message<"converge.ledger.v1.UsageTotals"> & {
  */
 export const UsageTotalsSchema: GenMessage<UsageTotals> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_usage, 3);
+
+/**
+ * How turns went. A turn begins with a person's message. Work that has no such message in the period is one turn too.
+ *
+ * @generated from message converge.ledger.v1.Outcomes
+ */
+export type Outcomes = Message<"converge.ledger.v1.Outcomes"> & {
+  /**
+   * @generated from field: uint32 turns = 1;
+   */
+  turns: number;
+
+  /**
+   * Those with a failure that is not routine.
+   *
+   * @generated from field: uint32 failed_turns = 2;
+   */
+  failedTurns: number;
+
+  /**
+   * They count at the time of the rated message.
+   *
+   * @generated from field: uint32 thumbs_up = 3;
+   */
+  thumbsUp: number;
+
+  /**
+   * @generated from field: uint32 thumbs_down = 4;
+   */
+  thumbsDown: number;
+
+  /**
+   * The answers whose finish is length, filtered, refused and empty.
+   *
+   * @generated from field: uint32 cut_answers = 5;
+   */
+  cutAnswers: number;
+
+  /**
+   * @generated from field: uint32 filtered_answers = 6;
+   */
+  filteredAnswers: number;
+
+  /**
+   * @generated from field: uint32 refused_answers = 7;
+   */
+  refusedAnswers: number;
+
+  /**
+   * @generated from field: uint32 empty_answers = 8;
+   */
+  emptyAnswers: number;
+};
+
+/**
+ * Describes the message converge.ledger.v1.Outcomes.
+ * Use `create(OutcomesSchema)` to create a new message.
+ */
+export const OutcomesSchema: GenMessage<Outcomes> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_usage, 4);
+
+/**
+ * @generated from message converge.ledger.v1.UsageInterval
+ */
+export type UsageInterval = Message<"converge.ledger.v1.UsageInterval"> & {
+  /**
+   * The beginning of its unit in the request's time zone: 2026-03-14T18:00+01:00, 2026-03-14 (of a week: its Monday), 2026-03 or 2026.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * Its part of the period, which ends before until_ns.
+   *
+   * @generated from field: uint64 since_ns = 2;
+   */
+  sinceNs: bigint;
+
+  /**
+   * @generated from field: uint64 until_ns = 3;
+   */
+  untilNs: bigint;
+
+  /**
+   * A turn counts where it has first failed, or else where it began.
+   *
+   * @generated from field: converge.ledger.v1.Outcomes outcomes = 4;
+   */
+  outcomes?: Outcomes | undefined;
+
+  /**
+   * @generated from field: converge.ledger.v1.Spend spend = 5;
+   */
+  spend?: Spend | undefined;
+
+  /**
+   * @generated from field: optional uint64 tokens = 6;
+   */
+  tokens?: bigint | undefined;
+
+  /**
+   * @generated from field: converge.ledger.v1.Durations time_to_answer = 7;
+   */
+  timeToAnswer?: Durations | undefined;
+};
+
+/**
+ * Describes the message converge.ledger.v1.UsageInterval.
+ * Use `create(UsageIntervalSchema)` to create a new message.
+ */
+export const UsageIntervalSchema: GenMessage<UsageInterval> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_usage, 5);
+
+/**
+ * @generated from message converge.ledger.v1.LabelComparison
+ */
+export type LabelComparison = Message<"converge.ledger.v1.LabelComparison"> & {
+  /**
+   * The label's name.
+   *
+   * @generated from field: string label = 1;
+   */
+  label: string;
+
+  /**
+   * The newest first, and the turns without the label last.
+   *
+   * @generated from field: repeated converge.ledger.v1.LabelValueUsage values = 2;
+   */
+  values: LabelValueUsage[];
+
+  /**
+   * How to read it: how far back it looks, that turns count under several values, what is left out, or which labels exist.
+   *
+   * @generated from field: repeated string notices = 3;
+   */
+  notices: string[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.LabelComparison.
+ * Use `create(LabelComparisonSchema)` to create a new message.
+ */
+export const LabelComparisonSchema: GenMessage<LabelComparison> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_usage, 6);
+
+/**
+ * @generated from message converge.ledger.v1.LabelValueUsage
+ */
+export type LabelValueUsage = Message<"converge.ledger.v1.LabelValueUsage"> & {
+  /**
+   * Empty for the turns without the label.
+   *
+   * @generated from field: string value = 1;
+   */
+  value: string;
+
+  /**
+   * Within the period.
+   *
+   * @generated from field: uint64 first_seen_ns = 2;
+   */
+  firstSeenNs: bigint;
+
+  /**
+   * @generated from field: uint64 last_seen_ns = 3;
+   */
+  lastSeenNs: bigint;
+
+  /**
+   * True if the period before has the value too. The order of the values takes that period into account.
+   *
+   * @generated from field: bool seen_before = 4;
+   */
+  seenBefore: boolean;
+
+  /**
+   * @generated from field: uint32 conversations = 5;
+   */
+  conversations: number;
+
+  /**
+   * Those in which a turn with this value has failed.
+   *
+   * @generated from field: uint32 failed_conversations = 6;
+   */
+  failedConversations: number;
+
+  /**
+   * @generated from field: converge.ledger.v1.Outcomes outcomes = 7;
+   */
+  outcomes?: Outcomes | undefined;
+
+  /**
+   * @generated from field: converge.ledger.v1.Spend spend = 8;
+   */
+  spend?: Spend | undefined;
+
+  /**
+   * @generated from field: optional uint64 tokens = 9;
+   */
+  tokens?: bigint | undefined;
+
+  /**
+   * @generated from field: converge.ledger.v1.Durations time_to_answer = 10;
+   */
+  timeToAnswer?: Durations | undefined;
+
+  /**
+   * The number of errors that no earlier value had, in the period or the one before. Missing if there is no earlier value, and for
+   * the turns without the label.
+   *
+   * @generated from field: optional uint32 new_failure_count = 11;
+   */
+  newFailureCount?: number | undefined;
+
+  /**
+   * The five most frequent of them, with their occurrences under this value.
+   *
+   * @generated from field: repeated converge.ledger.v1.FailureGroup new_failures = 12;
+   */
+  newFailures: FailureGroup[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.LabelValueUsage.
+ * Use `create(LabelValueUsageSchema)` to create a new message.
+ */
+export const LabelValueUsageSchema: GenMessage<LabelValueUsage> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_usage, 7);
 
 /**
  * Missing where no duration is known.
@@ -277,7 +550,7 @@ export type Durations = Message<"converge.ledger.v1.Durations"> & {
  * Use `create(DurationsSchema)` to create a new message.
  */
 export const DurationsSchema: GenMessage<Durations> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_usage, 4);
+  messageDesc(file_converge_ledger_v1_usage, 8);
 
 /**
  * @generated from message converge.ledger.v1.DayUsage
@@ -313,7 +586,7 @@ export type DayUsage = Message<"converge.ledger.v1.DayUsage"> & {
  * Use `create(DayUsageSchema)` to create a new message.
  */
 export const DayUsageSchema: GenMessage<DayUsage> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_usage, 5);
+  messageDesc(file_converge_ledger_v1_usage, 9);
 
 /**
  * @generated from message converge.ledger.v1.FailureGroup
@@ -368,7 +641,7 @@ export type FailureGroup = Message<"converge.ledger.v1.FailureGroup"> & {
  * Use `create(FailureGroupSchema)` to create a new message.
  */
 export const FailureGroupSchema: GenMessage<FailureGroup> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_usage, 6);
+  messageDesc(file_converge_ledger_v1_usage, 10);
 
 /**
  * @generated from message converge.ledger.v1.CallUsage
@@ -420,7 +693,7 @@ export type CallUsage = Message<"converge.ledger.v1.CallUsage"> & {
  * Use `create(CallUsageSchema)` to create a new message.
  */
 export const CallUsageSchema: GenMessage<CallUsage> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_usage, 7);
+  messageDesc(file_converge_ledger_v1_usage, 11);
 
 /**
  * @generated from message converge.ledger.v1.Spender
@@ -468,7 +741,7 @@ export type Spender = Message<"converge.ledger.v1.Spender"> & {
  * Use `create(SpenderSchema)` to create a new message.
  */
 export const SpenderSchema: GenMessage<Spender> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_usage, 8);
+  messageDesc(file_converge_ledger_v1_usage, 12);
 
 /**
  * It reads only contexts that the caller may read. Servers up to version 0.4.0 return UNIMPLEMENTED.
