@@ -153,6 +153,10 @@ export const limits = {
   /** In one request of Langfuse's SDKs. */
   scoreBatchMax: 1000,
   scoreBatchBytesMax: 3 * MiB,
+  /** The labels of one turn, and the characters of a label's name and value. */
+  turnLabelsMax: 32,
+  labelNameLengthMax: 64,
+  labelValueLengthMax: 128,
   /** Conversations in one page of a list. */
   conversationsDefault: 20,
   conversationsMax: 1000,

@@ -81,7 +81,10 @@ export function stepsOf({ source, messages }: Pick<Conversation, "source" | "mes
     for (const part of message.parts) {
       if (part.kind === "call") {
         const call = { tool: part.name, id: part.id || undefined, message, request: message, call: part };
-        positions.set(part, steps.push({ kind: "tool", status: "pending", ...call }) - 1);
+        positions.set(
+          part,
+          steps.push({ kind: "tool", status: "pending", labels: message.labels, ...call }) - 1,
+        );
       } else if (part.kind === "result") {
         const position = positions.get(pairs.get(part)) ?? steps.length;
         steps[position] = resultStep(source, part, message, steps[position]);
@@ -119,10 +122,11 @@ function withCostsInTotals(steps: readonly Step[]): Step[] {
 }
 
 function ownStepOf(message: PlacedMessage): Step | undefined {
-  const { role, parts, model, tokens, cost, durationMs, responseId: id } = message;
+  const { role, parts, model, tokens, cost, durationMs, labels, responseId: id } = message;
   const error = parts.map(failureOf).find((text) => text !== undefined);
   const status = error === undefined ? "ok" : "error";
-  if (role === "retrieval") return { kind: "retrieval", status, message, tokens, cost, durationMs, error };
+  if (role === "retrieval")
+    return { kind: "retrieval", status, message, labels, tokens, cost, durationMs, error };
   const hasContent = parts.some(({ kind }) => kind !== "result" && kind !== "notice");
   if (
     tokens !== undefined ||
@@ -131,9 +135,9 @@ function ownStepOf(message: PlacedMessage): Step | undefined {
       message.hasNoCall !== true &&
       (hasContent || (model ?? durationMs) !== undefined))
   )
-    return { kind: "model", status, message, id, model, tokens, cost, durationMs, error };
-  if (error !== undefined) return { kind: "run", status, message, error };
-  return role === "user" && hasContent ? { kind: "user", status, message } : undefined;
+    return { kind: "model", status, message, labels, id, model, tokens, cost, durationMs, error };
+  if (error !== undefined) return { kind: "run", status, message, labels, error };
+  return role === "user" && hasContent ? { kind: "user", status, message, labels } : undefined;
 }
 
 function failureOf(part: Part): string | undefined {
@@ -172,6 +176,7 @@ function resultStep(
     isRoutine: isRoutineError(source, result, called?.tool),
     message,
     result,
+    labels: (called ?? message).labels,
     tool: called?.tool ?? result.name,
     id: result.callId || called?.id,
     error: result.isError ? errorTextOf(result) : undefined,

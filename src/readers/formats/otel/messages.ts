@@ -17,6 +17,7 @@ import type { Span, Trace } from "./trace.ts";
 import { Narrator } from "./turns/narrator.ts";
 import { type Outline, outlineOf } from "./turns/outline.ts";
 import { timelineOf } from "./turns/timeline.ts";
+import { TracedTurns, type TurnSpans } from "./turns/turn-labels.ts";
 
 const guessedChat: Caveat = {
   kind: "missing",
@@ -78,8 +79,13 @@ export function* tellSpans(
   const narrator = new Narrator(outline);
   // The entry of a message does not tell its user: an answer may be known only from the history of another's turn.
   const users: string[] = [];
+  const turns = spans.some(({ labels }) => labels !== undefined) ? new TracedTurns(outline) : undefined;
+  const turnsOfMessages: (TurnSpans | undefined)[] = [];
   for (const event of timelineOf(outline)) {
     yield narrator.tell(event);
+    const turn = turns?.add(event);
+    for (const { fromHistory } of narrator.messages.slice(turnsOfMessages.length))
+      turnsOfMessages.push(event.kind === "turn start" && fromHistory !== undefined ? undefined : turn);
     const user = userOf?.(event.kind === "turn start" ? event.turn.opening.first.span : event.span);
     if (user !== undefined) while (users.length < narrator.messages.length) users.push(user);
   }
@@ -94,7 +100,11 @@ export function* tellSpans(
   if (outline.isGuess) caveats.push(guessedChat);
   else if (outline.hasGuessedQuestion) caveats.push(guessedQuestion);
   if (narrator.hasUntracedSummary) caveats.push(hasDroppedAnswer(outline) ? droppedSummary : untracedSummary);
-  const { messages } = narrator;
+  const messages = narrator.messages.map((message, at) => {
+    const turn = turnsOfMessages[at];
+    const labels = turn && turns?.labelsOf(turn);
+    return labels === undefined ? message : { ...message, labels };
+  });
   return {
     messages: userOf ? messages.map((each, at) => ({ ...each, user: users[at] })) : messages,
     caveats,

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { LabelPool } from "../../labels/label-pool.ts";
 import type { Message } from "../../message.ts";
 import type { Abridger } from "../abridger.ts";
 import { ContentsAbridger } from "./abridged-contents.ts";
@@ -25,6 +26,7 @@ export const unpackedLimit = { bytes: 384 * 1024 };
 export class SharedContents {
   readonly messages = new SharedMessages();
   readonly items = new RepeatedItems((message) => this.#repeated(message));
+  readonly labels = new LabelPool();
   readonly abridger: ContentsAbridger | undefined;
   /** The log records that repeat a message, by all that they say besides their span and their time. */
   readonly repeatedLogs = new Map<string, { readonly head: RecordHead; readonly message: Message }>();
@@ -41,7 +43,7 @@ export class SharedContents {
   }
 
   get keptBytes(): number {
-    return this.#ownBytes + this.messages.keptBytes + this.items.keptBytes;
+    return this.#ownBytes + this.messages.keptBytes + this.items.keptBytes + this.labels.keptBytes;
   }
 
   /** Tells if a record of this size may stay unpacked, and counts it then. */

@@ -20,6 +20,7 @@ import { withRepeatedItems } from "./repeated-items.ts";
 import { type ReadContents, SharedContents } from "./shared-contents.ts";
 import { contentsOf, type SpanContents } from "./span-contents.ts";
 import { eventOf } from "./span-events.ts";
+import { labelsOfRecord, type SpanLabels } from "./span-labels.ts";
 import { factsOf, requestUserOf, type SpanFacts, userOf } from "./span.ts";
 import { recordIn, type TelemetryRecord } from "./telemetry-record.ts";
 
@@ -48,6 +49,8 @@ export interface ParsedRecord extends Source {
   readonly isNamedByOperator: boolean;
   /** Set if the operator's own attribute names the user. */
   readonly hasOwnUser?: true;
+  /** Only of a span or a logged call, and not in an outline. */
+  readonly labels?: SpanLabels | undefined;
   /** Without those of a span's log records. */
   readonly readContents: ReadContents;
   /** Set if the record stands for the log records up to this sequence, each of which only repeats a message. */
@@ -117,7 +120,11 @@ export class TraceReader implements FormatReader {
     if (this.#isOutline || isIdle) this.#outline(headOf(stored, value));
     else if (this.#shared.takesUnpacked(payload.length, key === "span")) {
       const head = headOf(stored, value);
-      this.#records.push({ ...head, readContents: whenNeeded(stored, head) });
+      this.#records.push({
+        ...head,
+        labels: this.#labelsOf(stored, head),
+        readContents: whenNeeded(stored, head),
+      });
     } else withRepeatedItems(this.#shared.items, () => this.#pack(stored, value));
     this.keptBytes += Math.min(this.#shared.keptBytes + this.#headBytes - before, payload.length);
     return "read";
@@ -153,7 +160,8 @@ export class TraceReader implements FormatReader {
     const contents = abridger?.abridged(whole, head.facts) ?? whole;
     const only = isPlainLog(head) ? onlyMessageOf(contents) : undefined;
     const message = only && messages.find(only);
-    if (message === undefined) return this.#keep(head, this.#shared.packed(contents));
+    if (message === undefined)
+      return this.#keep(head, this.#shared.packed(contents), this.#labelsOf(stored, head));
     if (wording !== undefined && items.takes(wording.length)) repeatedLogs.set(wording, { head, message });
     this.#addRepeat(head, message);
   }
@@ -165,9 +173,13 @@ export class TraceReader implements FormatReader {
     if (message !== undefined) this.#repeats.messages.push(message);
   }
 
-  #keep(head: RecordHead, readContents: ReadContents): void {
+  #labelsOf(stored: TelemetryRecord, { facts, loggedCall }: RecordHead): SpanLabels | undefined {
+    return (facts ?? loggedCall) && labelsOfRecord(stored, this.#shared.labels);
+  }
+
+  #keep(head: RecordHead, readContents: ReadContents, labels?: SpanLabels): void {
     this.#endRepeats();
-    this.#records.push({ ...copyOfData(head), readContents });
+    this.#records.push({ ...copyOfData(head), labels, readContents });
     this.#headBytes += sizeOfData(head);
   }
 

@@ -6,6 +6,7 @@
 
 import { distinctCaveats, type Caveat } from "../../../caveat.ts";
 import type { PlacedMessage } from "../../../conversation.ts";
+import { LabelPool } from "../../../labels/label-pool.ts";
 import { jsonOf, noticeOf, type Part, type ToolCall, type ToolResult } from "../../../message.ts";
 import { compaction, isRoutineError, threadOriginOf } from "../../coding-agents.ts";
 import { providerOf } from "../../providers.ts";
@@ -15,6 +16,7 @@ import type { Span } from "../trace.ts";
 import { endOf, errorOf, firstOf, type Place, placeOf } from "../turns/operations.ts";
 import { modelFactsOf } from "../turns/outcomes.ts";
 import type { Speaker } from "../turns/transcript.ts";
+import { labelsOfSpans } from "../turns/turn-labels.ts";
 import { notRecorded } from "../turns/wording.ts";
 import { type LackingText, lackOf, separateSubagents, unloggedCalls } from "./caveats.ts";
 import { type AgentSpan, type SessionEvent, sessionEventsOf } from "./session.ts";
@@ -36,13 +38,22 @@ export function* tellSession(
   const events = sessionEventsOf(spans);
   const writer = new SessionWriter(events);
   const messages: PlacedMessage[] = [];
-  for (const event of events) {
-    for (const message of writer.messagesOf(event))
-      messages.push(userOf ? { ...message, user: userOf(event.layers[0]) } : message);
-    yield;
+  const pool = new LabelPool();
+  for (const turn of turnsOf(events)) {
+    const labels = pool.shared(labelsOfSpans(turn.flatMap(({ layers }) => layers)));
+    for (const event of turn) {
+      const facts = { ...(labels && { labels }), ...(userOf && { user: userOf(event.layers[0]) }) };
+      for (const message of writer.messagesOf(event)) messages.push({ ...message, ...facts });
+      yield;
+    }
   }
   messages.sort((one, other) => Number((one.timeNs ?? 0n) - (other.timeNs ?? 0n)));
   return { messages, caveats: distinctCaveats(writer.caveats) };
+}
+
+function turnsOf(events: readonly SessionEvent[]): Iterable<SessionEvent[]> {
+  let prompts = 0;
+  return Map.groupBy(events, ({ kind }) => (prompts += Number(kind === "prompt"))).values();
 }
 
 class SessionWriter {

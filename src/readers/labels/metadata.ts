@@ -1,0 +1,127 @@
+/**
+ * Takes labels from the metadata and the tags that an application has given to a run. Frameworks put their own keys among them.
+ *
+ * @module
+ */
+
+import { asList, type JsonObject, scalarText } from "../../core/json-values.ts";
+import type { Labels } from "../../core/labels.ts";
+import { limits } from "../../core/limits.ts";
+import { parsed } from "../../core/payload.ts";
+import { LabelList } from "./label-list.ts";
+
+type Meaning = "environment" | "release" | "prompt name" | "prompt version" | "tags" | "own" | "none";
+
+/** Here and below, keys are in lower case, with `_` between their words. */
+const builtInKeys: ReadonlyMap<string, Meaning> = new Map([
+  ["environment", "environment"],
+  ["env", "environment"],
+  ["deployment_environment", "environment"],
+  ["deployment_environment_name", "environment"],
+  ["release", "release"],
+  ["service_version", "release"],
+  ["revision_id", "release"],
+  ["prompt", "prompt version"],
+  ["prompt_version", "prompt version"],
+  ["prompt_name", "prompt name"],
+  ["lc_hub_commit_hash", "prompt version"],
+  ["lc_hub_repo", "prompt name"],
+  ["tag", "tags"],
+  ["tags", "tags"],
+  ["langfuse_tags", "tags"],
+]);
+
+const keysWithoutLabel: readonly RegExp[] = [
+  // Frameworks and tracers
+  /^(?:_|(?:ls|lc|langgraph|langchain|langsmith|langfuse|litellm|mlflow|mastra|checkpoint|requester)_)/,
+  /^(?:is_langchain_root|(?:run|task|span|trace|tool_call|assistant)_id|run_attempt|run_name|tool_name|thread_ts)$/,
+  /^(?:x_|user_agent$|recursion_limit$|max_concurrency$|from_studio$)/,
+  // The parameters of a model's call, which tracers copy into the metadata
+  /^(?:model(?:_name|_id)?|stream(?:ing)?|stop|n|seed|temperature|top_[pk]|max_\w*tokens|\w+_penalty)$/,
+  /^(?:tool_choice|parallel_tool_calls|response_format|reasoning_effort|max_retries)$/,
+  // Users and conversations
+  /(?:^|_)(?:(?:end)?user|session|thread|conversation|chat|resource)_?(?:id|uuid)$/,
+  /^(?:(?:end_?)?user(?:_?name)?|session|thread)$|e_?mail(?:_address)?$/,
+  // Secrets
+  /api_?key|secret|passw|passphrase|authorization|credential|cookie|bearer|connection_string|(?:access|private)_?key/,
+  /token(?!s|iz)|(?:^|_)(?:key|auth|jwt|pwd|pass|dsn|signature)$/,
+];
+/** An API key, a token, or an address with a password. */
+const secretValue =
+  /^(?:sk-[\w-]{16}|(?:Bearer|Basic) [\w+/=.-]{16}|eyJ[\w-]+\.[\w-]+\.|[\w+]+:\/\/[^\s/:]*:[^\s/]+@)/;
+const frameworkTag =
+  /^(?:(?:seq|graph):step|map:key|retry:attempt|langsmith):|^(?:nostream|(?:branch|condition):(?:\d+|default))$/;
+/** Tracers write lists and objects as JSON, or as Python prints them. */
+const structure = /^(?:\{.*\}|\[.*\]|None|null|undefined)$/s;
+/** Langfuse and OpenLIT send it if no environment is set. */
+const unsetEnvironment = "default";
+
+const meaningsMax = 4096;
+const tagsValuesMax = 1000;
+const meanings = new Map<string, Meaning>();
+
+export class MetadataLabels {
+  readonly #list = new LabelList();
+  #promptName: string | undefined;
+  #promptVersion: string | undefined;
+
+  addMember(key: string, value: unknown): void {
+    const meaning = meaningOf(key);
+    if (meaning === "none") return;
+    if (meaning === "tags") return this.addTags(value);
+    const text = labelText(value);
+    if (text === undefined || (meaning === "environment" && text === unsetEnvironment)) return;
+    if (meaning === "prompt name") this.#promptName ??= text;
+    else if (meaning === "prompt version") this.#promptVersion ??= text;
+    else this.#list.add(meaning === "own" ? key : meaning, text);
+  }
+
+  addMembers(metadata: JsonObject): void {
+    for (const key in metadata) this.addMember(key, metadata[key]);
+  }
+
+  /** Takes a list, its JSON, or one tag. */
+  addTags(tags: unknown): void {
+    const list =
+      typeof tags === "string" && tags.startsWith("[") ? parsed(tags, undefined, tagsValuesMax) : tags;
+    for (const tag of typeof list === "string" ? [list] : asList(list)) {
+      const text = labelText(tag);
+      if (text !== undefined && !frameworkTag.test(text)) this.#list.add("tag", text);
+    }
+  }
+
+  labels(): Labels | undefined {
+    const [name, version] = [this.#promptName, this.#promptVersion];
+    this.#list.add("prompt", name && version ? `${name}@${version}` : (name ?? version ?? ""));
+    return this.#list.labels();
+  }
+}
+
+export function labelsOfMetadata(...objects: readonly JsonObject[]): Labels | undefined {
+  const labels = new MetadataLabels();
+  for (const metadata of objects) labels.addMembers(metadata);
+  return labels.labels();
+}
+
+/** Tells if a key may give a label, so that the value of any other need not be decoded. */
+export function isLabelKey(key: string): boolean {
+  return meaningOf(key) !== "none";
+}
+
+function labelText(value: unknown): string | undefined {
+  const text = scalarText(value);
+  return !text || structure.test(text) || secretValue.test(text) ? undefined : text;
+}
+
+function meaningOf(key: string): Meaning {
+  // The list tells that it is left out.
+  if (key.length > limits.labelNameLengthMax) return "own";
+  const known = meanings.get(key);
+  if (known !== undefined) return known;
+  const words = key.replaceAll(/(?<=[a-z\d])(?=[A-Z])|[-. :]/g, "_").toLowerCase();
+  const meaning =
+    builtInKeys.get(words) ?? (keysWithoutLabel.some((each) => each.test(words)) ? "none" : "own");
+  if (meanings.size >= meaningsMax) meanings.clear();
+  meanings.set(key, meaning);
+  return meaning;
+}
