@@ -55,7 +55,11 @@ function chatMessagesOf({ role, parts }) {
 function spokenMessageOf(role, parts) {
     const calls = parts
         .filter(({ kind }) => kind === "call")
-        .map(({ callId, name, text }) => ({ id: callId, type: "function", function: { name, arguments: text } }));
+        .map(({ callId, name, text }) => ({
+        id: callId,
+        type: "function",
+        function: { name, arguments: text },
+    }));
     const shown = parts.filter(({ kind }) => kind === "text" || kind === "data" || kind === "file");
     const hasFiles = shown.some(({ kind }) => kind === "file");
     const content = hasFiles ? shown.map(contentPartOf) : shown.map(({ text }) => text).join("\n");

@@ -61,6 +61,7 @@ const selection = {
     key: true,
     by: true,
     where: true,
+    label: true,
     since: true,
     until: true,
     during: true,

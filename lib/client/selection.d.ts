@@ -28,6 +28,8 @@ export interface SelectionOptions {
     readonly by?: string | readonly string[] | undefined;
     /** By field: `meta.NAME`, `json.PATH`, `span.NAME`, `step.NAME`, or `cause` with an entry or `context@sequence`. All must match. */
     readonly where?: Readonly<Record<string, FilterValues | Comparisons>> | undefined;
+    /** Only the steps of turns that have all these labels, such as `release=1.5`. */
+    readonly label?: string | readonly string[] | undefined;
     /** Inclusive. */
     readonly since?: PointInTime | undefined;
     /** Exclusive. */

@@ -2,42 +2,42 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { referenceText } from "../core/causes.js";
 import { LedgerError, quote } from "../core/errors.js";
 import { isOperator, operators } from "../core/filter-text.js";
+import { labelFieldFilters, labelFieldPrefix } from "../core/label-filter.js";
 import { limits } from "../core/limits.js";
-import { refusesComparisons, refusesStepFields } from "../core/parsed-sentences.js";
+import { refusesComparisons, refusesLabelFields, refusesStepFields } from "../core/parsed-sentences.js";
 import { periodForms, periodOfSelection } from "../core/period.js";
 import { parseTime, timeAdvice } from "../core/time-text.js";
 import { readReference } from "./causes.js";
 export function selectionMessage(options) {
-    const { context = "", prefix = "", text = "", key, by, where, timeField = "" } = options;
+    const { context = "", prefix = "", text = "", key, by, where, label = [], timeField = "" } = options;
     const fields = [["key", key], ["by", by], ...Object.entries(where ?? {})];
     const { since, until } = boundsOf(options);
     return {
         contextId: context,
         prefix,
         text,
-        filters: fields.flatMap(([field, given]) => filterMessages(field, given)),
+        filters: [...fields.flatMap(([field, given]) => filterMessages(field, given)), ...withRangeErrors(() => labelFieldFilters([label].flat()))],
         sinceNs: boundOf("since", since),
         untilNs: boundOf("until", until),
         timeField,
     };
 }
 export function boundsOf(options, columns = []) {
-    const { during, since, until, where = {}, timeField, timeZone } = options;
+    const { during, since, until, where = {}, label = [], timeField, timeZone } = options;
     if (during === undefined)
         return { since, until };
     if (typeof during !== "string")
         throw new RangeError(`during is no text: write ${periodForms}`);
     const { groupBy = [], sum = [], median = [], p95 = [] } = options;
-    const fields = [Object.keys(where), groupBy, sum, median, p95, columns].flat();
+    const labelFields = [label].flat().map(() => labelFieldPrefix);
+    const fields = [Object.keys(where), labelFields, groupBy, sum, median, p95, columns].flat();
     const hasSinceOrUntil = (since ?? until) !== undefined;
+    const { sinceNs, untilNs } = withRangeErrors(() => periodOfSelection(during, Date.now(), { fields, timeField, timeZone, hasSinceOrUntil }));
+    return { since: sinceNs, until: untilNs };
+}
+function withRangeErrors(check) {
     try {
-        const { sinceNs, untilNs } = periodOfSelection(during, Date.now(), {
-            fields,
-            timeField,
-            timeZone,
-            hasSinceOrUntil,
-        });
-        return { since: sinceNs, until: untilNs };
+        return check();
     }
     catch (error) {
         throw error instanceof LedgerError ? new RangeError(error.message, { cause: error }) : error;
@@ -89,8 +89,9 @@ export function stepsMember(steps) {
     return steps.length === 0 ? {} : { steps: steps.map(({ fields }) => fields) };
 }
 const newerFeatures = [
-    [refusesStepFields, "the fields step.NAME"],
-    [refusesComparisons, "filters with !=, < or >"],
+    [refusesLabelFields, "labels and step.finish", "0.5.0"],
+    [refusesStepFields, "the fields step.NAME", "0.3.0"],
+    [refusesComparisons, "filters with !=, < or >", "0.3.0"],
 ];
 export function explainedCall(error, action) {
     if (!(error instanceof ConnectError))
@@ -98,8 +99,8 @@ export function explainedCall(error, action) {
     const advice = "it is of an older version, or no ledger; update it, or check the address";
     if (error.code === Code.Unimplemented)
         return new ConnectError(`the server cannot ${action}: ${advice}`, error.code);
-    const [, feature] = newerFeatures.find(([refuses]) => refuses(error.rawMessage)) ?? [];
+    const [, feature, release] = newerFeatures.find(([refuses]) => refuses(error.rawMessage)) ?? [];
     if (feature === undefined)
         return error;
-    return new ConnectError(`${feature} need a server newer than 0.3.0; update it`, Code.Unimplemented);
+    return new ConnectError(`${feature} need a server newer than ${release}; update it`, Code.Unimplemented);
 }

@@ -40,6 +40,9 @@ export function refusesComparisons(message) {
 export function refusesStepFields(message) {
     return /(?:no field|grouped by) "step\..*span\.NAME/s.test(message);
 }
+export function refusesLabelFields(message) {
+    return /no field "step\.(?:finish"|label\.[^"])/.test(message);
+}
 export const prefixAdvice = "name a prefix that it covers in the header Ledger-Prefix";
 export function withPrefixFlag(message) {
     return message.replace("in the header Ledger-Prefix", "with --prefix");

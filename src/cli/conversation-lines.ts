@@ -5,6 +5,7 @@
  */
 
 import type { ConversationCounts, ConversationSummary } from "../client/conversations.ts";
+import { labelOf } from "../core/labels.ts";
 import { missingRatesOf, moneyText, spendNote } from "../core/money.ts";
 import { roughDuration } from "../core/time-text.ts";
 import { escapeText, row, secondText, table, textOrDash } from "./text.ts";
@@ -62,11 +63,15 @@ export function terminalTableOf(summaries: readonly ConversationSummary[]): stri
 
 /** A lower bound ends with a plus. */
 export function countsTextOf(counts: Omit<ConversationCounts, "gaps">): string {
-  const { all, failed, waiting, flagged, otherEntries, agents } = counts;
+  const { all, failed, waiting, flagged, otherEntries, agents, labels } = counts;
   const numbers = Object.entries({ all, failed, waiting, flagged, "other entries": otherEntries }).map(
     ([name, tally]) => (tally === undefined ? "" : row([name, `${tally.count}${tally.atLeast ? "+" : ""}`])),
   );
-  return [...numbers, ...agents.map((agent) => row(["agent", escapeText(agent)]))].join("");
+  const offers = [
+    ...agents.map((agent) => ["agent", agent]),
+    ...labels.flatMap(({ name, values }) => values.map((value) => ["label", labelOf(name, value)])),
+  ];
+  return [...numbers, ...offers.map((offer) => row(offer.map((text) => escapeText(text))))].join("");
 }
 
 function costNoteOf(summaries: readonly ConversationSummary[]): string {

@@ -14,6 +14,7 @@ import {
 } from "../core/filters/filter.ts";
 import { UsageError } from "./errors.ts";
 import type { OptionTable } from "./grammar.ts";
+import { collect } from "./options.ts";
 import { pointInTime } from "./selection-options.ts";
 
 export function filterOptions(table: FilterTable): OptionTable {
@@ -21,7 +22,12 @@ export function filterOptions(table: FilterTable): OptionTable {
     .filter(({ command }) => command?.isArgument !== true)
     .map(({ name, kind, help, choices, command }) => [
       kind === "flag" ? `--${name}` : `--${name} <${command?.placeholder ?? "VALUE"}>`,
-      { help, ...(kind === "time" && { parse: pointInTime }), ...(choices && { choices }) },
+      {
+        help,
+        ...(kind === "time" && { parse: pointInTime }),
+        ...(kind === "repeated" && { parse: collect }),
+        ...(choices && { choices }),
+      },
     ]);
   return Object.fromEntries(options) as OptionTable;
 }

@@ -6,6 +6,7 @@
 
 import type { SelectionOptions } from "../client/selection.ts";
 import { filterAdvice, parseFilter, whereOf, type WrittenFilter } from "../core/filter-text.ts";
+import { labelFilter } from "../core/filters/tables.ts";
 import { periodForms } from "../core/period.ts";
 import { parseTime, timeAdvice } from "../core/time-text.ts";
 import { UsageError } from "./errors.ts";
@@ -32,6 +33,7 @@ export const selectionOptions = {
     help: "only entries with this meta.NAME, json.PATH, span.NAME, step.NAME or cause (CTX@SEQ); repeat a field for any of several values; also with !=, <, <=, > or >=, in quotes: 'json.total>5'",
     parse: addFilter,
   },
+  "--label <NAME=VALUE>": { help: labelFilter.help, parse: collect },
   "--during <PERIOD>": `with step.NAME or --time-field: only what happened in ${periodForms}`,
   "--time-zone <ZONE>": "of --during, such as Europe/Berlin or +05:30; UTC by default",
   "--since <TIME>": {
@@ -49,7 +51,7 @@ export async function selectionOf(
   text: string,
   flags: SelectionFlags,
 ): Promise<SelectionOptions> {
-  const { key, by, where = [], since, until, timeField } = flags;
+  const { key, by, where = [], label, since, until, timeField } = flags;
   if (since !== undefined && until !== undefined && since > until)
     throw new UsageError("--since is later than --until; give the earlier time as --since");
   for (const { field, value } of where.filter(isLikelyMistake)) {
@@ -66,6 +68,7 @@ export async function selectionOf(
     key,
     by,
     where: whereOf(where),
+    label,
     ...(await checkedBounds(flags)),
     timeField,
   };

@@ -89,6 +89,7 @@ const selection: OptionNames<SelectionOptions & CallOptions> = {
   key: true,
   by: true,
   where: true,
+  label: true,
   since: true,
   until: true,
   during: true,

@@ -9,8 +9,9 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { referenceText } from "../core/causes.ts";
 import { LedgerError, quote } from "../core/errors.ts";
 import { isOperator, type Operator, operators } from "../core/filter-text.ts";
+import { labelFieldFilters, labelFieldPrefix } from "../core/label-filter.ts";
 import { limits } from "../core/limits.ts";
-import { refusesComparisons, refusesStepFields } from "../core/parsed-sentences.ts";
+import { refusesComparisons, refusesLabelFields, refusesStepFields } from "../core/parsed-sentences.ts";
 import { periodForms, periodOfSelection } from "../core/period.ts";
 import { parseTime, timeAdvice } from "../core/time-text.ts";
 import type { FieldFilterSchema, SelectionSchema, StepFields } from "../gen/converge/ledger/v1/search_pb.ts";
@@ -39,6 +40,8 @@ export interface SelectionOptions {
   readonly by?: string | readonly string[] | undefined;
   /** By field: `meta.NAME`, `json.PATH`, `span.NAME`, `step.NAME`, or `cause` with an entry or `context@sequence`. All must match. */
   readonly where?: Readonly<Record<string, FilterValues | Comparisons>> | undefined;
+  /** Only the steps of turns that have all these labels, such as `release=1.5`. */
+  readonly label?: string | readonly string[] | undefined;
   /** Inclusive. */
   readonly since?: PointInTime | undefined;
   /** Exclusive. */
@@ -63,14 +66,17 @@ interface CountedFields {
 export function selectionMessage(
   options: SelectionOptions & CountedFields,
 ): MessageInitShape<typeof SelectionSchema> {
-  const { context = "", prefix = "", text = "", key, by, where, timeField = "" } = options;
+  const { context = "", prefix = "", text = "", key, by, where, label = [], timeField = "" } = options;
   const fields: (readonly [string, unknown])[] = [["key", key], ["by", by], ...Object.entries(where ?? {})];
   const { since, until } = boundsOf(options);
   return {
     contextId: context,
     prefix,
     text,
-    filters: fields.flatMap(([field, given]) => filterMessages(field, given)),
+    filters: [
+      ...fields.flatMap(([field, given]) => filterMessages(field, given)),
+      ...withRangeErrors(() => labelFieldFilters([label].flat())),
+    ],
     sinceNs: boundOf("since", since),
     untilNs: boundOf("until", until),
     timeField,
@@ -82,20 +88,22 @@ export function boundsOf(
   options: SelectionOptions & CountedFields,
   columns: readonly string[] = [],
 ): Pick<SelectionOptions, "since" | "until"> {
-  const { during, since, until, where = {}, timeField, timeZone } = options;
+  const { during, since, until, where = {}, label = [], timeField, timeZone } = options;
   if (during === undefined) return { since, until };
   if (typeof during !== "string") throw new RangeError(`during is no text: write ${periodForms}`);
   const { groupBy = [], sum = [], median = [], p95 = [] } = options;
-  const fields = [Object.keys(where), groupBy, sum, median, p95, columns].flat();
+  const labelFields = [label].flat().map(() => labelFieldPrefix);
+  const fields = [Object.keys(where), labelFields, groupBy, sum, median, p95, columns].flat();
   const hasSinceOrUntil = (since ?? until) !== undefined;
+  const { sinceNs, untilNs } = withRangeErrors(() =>
+    periodOfSelection(during, Date.now(), { fields, timeField, timeZone, hasSinceOrUntil }),
+  );
+  return { since: sinceNs, until: untilNs };
+}
+
+function withRangeErrors<Result>(check: () => Result): Result {
   try {
-    const { sinceNs, untilNs } = periodOfSelection(during, Date.now(), {
-      fields,
-      timeField,
-      timeZone,
-      hasSinceOrUntil,
-    });
-    return { since: sinceNs, until: untilNs };
+    return check();
   } catch (error) {
     throw error instanceof LedgerError ? new RangeError(error.message, { cause: error }) : error;
   }
@@ -148,8 +156,9 @@ export function stepsMember(steps: readonly StepFields[]): { steps?: StepFields[
 }
 
 const newerFeatures = [
-  [refusesStepFields, "the fields step.NAME"],
-  [refusesComparisons, "filters with !=, < or >"],
+  [refusesLabelFields, "labels and step.finish", "0.5.0"],
+  [refusesStepFields, "the fields step.NAME", "0.3.0"],
+  [refusesComparisons, "filters with !=, < or >", "0.3.0"],
 ] as const;
 
 /** Returns the error of a call with a selection, in plain words if the server is too old for it. */
@@ -158,7 +167,7 @@ export function explainedCall(error: unknown, action: string): unknown {
   const advice = "it is of an older version, or no ledger; update it, or check the address";
   if (error.code === Code.Unimplemented)
     return new ConnectError(`the server cannot ${action}: ${advice}`, error.code);
-  const [, feature] = newerFeatures.find(([refuses]) => refuses(error.rawMessage)) ?? [];
+  const [, feature, release] = newerFeatures.find(([refuses]) => refuses(error.rawMessage)) ?? [];
   if (feature === undefined) return error;
-  return new ConnectError(`${feature} need a server newer than 0.3.0; update it`, Code.Unimplemented);
+  return new ConnectError(`${feature} need a server newer than ${release}; update it`, Code.Unimplemented);
 }

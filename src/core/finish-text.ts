@@ -11,6 +11,8 @@ const labels: ReadonlyMap<string, string> = new Map([
   ["empty", "empty"],
 ]);
 
+export const flaggedFinishes: readonly string[] = [...labels.keys()];
+
 const explanations: ReadonlyMap<string, string> = new Map([
   ["length", "The model reached its limit of tokens before the answer was complete."],
   ["filtered", "The provider's content filter stopped the answer."],

@@ -74,6 +74,11 @@ export function refusesStepFields(message: string): boolean {
   return /(?:no field|grouped by) "step\..*span\.NAME/s.test(message);
 }
 
+/** Versions up to 0.5.0 refuse these fields as unknown. */
+export function refusesLabelFields(message: string): boolean {
+  return /no field "step\.(?:finish"|label\.[^"])/.test(message);
+}
+
 /** Ends the refusal of telemetry that the token does not cover. */
 export const prefixAdvice = "name a prefix that it covers in the header Ledger-Prefix";
 

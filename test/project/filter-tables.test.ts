@@ -16,6 +16,7 @@ const read = (path: string): Promise<string> => Bun.file(`${projectRoot}/${path}
 const declarations: Readonly<Record<Filter["kind"], { proto: string; python: string }>> = {
   text: { proto: "string", python: "str | None = None" },
   texts: { proto: "repeated string", python: "str | None = None" },
+  repeated: { proto: "repeated string", python: "str | Sequence[str] | None = None" },
   list: { proto: "repeated string", python: "Sequence[str] = ()" },
   flag: { proto: "bool", python: "bool = False" },
   time: { proto: "uint64", python: "PointInTime | None = None" },

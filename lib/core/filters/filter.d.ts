@@ -8,8 +8,8 @@ type CheckingInterface = Exclude<Interface, "mcp" | "python">;
 /** A table has each filter under its name in JavaScript. */
 export type FilterTable = Readonly<Record<string, Filter>>;
 export interface Filter {
-    /** `texts` is one text, or in JavaScript several. `list` is always a list. */
-    readonly kind: "text" | "texts" | "list" | "flag" | "time";
+    /** `texts` is one text, or in JavaScript several. `repeated` is one or several everywhere. `list` is always a list. */
+    readonly kind: "text" | "texts" | "repeated" | "list" | "flag" | "time";
     /** For the manual, and for each interface that has no words of its own. */
     readonly help: string;
     /** Its field in the request, if that has another name. False if the interfaces turn it into other filters. */
@@ -48,6 +48,7 @@ export interface Filter {
     };
     readonly mcp?: Wording & {
         readonly maxLength?: number;
+        readonly maxItems?: number;
     };
 }
 interface Wording {
@@ -69,6 +70,7 @@ export type FilterValues<Table extends FilterTable, Time = bigint> = {
 interface GivenTypes<Time> {
     text: string;
     texts: string | readonly string[];
+    repeated: string | readonly string[];
     list: readonly string[];
     flag: boolean;
     time: Time;

@@ -15,6 +15,7 @@ export type FilterRequest<Table extends FilterTable> = {
 interface FieldTypes {
     text: string;
     texts: string[];
+    repeated: string[];
     list: string[];
     flag: boolean;
     time: bigint;

@@ -3,7 +3,7 @@ export function requestOf(table, values) {
     return Object.fromEntries(fields);
 }
 function fieldOf({ kind, default: initial = false }, value) {
-    if (kind === "texts")
+    if (kind === "texts" || kind === "repeated")
         return [value ?? []].flat();
     if (kind === "list")
         return [...(value ?? [])];
@@ -14,14 +14,13 @@ export function revisionOf(table) {
 }
 export function ignoredFilterOf(table, request, revision) {
     const ignoring = olderReleases(table).slice(revision);
-    for (const [name, { kind, field, ignoredUpTo: release, formerValue }] of Object.entries(table)) {
+    for (const [name, { field, ignoredUpTo: release, formerValue }] of Object.entries(table)) {
         if (field === false || release === undefined || !ignoring.includes(release))
             continue;
         const value = request[field ?? name];
         if (value === undefined)
             continue;
-        const isList = kind === "texts" || kind === "list";
-        if (isList ? value.length > 0 : Boolean(value) && value !== formerValue)
+        if (Array.isArray(value) ? value.length > 0 : Boolean(value) && value !== formerValue)
             return { name, release };
     }
     return undefined;

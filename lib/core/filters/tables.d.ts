@@ -5,6 +5,23 @@
  * @module
  */
 import type { Without } from "./filter.js";
+/** Searches, counts and dumps take it too. */
+export declare const labelFilter: {
+    readonly kind: "repeated";
+    readonly field: "labels";
+    readonly help: "only turns with this label, such as release=1.5, or with release= those without one; repeat it for all of several";
+    readonly ignoredUpTo: "0.5.0";
+    readonly command: {
+        readonly placeholder: "NAME=VALUE";
+    };
+    readonly http: {
+        readonly guesses: readonly ["labels", "environment", "release", "tag"];
+    };
+    readonly mcp: {
+        readonly help: "Only turns with all these labels, like release=1.5.";
+        readonly maxItems: 8;
+    };
+};
 export declare const conversationFilters: {
     /** Only the ids that begin with this. */
     readonly prefix: {
@@ -166,6 +183,23 @@ export declare const conversationFilters: {
             readonly help: "An application, service or named agent.";
         };
     };
+    /** Only conversations with a turn that has all these labels, such as `release=1.5`. Failures, thumbs and calls must be in such a turn. */
+    readonly label: {
+        readonly kind: "repeated";
+        readonly field: "labels";
+        readonly help: "only turns with this label, such as release=1.5, or with release= those without one; repeat it for all of several";
+        readonly ignoredUpTo: "0.5.0";
+        readonly command: {
+            readonly placeholder: "NAME=VALUE";
+        };
+        readonly http: {
+            readonly guesses: readonly ["labels", "environment", "release", "tag"];
+        };
+        readonly mcp: {
+            readonly help: "Only turns with all these labels, like release=1.5.";
+            readonly maxItems: 8;
+        };
+    };
     /** Only conversations with a step, within `during`, that has this tool, and also `model` and `error`. */
     readonly tool: {
         readonly kind: "text";
@@ -212,6 +246,20 @@ export declare const conversationFilters: {
         };
         readonly mcp: {
             readonly help: "An error as the tool usage words it.";
+        };
+    };
+    /** Only conversations with an answer, within `during`, that has ended so: `length`, `filtered`, `refused` or `empty`. */
+    readonly finish: {
+        readonly kind: "text";
+        readonly help: "only those with an answer that was cut at the token limit (length), filtered, refused or empty";
+        readonly choices: readonly string[];
+        readonly refusesEmpty: readonly ["command"];
+        readonly ignoredUpTo: "0.5.0";
+        readonly command: {
+            readonly placeholder: "REASON";
+        };
+        readonly mcp: {
+            readonly help: "An answer ended so: length, filtered, refused or empty.";
         };
     };
     /** One message has all these words and "quoted phrases". */
@@ -480,6 +528,23 @@ export declare const listFilters: {
             readonly help: "An application, service or named agent.";
         };
     };
+    /** Only conversations with a turn that has all these labels, such as `release=1.5`. Failures, thumbs and calls must be in such a turn. */
+    readonly label: {
+        readonly kind: "repeated";
+        readonly field: "labels";
+        readonly help: "only turns with this label, such as release=1.5, or with release= those without one; repeat it for all of several";
+        readonly ignoredUpTo: "0.5.0";
+        readonly command: {
+            readonly placeholder: "NAME=VALUE";
+        };
+        readonly http: {
+            readonly guesses: readonly ["labels", "environment", "release", "tag"];
+        };
+        readonly mcp: {
+            readonly help: "Only turns with all these labels, like release=1.5.";
+            readonly maxItems: 8;
+        };
+    };
     /** Only conversations with a step, within `during`, that has this tool, and also `model` and `error`. */
     readonly tool: {
         readonly kind: "text";
@@ -526,6 +591,20 @@ export declare const listFilters: {
         };
         readonly mcp: {
             readonly help: "An error as the tool usage words it.";
+        };
+    };
+    /** Only conversations with an answer, within `during`, that has ended so: `length`, `filtered`, `refused` or `empty`. */
+    readonly finish: {
+        readonly kind: "text";
+        readonly help: "only those with an answer that was cut at the token limit (length), filtered, refused or empty";
+        readonly choices: readonly string[];
+        readonly refusesEmpty: readonly ["command"];
+        readonly ignoredUpTo: "0.5.0";
+        readonly command: {
+            readonly placeholder: "REASON";
+        };
+        readonly mcp: {
+            readonly help: "An answer ended so: length, filtered, refused or empty.";
         };
     };
     /** One message has all these words and "quoted phrases". */
@@ -704,6 +783,23 @@ export declare const usageFilters: {
         };
         readonly mcp: {
             readonly help: "Only this application or agent. Empty for all.";
+        };
+    };
+    /** Only the turns that have all these labels, such as `release=1.5`. */
+    readonly label: {
+        readonly kind: "repeated";
+        readonly field: "labels";
+        readonly help: "only turns with this label, such as release=1.5, or with release= those without one; repeat it for all of several";
+        readonly ignoredUpTo: "0.5.0";
+        readonly command: {
+            readonly placeholder: "NAME=VALUE";
+        };
+        readonly http: {
+            readonly guesses: readonly ["labels", "environment", "release", "tag"];
+        };
+        readonly mcp: {
+            readonly help: "Only turns with all these labels, like release=1.5.";
+            readonly maxItems: 8;
         };
     };
     /** The name of a label, whose values `comparison` then lists. `labelNames` of a report has the names. */

@@ -1,3 +1,5 @@
+import { flaggedFinishes } from "../finish-text.js";
+import { labelFiltersMax } from "../label-filter.js";
 import { periodForms } from "../period.js";
 const userGuesses = ["user_id", "userId"];
 const zoneGuesses = ["tz", "timezone", "zone"];
@@ -6,6 +8,15 @@ const allowStale = {
     help: "for polls: accepts figures of running chats that are a few seconds old; behind then counts them",
     only: ["http", "javascript", "python"],
     isHint: true,
+};
+export const labelFilter = {
+    kind: "repeated",
+    field: "labels",
+    help: "only turns with this label, such as release=1.5, or with release= those without one; repeat it for all of several",
+    ignoredUpTo: "0.5.0",
+    command: { placeholder: "NAME=VALUE" },
+    http: { guesses: ["labels", "environment", "release", "tag"] },
+    mcp: { help: "Only turns with all these labels, like release=1.5.", maxItems: labelFiltersMax },
 };
 export const conversationFilters = {
     prefix: {
@@ -112,6 +123,7 @@ export const conversationFilters = {
         http: { guesses: ["service"] },
         mcp: { help: "An application, service or named agent." },
     },
+    label: labelFilter,
     tool: {
         kind: "text",
         help: "only those with a call of this tool",
@@ -138,6 +150,15 @@ export const conversationFilters = {
         command: { placeholder: "TEXT" },
         http: { help: "only those with this error, as /v1/usage words it" },
         mcp: { help: "An error as the tool usage words it." },
+    },
+    finish: {
+        kind: "text",
+        help: "only those with an answer that was cut at the token limit (length), filtered, refused or empty",
+        choices: flaggedFinishes,
+        refusesEmpty: ["command"],
+        ignoredUpTo: "0.5.0",
+        command: { placeholder: "REASON" },
+        mcp: { help: "An answer ended so: length, filtered, refused or empty." },
     },
     text: {
         kind: "text",
@@ -259,6 +280,7 @@ export const usageFilters = {
         command: { placeholder: "NAME" },
         mcp: { help: "Only this application or agent. Empty for all." },
     },
+    label: labelFilter,
     compareBy: {
         kind: "text",
         help: "compare the values of this label; by default release, if there are two",

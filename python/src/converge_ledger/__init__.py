@@ -14,7 +14,7 @@ from ._client.cause import Cause
 from ._client.cause_graph import CauseGraph, LinkedEntry
 from ._client.consumers import Consumer, ConsumerLag
 from ._client.contexts import ContextInfo
-from ._client.conversation_counts import ConversationCounts, Tally
+from ._client.conversation_counts import ConversationCounts, LabelValues, Tally
 from ._client.conversations import (
     ConversationMatch,
     ConversationMember,
@@ -108,6 +108,7 @@ __all__ = [
     "Instrumentation",
     "LabelComparison",
     "LabelValueUsage",
+    "LabelValues",
     "LatestPage",
     "Ledger",
     "LedgerError",

@@ -1,26 +1,30 @@
 /**
- * Counts chats by the rules of the list, one by one, and notes their agents.
+ * Counts chats by the rules of the list, one by one, and notes their agents and labels.
  *
  * @module
  */
 
 import type { CatalogView } from "../../indexes/catalog/catalog-port.ts";
-import type { RowPosition } from "../../record/store/catalog-store.ts";
+import { rowFlags, type RowPosition } from "../../record/store/catalog-store.ts";
 import { flagsOfSummary } from "../../indexes/catalog/line.ts";
 import type { Row } from "../../readers/rows/row.ts";
 import { limits } from "../../core/limits.ts";
 import { offeredAgentsOf } from "../../readers/agents.ts";
 import { isDuplicate, wholeLedger } from "../../readers/overlaps/overlap.ts";
 import { catalogSource } from "../list/catalog-source.ts";
+import { isDuring } from "../list/chat-steps.ts";
 import { liveSource } from "../list/live-source.ts";
+import { stepsOfUser } from "../list/own-part.ts";
 import { type Question, usersOf } from "../list/question.ts";
+import { feedbackOfSelected } from "../list/selected-feedback.ts";
 import type { Chat, ChatSource, ListCall } from "../list/source.ts";
 import type { TextFilter } from "../list/text-filter.ts";
 import { isFailed, verdictOf } from "../list/verdict.ts";
+import { type LabelValues, OfferedLabels } from "./offered-labels.ts";
 import { type ChatGroup, type Counts, countsOf } from "./subsets.ts";
 
 const chatsPerRead = 100;
-const agentSampleRows = 200;
+const sampleRows = 200;
 const agentsMax = 50;
 
 interface Bounds {
@@ -45,6 +49,7 @@ export class ChatCounter {
   readonly #endMs: number;
   /** The number of sampled rows that have each agent. */
   readonly #agents = new Map<string, number>();
+  readonly #labels = new OfferedLabels();
 
   constructor(call: ListCall, view: CatalogView | undefined, text: TextFilter | undefined, isQuick: boolean) {
     this.#call = call;
@@ -64,7 +69,11 @@ export class ChatCounter {
     do {
       await this.#call.pause();
       const batch = await source.read(cursor, chatsPerRead);
-      if (this.#view === undefined) this.#noteAgents(batch.chats.flatMap(({ halves }) => halves));
+      if (this.#view === undefined)
+        this.#noteRows(
+          batch.chats.flatMap(({ halves }) => halves),
+          question,
+        );
       for (const chat of batch.chats) {
         if (groups.length >= chatsMax || (this.#text !== undefined && this.#isSpent))
           return countsOf(groups, true);
@@ -87,14 +96,22 @@ export class ChatCounter {
     return groups.filter((group) => group !== undefined);
   }
 
-  /** The most frequent first. Without a catalog, they are those of the chats that `walk` has read. */
-  async agents(question: Question): Promise<string[]> {
+  /** Returns values for the filters, the most frequent first. Without a catalog, they are those of the chats that `walk` has read. */
+  async offers(question: Question): Promise<{ agents: string[]; labels: LabelValues[] }> {
     await this.#call.pause();
-    const [users, { during }] = [usersOf(question), question];
-    const sample = await this.#view?.rows({ users, during, order: "lastMs", limit: agentSampleRows });
-    this.#noteAgents(sample?.rows.map(({ row }) => row) ?? []);
+    const query = {
+      users: usersOf(question),
+      during: question.during,
+      order: "lastMs",
+      limit: sampleRows,
+    } as const;
+    const newest = await this.#view?.rows(query);
+    this.#noteRows(newest?.rows.map(({ row }) => row) ?? [], question);
+    // A quiet environment, such as staging, may be among the failures but not among the newest chats.
+    const failed = newest?.next && (await this.#view?.rows({ ...query, flags: rowFlags.failed }));
+    for (const { row } of failed?.rows ?? []) this.#noteLabels(row, question);
     const ranked = [...this.#agents].toSorted(([a, ofA], [b, ofB]) => ofB - ofA || (a < b ? -1 : 1));
-    return ranked.slice(0, agentsMax).map(([name]) => name);
+    return { agents: ranked.slice(0, agentsMax).map(([name]) => name), labels: this.#labels.toList() };
   }
 
   get #isSpent(): boolean {
@@ -116,11 +133,20 @@ export class ChatCounter {
     if (summary === undefined) return undefined;
     if (this.#text !== undefined && (await this.#text.matchIn(summary, question.user)) === undefined)
       return undefined;
-    return { flags: flagsOfSummary({ ...summary, failed: isFailed(chat, summary, question) }), count: 1 };
+    const failed = isFailed(chat, summary, question);
+    const feedback = feedbackOfSelected(chat, summary.feedback, question);
+    return { flags: flagsOfSummary({ ...summary, failed, feedback }), count: 1 };
   }
 
-  #noteAgents(rows: readonly Row[]): void {
-    for (const row of rows.filter((each) => each.steps.length > 0 && !isDuplicate(each, wholeLedger)))
+  #noteRows(rows: readonly Row[], question: Question): void {
+    for (const row of rows.filter((each) => each.steps.length > 0 && !isDuplicate(each, wholeLedger))) {
       for (const name of offeredAgentsOf(row)) this.#agents.set(name, (this.#agents.get(name) ?? 0) + 1);
+      this.#noteLabels(row, question);
+    }
+  }
+
+  #noteLabels({ steps, users }: Row, { user, during }: Question): void {
+    if (user !== "" && !users.includes(user)) return;
+    this.#labels.add(stepsOfUser(steps, user).filter(({ timeMs }) => isDuring(timeMs, during)));
   }
 }

@@ -76,7 +76,7 @@ export async function countConversations(
   return create(CountConversationsResponseSchema, {
     ...counts,
     ...(text && { otherEntries: await countOtherEntries(listCall, text, list.prefix) }),
-    agents: await counter.agents(question),
+    ...(await counter.offers(question)),
     gaps: [...listCall.gaps, ...unansweredGaps(reader)],
     behind: rowsBehindOf(view?.behind),
   });

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { hasLabels } from "../../core/labels.ts";
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
 import type { Spend } from "../../gen/converge/ledger/v1/prices_pb.ts";
 import type { Pricer } from "../../readers/prices/pricer.ts";
@@ -30,27 +31,35 @@ export function spendOfChat(chat: Chat<Row>, { user }: Question, pricer: Pricer)
   return spendOf(pricer, stepsOfChat(chat, user));
 }
 
-/** Applies `agent`, `tool`, `model` and `error`. */
-export function hasWantedSteps(
-  chat: Chat<Row>,
-  { user, agent, tool, model, error, during }: Question,
-): boolean {
+/** Returns the steps within the period, of the turns that have the user and the labels. */
+export function selectedSteps(chat: Chat<Row>, { user, during, labels }: Question): StepRow[] {
+  return stepsOfChat(chat, user).filter(
+    (step) => isDuring(step.timeMs, during) && (labels.length === 0 || hasLabels(step.labels, labels)),
+  );
+}
+
+/** Applies `agent`, `label`, `tool`, `model`, `error` and `finish`. */
+export function hasWantedSteps(chat: Chat<Row>, question: Question): boolean {
+  const { agent, tool, model, error, finish, labels } = question;
   if (agent !== "" && !hasAgent(chat.halves, agent)) return false;
-  if (tool === "" && model === "" && error === "") return true;
+  const wantsCall = tool !== "" || model !== "" || error !== "";
+  if (!wantsCall && finish === "" && labels.length === 0) return true;
+  const steps = selectedSteps(chat, question);
+  if (finish !== "" && !steps.some((step) => step.finish === finish)) return false;
+  if (!wantsCall) return steps.length > 0;
   const kind = tool === "" ? "model" : "tool";
-  return stepsOfChat(chat, user).some(
+  return steps.some(
     (step) =>
       (tool === "" || (step.tool || unnamed) === tool) &&
       (model === "" || (step.model || unnamed) === model) &&
-      isDuring(step.timeMs, during) &&
       (error === ""
         ? step.kind === kind
         : step.status === "error" && (failureKeyOf(step.error) || unnamed) === error),
   );
 }
 
-export function hasFailed(chat: Chat<Row>, { user, during }: Question): boolean {
-  return stepsOfChat(chat, user).some((step) => failsConversation(step) && isDuring(step.timeMs, during));
+export function hasFailed(chat: Chat<Row>, question: Question): boolean {
+  return selectedSteps(chat, question).some(failsConversation);
 }
 
 /** Takes the user's steps. The times of messages without steps have no user. */

@@ -4,6 +4,8 @@
  * @module
  */
 
+import { flaggedFinishes } from "../../core/finish-text.ts";
+import { checkLabelFilter } from "../../core/label-filter.ts";
 import type { RowQuery } from "../../record/store/catalog-store.ts";
 import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
@@ -34,9 +36,12 @@ const sources = [...Object.keys(frameworks), "plain", "otel"];
 
 /** Throws INVALID_ARGUMENT. */
 export function questionOf(request: ListRequest): Question {
-  const { source, during, untilNs } = request;
+  const { source, finish, during, untilNs } = request;
   checkListLimit(request.limit);
   if (source !== "" && !sources.includes(source)) throw unknownChoice("source", source, sources);
+  if (finish !== "" && !flaggedFinishes.includes(finish))
+    throw unknownChoice("finish", finish, flaggedFinishes);
+  checkLabelFilter(request.labels);
   const order = orderOf(request);
   const token = parseListToken(request.pageToken, request.sort, "page_token");
   const nowMs = during === "" ? undefined : (token.nowMs ?? Date.now());
@@ -57,9 +62,11 @@ export function questionOf(request: ListRequest): Question {
 
 /** True if it has a filter that neither the ids nor the columns of the catalog decide. */
 export function needsRows(question: Question): boolean {
-  const { user, source, agent, tool, model, error, feedback, words, files, prefixes } = question;
+  const { user, source, agent, tool, model, error, finish, feedback, words, files, prefixes, labels } =
+    question;
   return (
-    [user, source, agent, tool, model, error, feedback, words, files].some(Boolean) || prefixes.length > 0
+    [user, source, agent, tool, model, error, finish, feedback, words, files].some(Boolean) ||
+    prefixes.length + labels.length > 0
   );
 }
 

@@ -16,6 +16,7 @@ import { undecidedText } from "./gaps.ts";
 import { mayHideUser } from "./hidden-user.ts";
 import { hasSeveralUsers, summaryOfUser } from "./own-part.ts";
 import type { Question } from "./question.ts";
+import { feedbackOfSelected } from "./selected-feedback.ts";
 import type { Chat } from "./source.ts";
 
 /** Without a summary or a gap, the chat is not listed. */
@@ -59,7 +60,8 @@ export async function verdictOf(call: ReadingCall, chat: Chat, question: Questio
     return undecided(gaps[0]?.text ?? unread);
   if (files !== undefined && changedFile === undefined)
     return undecided(gaps[0]?.text ?? unread ?? unknownFilesOf(chat));
-  if (question.feedbackTest?.(summary.feedback) === false) return undecided(gaps[0]?.text);
+  if (question.feedbackTest?.(feedbackOfSelected(chat, summary.feedback, question)) === false)
+    return undecided(gaps[0]?.text);
 
   if (fault !== undefined) return { summary, gap: `${quote(listed.id)} could not be read whole: ${fault}` };
   // An erasure by user must also find the traces and threads that have no messages.
@@ -72,9 +74,10 @@ function overlapScopeOf({ prefix, prefixes, user }: Question): OverlapScope {
   return { includes, isByUser: user !== "" };
 }
 
-/** With a period, the failure must be within it. */
+/** With a period or labels, the failure must be within it, and in a turn that has them. */
 export function isFailed(chat: Chat, { failed }: ConversationSummary, question: Question): boolean {
-  return failed && (question.during === undefined || hasFailed(chat, question));
+  const isWhole = question.during === undefined && question.labels.length === 0;
+  return failed && (isWhole || hasFailed(chat, question));
 }
 
 function summaryOfChat({ listed, halves }: Chat): ConversationSummary {

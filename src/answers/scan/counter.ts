@@ -7,7 +7,14 @@
 import { decimalIn, type GroupValues, Tally, totalRow, type Totals, totalsOf } from "../../core/tally.ts";
 import { type Pricer, withoutEstimates } from "../../readers/prices/pricer.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
-import { type Chat, stepReader, type StepReader } from "../../readers/rows/step-values.ts";
+import {
+  type Chat,
+  labelReader,
+  stepReader,
+  type StepReader,
+  stepValuesOf,
+  timeNsOf,
+} from "../../readers/rows/step-values.ts";
 import type { CountRequest } from "./count-request.ts";
 import { Distribution, type DistributionMemory, roundingError } from "./distribution.ts";
 import { type Counted, groupingBy, type GroupsOf, stepGroupingBy, type StepGroupOf } from "./grouping.ts";
@@ -44,6 +51,8 @@ export class Counter {
   readonly #takesGroup: CounterOptions["takesGroup"];
   readonly #groupsOf: GroupsOf;
   readonly #stepGroupOf: StepGroupOf;
+  /** For each label among the fields. */
+  readonly #labelReaders: readonly ((step: StepRow) => readonly string[])[];
   readonly #summed: readonly StepReader[];
   readonly #measures: readonly Measure[];
   readonly #memory: DistributionMemory;
@@ -64,6 +73,7 @@ export class Counter {
     this.#takesGroup = takesGroup;
     this.#groupsOf = groupingBy(groupBy, timeZone);
     this.#stepGroupOf = stepGroupingBy(groupBy, timeZone, pricer);
+    this.#labelReaders = this.fields.flatMap((field) => labelReader(field) ?? []);
     this.#summed = sums.map((field) => stepReader(field, pricer));
     this.#measures = measured.map((field) => ({
       field,
@@ -108,6 +118,7 @@ export class Counter {
   /** Like `add`, for a count that uses no field of entries. */
   addStep(step: StepRow, chat: Chat): void {
     const { tally } = this;
+    for (const read of this.#labelReaders) if (read(step).length > 1) return this.#addToSeveral(step, chat);
     const group = this.#stepGroupOf(step, chat);
     const groupRow = group.length > 0 && this.#takesGroup?.(group) !== false ? tally.rowOf(group) : undefined;
     this.#caveats.check(step);
@@ -144,6 +155,13 @@ export class Counter {
       error: isRounded ? roundingError : 0,
     };
     return { ...totals, percentiles };
+  }
+
+  /** A step with several values of a label is in the group of each. */
+  #addToSeveral(step: StepRow, chat: Chat): void {
+    const { contextId, sequence } = step;
+    const valuesOf = (field: string): readonly string[] => stepValuesOf(field, step, chat, this.pricer);
+    this.add({ step, contextId, sequence, timeNs: () => timeNsOf(step), valuesOf });
   }
 
   #measure(measure: Measure, row: number, value: string | number): void {

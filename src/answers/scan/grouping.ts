@@ -30,7 +30,7 @@ type Dimension = (counted: Counted) => GroupValues;
 /** Returns one group for each combination of the entry's distinct values. A missing value is null. */
 export type GroupsOf = (counted: Counted) => GroupValues[];
 
-/** A step has one value for each name. The next call overwrites the result. */
+/** Takes a step that has one value for each name. The next call overwrites the result. */
 export type StepGroupOf = (step: StepRow, chat: Chat) => GroupValues;
 
 /** Throws INVALID_ARGUMENT. */

@@ -15,7 +15,7 @@ import { isStepField } from "../../indexes/search/documents/step-fields.ts";
 import type { Comparison, StepMatcher } from "../steps/step-matcher.ts";
 import { countedStepsOf, isDuplicate, type OverlapScope } from "../../readers/overlaps/overlap.ts";
 import type { StepCursor, StepRow } from "../../readers/rows/step-rows.ts";
-import { type Chat, type Half, stepReader, timeNsOf } from "../../readers/rows/step-values.ts";
+import { type Chat, type Half, stepValuesOf, timeNsOf } from "../../readers/rows/step-values.ts";
 import type { CountPart } from "./count-part.ts";
 import type { CountedOrigins } from "./counted-origins.ts";
 import { type Counted, isOfEntry } from "./grouping.ts";
@@ -144,11 +144,8 @@ export class StepAdder {
       contextId: step.contextId,
       sequence: step.sequence,
       timeNs: () => (filter.usesStepTime ? timeNsOf(step) : entryMatcher.timeOf(entry)),
-      valuesOf(field) {
-        if (!isStepField(field)) return fieldValues(entry, field);
-        const value = stepReader(field, pricer)(step, chat);
-        return value === undefined ? [] : [String(value)];
-      },
+      valuesOf: (field) =>
+        isStepField(field) ? stepValuesOf(field, step, chat, pricer) : fieldValues(entry, field),
     };
   }
 }

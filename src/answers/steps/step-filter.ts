@@ -22,6 +22,7 @@ import { stepKinds, type StepRow } from "../../readers/rows/step-rows.ts";
 import {
   type Chat,
   isBefore,
+  labelReader,
   stepReader,
   type StepTime,
   stepTimeOf,
@@ -37,7 +38,8 @@ type Test<Tested> = (tested: Tested) => boolean;
 export class StepFilter {
   /** False if the selection takes its times from a field of the entries. */
   readonly usesStepTime: boolean;
-  readonly testsUsage: boolean;
+  /** True if it tests a field that a step may take from its copy in the other half. */
+  readonly testsCopiedFacts: boolean;
   readonly #filters: readonly FieldFilter[];
   /** Undefined for all contexts, so that stored rows need not decode theirs. */
   readonly #contexts: ContextPart | undefined;
@@ -52,14 +54,18 @@ export class StepFilter {
 
   constructor({ contexts, filters, sinceNs, untilNs, timeField }: Selection, pricer: Pricer) {
     this.usesStepTime = timeField === "" || isStepField(timeField);
-    this.testsUsage = filters.some(({ field }) => /^step\.(?:cost|spend|\w+_tokens)$/.test(field));
+    this.testsCopiedFacts = filters.some(({ field }) =>
+      /^step\.(?:cost|spend|\w+_tokens|finish|label\..+)$/s.test(field),
+    );
     this.#filters = filters.filter(({ field }) => isStepField(field));
     this.#contexts = contexts.isPrefix && contexts.id === "" ? undefined : contexts;
     if (this.usesStepTime && sinceNs !== undefined) this.#since = stepTimeOf(sinceNs);
     if (this.usesStepTime && untilNs !== undefined) this.#until = stepTimeOf(untilNs);
     for (const filter of this.#filters) {
       const [read, test] = [stepReader(filter.field, pricer), fieldTest(filter)];
-      if (filter.field === "step.conversation") this.#idTests.push(idTest(filter));
+      const readLabel = labelReader(filter.field);
+      if (readLabel !== undefined) this.#stepTests.push(labelTest(filter, readLabel));
+      else if (filter.field === "step.conversation") this.#idTests.push(idTest(filter));
       else if (filter.field === "step.user") this.#userTests.push(test);
       else if (filter.field === "step.source") this.#sourceTests.push(test);
       else if (filter.field === "step.kind") this.#kinds = (this.#kinds ?? stepKinds).filter(test);
@@ -183,6 +189,22 @@ function fieldTest(filter: FieldFilter): Test<StepValue> {
   return (value) => {
     if (value === undefined) return negates;
     return (typeof value === "number" ? test(String(value), "number") : test(value, "string")) !== negates;
+  };
+}
+
+/** Any value of the label may match. The empty value stands for a turn without the label. */
+function labelTest(filter: FieldFilter, read: (step: StepRow) => readonly string[]): Test<StepRow> {
+  const [test, negates] = [valueTest(filter), isNegated(filter)];
+  const matchesNone = !/[<>]/.test(filter.operator ?? "=") && filter.values.includes("");
+  let last: readonly string[] | undefined;
+  let passes = false;
+  return (step) => {
+    const values = read(step);
+    if (values !== last)
+      passes =
+        (values.length === 0 ? matchesNone : values.some((value) => test(value, "string"))) !== negates;
+    last = values;
+    return passes;
   };
 }
 

@@ -17,6 +17,7 @@ import { shares } from "../../core/memory-shares.ts";
 import { missingPartsGap } from "../../core/parsed-sentences.ts";
 import { refused } from "../../core/reasons.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import { changed } from "../../readers/twins/counted-usage.ts";
 import { readEntry } from "../../record/ledger/read-entry.ts";
 import { type Pricer, withoutEstimates } from "../../readers/prices/pricer.ts";
 import { Matcher } from "../../indexes/search/documents/matcher.ts";
@@ -153,8 +154,8 @@ export class StepMatcher {
       for (const step of half.byPlace.get(`${contextId}@${sequence}`) ?? []) {
         if (step.sequence !== sequence && !withRequests) continue;
         if (!filter.isInPeriod(step)) continue;
-        // The comparison reads the other half, which can change only the step's cost, tokens and user.
-        if (!filter.testsUsage && !filter.passesStep(step, half)) continue;
+        // The comparison reads the other half, which can change only the step's user and the copied facts.
+        if (!filter.testsCopiedFacts && !filter.passesStep(step, half)) continue;
         const { chat, standIns, costed } = await this.comparisonOf(half);
         const whole = costed?.get(step) ?? step;
         const isSelected =
@@ -204,15 +205,21 @@ export class StepMatcher {
     const selected = halvesOf([...stored.twins, ...stored.doubtful], relatives).filter(({ id }) =>
       this.filter.includes(id),
     );
+    /** The step then counts itself, in the same turn. */
+    const restore = (step: StepRow, standIn: StepRow): void => {
+      const { labels } = costed.get(standIn) ?? standIn;
+      if (labels !== undefined) costed.set(step, changed(costed.get(step) ?? step, { labels }));
+      standIns.delete(step);
+    };
     let selectedSteps: ReadonlySet<StepRow> | undefined;
     standIns.forEach((standIn, step) => {
       if (this.filter.hasContextOf(standIn)) return;
       selectedSteps ??= new Set(selected.flatMap(({ steps }) => steps));
-      if (!selectedSteps.has(standIn)) standIns.delete(step);
+      if (!selectedSteps.has(standIn)) restore(step, standIn);
     });
     if (words !== undefined)
       for (const [step, standIn] of standIns)
-        if (!(await this.matchingEntry(standIn, words))) standIns.delete(step);
+        if (!(await this.matchingEntry(standIn, words))) restore(step, standIn);
     const overlapping = suspects.length === 0 ? undefined : await this.#overlapping(pairing, relatives);
     return { chat, standIns, costed, storedOrigins: pairing.storedOrigins, overlapping };
   }

@@ -34,6 +34,7 @@ export interface Question {
   readonly group_by?: string | undefined;
   readonly key?: string | undefined;
   readonly where?: string | undefined;
+  readonly label?: readonly string[] | undefined;
   readonly during?: string | undefined;
   readonly since?: string | undefined;
   readonly until?: string | undefined;
@@ -136,6 +137,7 @@ async function optionsOf(call: Call, question: Question): Promise<SearchOptions>
     text: [...required, query].join(" ").trim(),
     key,
     where: filterOf(question.where),
+    label: question.label,
     ...timesOf(question),
     signal: call.signal,
   };

@@ -4,21 +4,27 @@
  * @module
  */
 
-import { type FilterTable, filtersOf, type FilterValues, valuesOf } from "../../core/filters/filter.ts";
+import {
+  type FilterTable,
+  filtersOf,
+  type FilterValues,
+  type OfferedFilter,
+  valuesOf,
+} from "../../core/filters/filter.ts";
 import type { Parameter } from "./tool.ts";
 
 export function filterProperties(table: FilterTable): Record<string, Parameter> {
-  const properties = filtersOf(table, "mcp").map(({ name, kind, help, mcp }): [string, Parameter] => [
-    name,
-    kind === "flag"
-      ? { type: "boolean", description: help }
-      : {
-          type: "string",
-          ...(mcp?.maxLength !== undefined && { maxLength: mcp.maxLength }),
-          description: help,
-        },
-  ]);
-  return Object.fromEntries(properties);
+  return Object.fromEntries(filtersOf(table, "mcp").map((filter) => [filter.name, propertyOf(filter)]));
+}
+
+function propertyOf({
+  kind,
+  help: description,
+  mcp: { maxLength, maxItems = 1 } = {},
+}: OfferedFilter): Parameter {
+  if (kind === "flag") return { type: "boolean", description };
+  if (kind === "repeated") return { type: "array", items: { type: "string" }, maxItems, description };
+  return { type: "string", ...(maxLength !== undefined && { maxLength }), description };
 }
 
 /** Returns the filters among the checked arguments. Times stay texts, which the client reads. */

@@ -9,6 +9,7 @@ import { cosignedEvidence, entryEvidence, entryName } from "../../client/make-ev
 import { patternHint, patternRefusal } from "../../core/context-pattern.ts";
 import { defined } from "../../core/defined.ts";
 import { LedgerError, quote } from "../../core/errors.ts";
+import { labelFilter } from "../../core/filters/tables.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
 import { limits } from "../../core/limits.ts";
@@ -134,6 +135,12 @@ export const recall = tool(
       },
       conversation: { type: "string", description: "Search only the conversation with this id." },
       user: { type: "string", description: "Search only the conversations of the user with this id." },
+      label: {
+        type: "array",
+        items: { type: "string" },
+        maxItems: labelFilter.mcp.maxItems,
+        description: labelFilter.mcp.help,
+      },
       group_by: { type: "string", description: "conversation: one match for each. Empty: all matches." },
       where: {
         type: "string",
@@ -185,8 +192,20 @@ export const recall = tool(
     literalZeros: ["after"],
   },
   async ({ sequence, offset, from_start: isFromStart, time_field, project, detail, ...given }, call) => {
-    const { query, prefix, where, during, since, until, page, conversation, user, group_by, ...ofContext } =
-      given;
+    const {
+      query,
+      prefix,
+      where,
+      during,
+      since,
+      until,
+      page,
+      conversation,
+      user,
+      label,
+      group_by,
+      ...ofContext
+    } = given;
     const ofSearch = [
       query,
       prefix,
@@ -197,6 +216,7 @@ export const recall = tool(
       page,
       conversation,
       user,
+      label,
       group_by,
       project,
     ];

@@ -22,7 +22,7 @@ const grammar = {
   arguments: [["[PREFIX]", `${conversationFilters.prefix.help}; 'PREFIX*' means the same`, { default: "" }]],
   options: {
     ...filterOptions(conversationFilters),
-    "--count": "print the numbers of all, failed, waiting and flagged ones, and the agents",
+    "--count": "print the numbers of all, failed, waiting and flagged ones, and the agents and labels",
     ...filterOptions(conversationOrders),
     "-n, --limit <N>": {
       help: "at most this many",
@@ -37,6 +37,7 @@ Examples:
   converge-ledger conversations
   converge-ledger conversations --failed --during today
   converge-ledger conversations --during 2026-03 --sort cost -n 10
+  converge-ledger conversations --label release=1.5 --finish length
   converge-ledger conversations --waiting
   converge-ledger conversations --project . --changed-file src/main.ts
   converge-ledger conversations otel/ --user user-7 --all --json

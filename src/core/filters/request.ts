@@ -20,6 +20,7 @@ export type FilterRequest<Table extends FilterTable> = {
 interface FieldTypes {
   text: string;
   texts: string[];
+  repeated: string[];
   list: string[];
   flag: boolean;
   time: bigint;
@@ -36,7 +37,7 @@ export function requestOf<Table extends FilterTable>(
 }
 
 function fieldOf({ kind, default: initial = false }: Filter, value: unknown): unknown {
-  if (kind === "texts") return [value ?? []].flat();
+  if (kind === "texts" || kind === "repeated") return [value ?? []].flat();
   if (kind === "list") return [...((value ?? []) as readonly string[])];
   return value ?? { text: "", flag: initial, time: 0n }[kind];
 }
@@ -53,12 +54,11 @@ export function ignoredFilterOf(
   revision: number,
 ): { readonly name: string; readonly release: string } | undefined {
   const ignoring = olderReleases(table).slice(revision);
-  for (const [name, { kind, field, ignoredUpTo: release, formerValue }] of Object.entries(table)) {
+  for (const [name, { field, ignoredUpTo: release, formerValue }] of Object.entries(table)) {
     if (field === false || release === undefined || !ignoring.includes(release)) continue;
     const value = request[field ?? name];
     if (value === undefined) continue;
-    const isList = kind === "texts" || kind === "list";
-    if (isList ? (value as readonly string[]).length > 0 : Boolean(value) && value !== formerValue)
+    if (Array.isArray(value) ? value.length > 0 : Boolean(value) && value !== formerValue)
       return { name, release };
   }
   return undefined;

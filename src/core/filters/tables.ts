@@ -5,6 +5,8 @@
  * @module
  */
 
+import { flaggedFinishes } from "../finish-text.ts";
+import { labelFiltersMax } from "../label-filter.ts";
 import { periodForms } from "../period.ts";
 import type { FilterTable, Without } from "./filter.ts";
 
@@ -15,6 +17,17 @@ const allowStale = {
   help: "for polls: accepts figures of running chats that are a few seconds old; behind then counts them",
   only: ["http", "javascript", "python"],
   isHint: true,
+} as const;
+
+/** Searches, counts and dumps take it too. */
+export const labelFilter = {
+  kind: "repeated",
+  field: "labels",
+  help: "only turns with this label, such as release=1.5, or with release= those without one; repeat it for all of several",
+  ignoredUpTo: "0.5.0",
+  command: { placeholder: "NAME=VALUE" },
+  http: { guesses: ["labels", "environment", "release", "tag"] },
+  mcp: { help: "Only turns with all these labels, like release=1.5.", maxItems: labelFiltersMax },
 } as const;
 
 export const conversationFilters = {
@@ -133,6 +146,8 @@ export const conversationFilters = {
     http: { guesses: ["service"] },
     mcp: { help: "An application, service or named agent." },
   },
+  /** Only conversations with a turn that has all these labels, such as `release=1.5`. Failures, thumbs and calls must be in such a turn. */
+  label: labelFilter,
   /** Only conversations with a step, within `during`, that has this tool, and also `model` and `error`. */
   tool: {
     kind: "text",
@@ -162,6 +177,16 @@ export const conversationFilters = {
     command: { placeholder: "TEXT" },
     http: { help: "only those with this error, as /v1/usage words it" },
     mcp: { help: "An error as the tool usage words it." },
+  },
+  /** Only conversations with an answer, within `during`, that has ended so: `length`, `filtered`, `refused` or `empty`. */
+  finish: {
+    kind: "text",
+    help: "only those with an answer that was cut at the token limit (length), filtered, refused or empty",
+    choices: flaggedFinishes,
+    refusesEmpty: ["command"],
+    ignoredUpTo: "0.5.0",
+    command: { placeholder: "REASON" },
+    mcp: { help: "An answer ended so: length, filtered, refused or empty." },
   },
   /** One message has all these words and "quoted phrases". */
   text: {
@@ -302,6 +327,8 @@ export const usageFilters = {
     command: { placeholder: "NAME" },
     mcp: { help: "Only this application or agent. Empty for all." },
   },
+  /** Only the turns that have all these labels, such as `release=1.5`. */
+  label: labelFilter,
   /** The name of a label, whose values `comparison` then lists. `labelNames` of a report has the names. */
   compareBy: {
     kind: "text",

@@ -1,4 +1,4 @@
-/** The fields of a step, the same for adapters, imported chats and traces. */
+/** The fields of a step, the same for adapters, imported chats and traces. Each label is a further one: `step.label.NAME`. */
 export const stepFieldNames = [
   "step.conversation",
   "step.user",
@@ -19,6 +19,7 @@ export const stepFieldNames = [
   "step.time",
   "step.duration_ms",
   "step.error",
+  "step.finish",
 ] as const;
 
 /** A step lacks the fields that its source does not report. */

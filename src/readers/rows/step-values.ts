@@ -4,6 +4,8 @@
  * @module
  */
 
+import { labelFieldPrefix, labelNameOfField } from "../../core/label-filter.ts";
+import { areSameLabels, type Labels, splitLabel, valuesOfLabel } from "../../core/labels.ts";
 import type { Row } from "./row.ts";
 import { noUser } from "../message.ts";
 import { type Pricer, roundedCost } from "../prices/pricer.ts";
@@ -58,6 +60,7 @@ const readers: Readonly<Record<string, StepReader>> = {
   "step.time": ({ timeMs }) => (timeMs < printedTimeMsMax ? new Date(timeMs).toISOString() : undefined),
   "step.duration_ms": (step) => step.durationMs,
   "step.error": (step) => step.error,
+  "step.finish": (step) => step.finish,
 } satisfies Record<Exclude<(typeof stepFieldNames)[number], "step.spend">, StepReader>;
 
 export function chatOf(half: Half, relatives: ReadonlyMap<string, Half>): Chat {
@@ -70,9 +73,29 @@ export function chatOf(half: Half, relatives: ReadonlyMap<string, Half>): Chat {
   return { id, source: half.source, users, twins };
 }
 
+/** Of a label with several values it reads the first. */
 export function stepReader(field: string, pricer: Pricer): StepReader {
+  const readLabel = labelReader(field);
+  if (readLabel !== undefined) return (step) => readLabel(step)[0];
   if (field === "step.spend") return (step) => spendValueOf(step, pricer);
   return readers[field] ?? (() => undefined);
+}
+
+/** Returns undefined unless the field is a label. Most steps have the labels of the step before, and cost little. */
+export function labelReader(field: string): ((step: StepRow) => readonly string[]) | undefined {
+  const name = labelNameOfField(field);
+  if (name === undefined) return undefined;
+  let last: Labels | undefined;
+  let values: readonly string[] = [];
+  return ({ labels }) => {
+    if (!areSameLabels(labels, last)) values = valuesOfLabel(labels, name);
+    last = labels;
+    return values;
+  };
+}
+
+export function stepValuesOf(field: string, step: StepRow, chat: Chat, pricer: Pricer): readonly string[] {
+  return labelReader(field)?.(step) ?? [stepReader(field, pricer)(step, chat) ?? []].flat().map(String);
 }
 
 function spendValueOf(step: StepRow, pricer: Pricer): number | undefined {
@@ -94,12 +117,16 @@ export function userValueOf(user: string): string {
   return user.slice(0, valueLengthMax).toWellFormed();
 }
 
-/** Returns all fields as texts, for an answer. */
+/** Returns all fields as texts, for an answer. Several values of a label are a list in JSON. */
 export function stepFieldsOf(step: StepRow, chat: Chat, pricer: Pricer): StepFields {
   const fields: Record<string, string> = {};
   for (const name of stepFieldNames) {
     const value = stepReader(name, pricer)(step, chat);
     if (value !== undefined) fields[name] = String(value);
+  }
+  for (const name of new Set(step.labels?.map((label) => splitLabel(label).name))) {
+    const [first = "", ...others] = valuesOfLabel(step.labels, name);
+    fields[labelFieldPrefix + name] = others.length === 0 ? first : JSON.stringify([first, ...others]);
   }
   return fields;
 }

@@ -70,7 +70,7 @@ from .prove_chain import ChainEvidence, prove_chain
 from .reads import Range, Reader
 from .scan import GapTeller, scan
 from .search import SearchResult, checked_id, read_result
-from .selection import PointInTime, Selection, selection_message
+from .selection import PointInTime, Selection, labels_of, selection_message
 from .senders import SenderList, list_senders
 from .split_value import part_list_of
 from .usage import UsageReport, get_usage
@@ -399,9 +399,11 @@ class AsyncLedger:
         waiting: bool = False,
         feedback: str | None = None,
         agent: str | None = None,
+        label: str | Sequence[str] | None = None,
         tool: str | None = None,
         model: str | None = None,
         error: str | None = None,
+        finish: str | None = None,
         text: str | None = None,
         changed_file: str | None = None,
         allow_stale: bool = False,
@@ -421,7 +423,9 @@ class AsyncLedger:
             waiting: Only conversations with an open approval or interrupt.
             feedback: `flagged`, `any`, `up`, `down`, `note`, or a test of a score such as `relevance<0.5`.
             agent: An application, a service or a named agent.
+            label: One turn has all these labels, such as `release=1.5`. Failures, thumbs and calls must be in it.
             tool: With `model` and the `error` of a usage report, what one step within `during` must have.
+            finish: An answer has ended so: `length`, `filtered`, `refused` or `empty`.
             text: One message has all these words and "quoted phrases".
             changed_file: A coding agent changed it, other than by a shell command: an absolute path, or its end.
             allow_stale: For polls: accepts figures of running chats that are a few seconds old, and tells `on_gap`.
@@ -433,7 +437,8 @@ class AsyncLedger:
         filters = {
             **filters_of(prefix, user, source, since, until),
             **period_of(during, time_zone),
-            **texts_of(feedback=feedback, agent=agent, tool=tool, model=model, error=error, text=text),
+            **texts_of(feedback=feedback, agent=agent, tool=tool, model=model, error=error, finish=finish, text=text),
+            "labels": labels_of(label),
             "changedFiles": [] if changed_file is None else [optional_text("changed_file", changed_file)],
             "failed": bool(failed),
             "waiting": bool(waiting),
@@ -455,9 +460,11 @@ class AsyncLedger:
         during: str | None = None,
         time_zone: str | None = None,
         agent: str | None = None,
+        label: str | Sequence[str] | None = None,
         tool: str | None = None,
         model: str | None = None,
         error: str | None = None,
+        finish: str | None = None,
         text: str | None = None,
         changed_file: str | None = None,
         allow_stale: bool = False,
@@ -466,7 +473,8 @@ class AsyncLedger:
         filters = {
             **filters_of(prefix, user, source, since, until),
             **period_of(during, time_zone),
-            **texts_of(agent=agent, tool=tool, model=model, error=error, text=text),
+            **texts_of(agent=agent, tool=tool, model=model, error=error, finish=finish, text=text),
+            "labels": labels_of(label),
             "changedFiles": [] if changed_file is None else [optional_text("changed_file", changed_file)],
             "joinTwins": True,
             "allowStale": bool(allow_stale),
@@ -485,6 +493,7 @@ class AsyncLedger:
         agent: str | None = None,
         during: str | None = None,
         time_zone: str | None = None,
+        label: str | Sequence[str] | None = None,
         compare_by: str | None = None,
         allow_stale: bool = False,
     ) -> UsageReport:
@@ -496,6 +505,7 @@ class AsyncLedger:
             agent=agent,
             during=during,
             time_zone=time_zone,
+            labels=labels_of(label),
             compare_by=compare_by,
             allow_stale=allow_stale,
         )

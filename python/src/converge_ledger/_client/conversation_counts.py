@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from .._wire.protobuf import Message
 from .._wire.transport import Transport
@@ -19,6 +19,14 @@ class Tally:
 
 
 @dataclass(frozen=True, slots=True)
+class LabelValues:
+    name: str
+    values: list[str]
+    """The most frequent first."""
+    has_more: bool
+
+
+@dataclass(frozen=True, slots=True)
 class ConversationCounts:
     all: Tally
     failed: Tally
@@ -30,6 +38,8 @@ class ConversationCounts:
     """Values for the filter `agent`, the most frequent first."""
     gaps: list[str]
     behind: RowsBehind | None = None
+    labels: list[LabelValues] = field(default_factory=list)
+    """Names and values for the filter `label`."""
 
 
 async def count_conversations(transport: Transport, filters: Message) -> ConversationCounts:

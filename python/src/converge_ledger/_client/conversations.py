@@ -236,7 +236,7 @@ async def refuse_ignored_by_count(transport: Transport, filters: Message) -> Non
 
 def _refuse_ignored(filters: Message, revision: int) -> None:
     if (name := _ignored_filter(filters, revision)) is not None:
-        keyword = "changed_file" if name == "changedFiles" else re.sub("[A-Z]", r"_\g<0>", name).lower()
+        keyword = re.sub("[A-Z]", r"_\g<0>", name).lower().removesuffix("s")
         release = list(_ADDED_FIELDS)[revision]
         raise client_error("UNIMPLEMENTED", f"{keyword} needs a server newer than {release}", "update it")
 

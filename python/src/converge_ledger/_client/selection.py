@@ -40,6 +40,8 @@ class Selection(TypedDict, total=False):
 
     A mapping compares: `{">=": 5, "<": 10}`, `{"!=": ["ok", "skipped"]}`. A date or a datetime stands for its ISO text.
     """
+    label: str | Sequence[str] | None
+    """Only the steps of turns that have all these labels, such as `release=1.5`."""
     since: PointInTime | None
     """Inclusive."""
     until: PointInTime | None
@@ -60,9 +62,10 @@ def selection_message(text: str | None, selection: Selection, counted: Sequence[
     where = selection.get("where") or {}
     if not hasattr(where, "items"):
         raise TypeError(f"where is of type {type(where).__name__}: give a dict, such as {{'json.total': {{'>': 5}}}}")
-    fields = [*own, *where.items()]
+    labels = [(f"step.label.{name}", value) for name, value in _split_labels(selection.get("label"))]
+    fields = [*own, *where.items(), *labels]
     filters = [each for name, given in fields for each in _filters(checked_text("a field", name), given)]
-    since_ns, until_ns = _bounds_of(selection, [*where, *counted])
+    since_ns, until_ns = _bounds_of(selection, [*where, *dict(labels), *counted])
     return {
         "contextId": optional_text("context", selection.get("context")),
         "prefix": optional_text("prefix", selection.get("prefix")),
@@ -72,6 +75,21 @@ def selection_message(text: str | None, selection: Selection, counted: Sequence[
         "untilNs": str(until_ns),
         "timeField": optional_text("time_field", selection.get("time_field")),
     }
+
+
+def labels_of(label: str | Sequence[str] | None) -> list[str]:
+    """Returns the field of a request for the filter `label`."""
+    return [f"{name}={value}" for name, value in _split_labels(label)]
+
+
+def _split_labels(label: str | Sequence[str] | None) -> Iterator[tuple[str, str]]:
+    if isinstance(label, Mapping):
+        raise TypeError("label is a dict: give a text such as 'release=1.5', or a list of them")
+    for each in [label] if isinstance(label, str) else label or ():
+        name, sign, value = checked_text("label", each).partition("=")
+        if not (name and sign):
+            raise ValueError(f"the label {each!r} is not NAME=VALUE: write it like release=1.5")
+        yield name, value
 
 
 def _bounds_of(selection: Selection, fields: Sequence[str]) -> tuple[int, int]:

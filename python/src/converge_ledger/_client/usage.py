@@ -167,6 +167,7 @@ async def get_usage(
     agent: str | None,
     during: str | None,
     time_zone: str | None,
+    labels: list[str],
     compare_by: str | None,
     allow_stale: bool,
 ) -> UsageReport:
@@ -174,6 +175,7 @@ async def get_usage(
         "prefix": checked_text("prefix", prefix),
         "timeZone": optional_text("time_zone", time_zone),
         "allowStale": bool(allow_stale),
+        "labels": labels,
     }
     for name, value in {"user": user, "agent": agent, "during": during}.items():
         if value == "":

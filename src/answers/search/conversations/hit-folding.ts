@@ -4,6 +4,7 @@
  * @module
  */
 
+import { labelNameOfField } from "../../../core/label-filter.ts";
 import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
 import { telemetryRecordOf } from "../../../readers/formats/otel/telemetry-record.ts";
 import { LedgerPort, type ReadingCall } from "../../../readers/ledger-port.ts";
@@ -14,7 +15,7 @@ import { conversationOf } from "../../../core/span-conversation.ts";
 import { segmentStartOf, tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { type RepeatOptions, Repeats } from "../../../indexes/search/documents/repeats.ts";
 import type { MessageScope } from "../../../indexes/search/documents/shown-messages.ts";
-import { isAboutSteps } from "../../../indexes/search/documents/step-fields.ts";
+import { isAboutSteps, isStepField } from "../../../indexes/search/documents/step-fields.ts";
 import { isInPart, type Selection } from "../../../indexes/search/selection.ts";
 import type { QueryText } from "../../../indexes/search/text/query-text.ts";
 import type { WorkTime } from "../../../indexes/search/work-time.ts";
@@ -111,9 +112,11 @@ export class HitFolding {
   }
 }
 
-/** A filter on steps asks for calls, such as the failed ones. Words in their history then count too. */
+/** A period or a label asks for the turn that has said the words. Other filters on steps ask for calls, whose history counts too. */
 function asksWhenSaid({ timeField, filters }: Selection): boolean {
-  return timeField === "step.time" && !filters.some(({ field }) => field.startsWith("step."));
+  const fields = filters.map(({ field }) => field).filter(isStepField);
+  if (fields.some((field) => labelNameOfField(field) === undefined)) return false;
+  return timeField === "step.time" || fields.length > 0;
 }
 
 /** Log records without a trace may share one context, whatever session they name. */

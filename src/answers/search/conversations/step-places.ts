@@ -57,8 +57,9 @@ export class StepPlaces {
             this.#undecided.add(member);
             sequences.getOrInsert(member, []);
           }
+        const needsTwin = filter.testsCopiedFacts && row.twins.length > 0;
         for (const step of row.steps) {
-          if (!filter.passesStep(step, row) || !filter.isInPeriod(step)) continue;
+          if (!(needsTwin || filter.passesStep(step, row)) || !filter.isInPeriod(step)) continue;
           if (row.twins.length === 0 && !filter.passesUser(step, row)) continue;
           sequences
             .getOrInsert(step.contextId, [])

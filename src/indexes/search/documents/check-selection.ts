@@ -1,4 +1,5 @@
 import { type LedgerError, quote } from "../../../core/errors.ts";
+import { labelFieldPrefix, labelNameOfField } from "../../../core/label-filter.ts";
 import { limits } from "../../../core/limits.ts";
 import { refused } from "../../../core/reasons.ts";
 import { readCause } from "../../../core/json-lines/line-causes.ts";
@@ -47,7 +48,7 @@ export function checkFieldName(name: string, parameter: string): void {
   if (name.length > fieldNameLengthMax)
     throw tooMany(parameter, `the field name ${quote(name)}`, name.length, fieldNameLengthMax, "characters");
   if (/^(?:key$|by$|cause$|(?:meta|json)\..)/s.test(name) || spanFieldNames.includes(name)) return;
-  if (stepFieldNames.some((known) => known === name)) return;
+  if (stepFieldNames.some((known) => known === name) || labelNameOfField(name) !== undefined) return;
   throw refused("PARAMETER_INVALID", `there is no field ${quote(name)}`, {
     field: parameter,
     value: name,
@@ -56,7 +57,7 @@ export function checkFieldName(name: string, parameter: string): void {
 }
 
 function fieldAdvice(name: string): string {
-  if (isStepField(name)) return `use one of ${stepFieldNames.join(", ")}`;
+  if (isStepField(name)) return `use one of ${stepFieldNames.join(", ")}, ${labelFieldPrefix}NAME`;
   if (name.startsWith("span."))
     return `use one of ${spanFieldNames.join(", ")}, or json.attributes.NAME for an attribute`;
   const fields = "key, by, cause, meta.NAME, json.PATH, span.NAME or step.NAME";
@@ -66,6 +67,7 @@ function fieldAdvice(name: string): string {
 }
 
 function checkStepValue(field: string, value: string): void {
+  if (labelNameOfField(field) !== undefined) return;
   const never = (remedy: string): LedgerError => wrongFilter(`${field} is never ${quote(value)}`, remedy);
   const known = stepValues.get(field);
   if (known?.includes(value) === false) throw never(`use one of ${known.join(", ")}`);

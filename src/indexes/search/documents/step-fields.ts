@@ -9,6 +9,7 @@ import type { FieldFilter, Selection } from "../selection.ts";
 export const stepValues: ReadonlyMap<string, readonly string[]> = new Map([
   ["step.kind", ["user", "model", "tool", "retrieval", "run"]],
   ["step.status", ["error", "ok", "pending", "rejected"]],
+  ["step.finish", ["stop", "tool_calls", "length", "filtered", "refused", "empty", "error", "other"]],
 ]);
 
 export function isStepField(name: string): boolean {

@@ -148,6 +148,19 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
      * @generated from field: bool allow_stale = 23;
      */
     allowStale: boolean;
+    /**
+     * Only those with a turn that has all these labels, each as NAME=VALUE; NAME= means a turn without that label. failed, thumbs,
+     * notes, tool, model, error and finish then apply to these turns. Servers up to version 0.5.0 ignore it, and finish.
+     *
+     * @generated from field: repeated string labels = 24;
+     */
+    labels: string[];
+    /**
+     * Only those with an answer, within during, that has ended so: length, filtered, refused or empty.
+     *
+     * @generated from field: string finish = 25;
+     */
+    finish: string;
 };
 /**
  * Describes the message converge.ledger.v1.ListConversationsRequest.
@@ -218,12 +231,45 @@ export type CountConversationsResponse = Message<"converge.ledger.v1.CountConver
      * @generated from field: converge.ledger.v1.RowsBehind behind = 8;
      */
     behind?: RowsBehind | undefined;
+    /**
+     * Names and values for the filter labels, the built-in names first. Of many conversations, the newest and the newest failed ones
+     * are looked at. Only the prefix, user and period of the list apply.
+     *
+     * @generated from field: repeated converge.ledger.v1.LabelValues labels = 9;
+     */
+    labels: LabelValues[];
 };
 /**
  * Describes the message converge.ledger.v1.CountConversationsResponse.
  * Use `create(CountConversationsResponseSchema)` to create a new message.
  */
 export declare const CountConversationsResponseSchema: GenMessage<CountConversationsResponse>;
+/**
+ * @generated from message converge.ledger.v1.LabelValues
+ */
+export type LabelValues = Message<"converge.ledger.v1.LabelValues"> & {
+    /**
+     * @generated from field: string name = 1;
+     */
+    name: string;
+    /**
+     * The most frequent first.
+     *
+     * @generated from field: repeated string values = 2;
+     */
+    values: string[];
+    /**
+     * True if values were left out.
+     *
+     * @generated from field: bool has_more = 3;
+     */
+    hasMore: boolean;
+};
+/**
+ * Describes the message converge.ledger.v1.LabelValues.
+ * Use `create(LabelValuesSchema)` to create a new message.
+ */
+export declare const LabelValuesSchema: GenMessage<LabelValues>;
 /**
  * The stored rows that an answer has used, or lacks, although they are not up to date. It is missing from an exact answer.
  *
@@ -336,7 +382,7 @@ export type ListConversationsResponse = Message<"converge.ledger.v1.ListConversa
      */
     examined: number;
     /**
-     * 1. Servers up to version 0.4.0 send 0, and ignore the fields from during on.
+     * 2. Servers of version 0.5.0 send 1, and ignore the fields from allow_stale on. Earlier ones send 0, and ignore those from during on.
      *
      * @generated from field: uint32 revision = 5;
      */

@@ -45,6 +45,12 @@ export type GetUsageReportRequest = Message<"converge.ledger.v1.GetUsageReportRe
      */
     allowStale: boolean;
     /**
+     * Only the turns with these labels, as in ListConversationsRequest. Servers up to version 0.5.0 ignore it.
+     *
+     * @generated from field: repeated string labels = 8;
+     */
+    labels: string[];
+    /**
      * The name of a label, such as release. Servers up to version 0.5.0 ignore it; their totals have no outcomes.
      *
      * @generated from field: string compare_by = 9;

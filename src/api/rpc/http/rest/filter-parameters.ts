@@ -12,7 +12,7 @@ import {
   valuesOf,
 } from "../../../../core/filters/filter.ts";
 import { type FilterRequest, requestOf } from "../../../../core/filters/request.ts";
-import { flag, type QueryParameter, type QueryValues, wrongParameter } from "./parameters.ts";
+import { allValues, flag, type QueryParameter, type QueryValues, wrongParameter } from "./parameters.ts";
 import { timeOf } from "./selection-parameters.ts";
 
 /** Those that a count takes too come first. */
@@ -31,6 +31,7 @@ function parameterOf({ name, kind, help, choices, http }: OfferedFilter): QueryP
     description: help,
     guesses: http?.guesses ?? [],
     ...(kind === "flag" && { schema: flag }),
+    ...(kind === "repeated" && { isList: true }),
     ...(words && { schema: { type: "string", enum: words } }),
   };
 }
@@ -51,6 +52,7 @@ export function queriedFilters<Table extends FilterTable>(
 function valueOf({ name, kind, http }: OfferedFilter, query: QueryValues): unknown {
   const text = query.text(name);
   if (text === undefined) return undefined;
+  if (kind === "repeated") return allValues(query, name);
   if (kind === "flag") return text === (http?.words?.[1] ?? "true");
   if (kind !== "time") return text;
   const ns = timeOf(query, name) ?? 0n;

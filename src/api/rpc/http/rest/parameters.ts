@@ -101,11 +101,13 @@ export function checkParameters(
   return { text, number, metadata, pairs };
 }
 
+export function allValues({ pairs }: QueryValues, parameter: string): string[] {
+  return pairs.flatMap(([name, value]) => (name === parameter ? value : []));
+}
+
 /** Returns the names that a parameter lists, with commas between them or by being repeated. */
-export function listValues({ pairs }: QueryValues, parameter: string): string[] {
-  return pairs.flatMap(([name, value]) =>
-    name === parameter ? value.split(",").map((item) => item.trim()) : [],
-  );
+export function listValues(query: QueryValues, parameter: string): string[] {
+  return allValues(query, parameter).flatMap((value) => value.split(",").map((item) => item.trim()));
 }
 
 function check({ name, schema }: QueryParameter, value: string): void {

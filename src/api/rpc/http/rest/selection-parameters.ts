@@ -6,6 +6,8 @@
 
 import { patternPrefix } from "../../../../core/context-pattern.ts";
 import { filterAdvice, parseFilter, type WrittenFilter } from "../../../../core/filter-text.ts";
+import { labelFilter } from "../../../../core/filters/tables.ts";
+import { labelFieldFilters } from "../../../../core/label-filter.ts";
 import { type Period, periodForms, periodOfSelection } from "../../../../core/period.ts";
 import { parseTime, timeAdvice } from "../../../../core/time-text.ts";
 import type { LedgerApi } from "../../../../record/ledger/ledger-api.ts";
@@ -13,6 +15,7 @@ import type { ContextPart, FieldFilter, Selection } from "../../../../indexes/se
 import { contextPartOf } from "../../selection-message.ts";
 import { listedPrefix, patternAdvice } from "../context-pattern.ts";
 import {
+  allValues,
   listValues,
   type Pair,
   prefixParameter,
@@ -44,6 +47,7 @@ export const selectionParameters: readonly QueryParameter[] = [
   { name: "span", isFamily: true, description: "span.NAME=VALUE filters OpenTelemetry spans" },
   { name: "step", isFamily: true, description: "step.NAME=VALUE filters the steps of conversations" },
   { name: "where", isList: true, guesses: ["filter"], description: `a filter: ${filterAdvice}` },
+  { name: "label", isList: true, guesses: labelFilter.http.guesses, description: labelFilter.help },
   {
     name: "during",
     description: `in a search, or with step.NAME or time: only what happened in ${periodForms}`,
@@ -71,11 +75,12 @@ export async function readSelection(
   const filters = new Map<string, FieldFilter & { values: string[] }>();
   for (const { field, operator, value } of query.pairs.flatMap(filtersOf))
     filters.getOrInsert(`${operator} ${field}`, { field, operator, values: [] }).values.push(value);
+  const all = [...filters.values(), ...labelFieldFilters(allValues(query, "label"))];
   return {
     contexts: await contextsOf(ledger, query),
     text: query.text("q") ?? "",
-    filters: [...filters.values()],
-    ...periodOf(query, [...filters.values()], timeField),
+    filters: all,
+    ...periodOf(query, all, timeField),
     timeField: timeField ?? "",
   };
 }

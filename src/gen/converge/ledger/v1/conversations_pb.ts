@@ -20,7 +20,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/conversations.proto.
  */
 export const file_converge_ledger_v1_conversations: GenFile = /*@__PURE__*/
-  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIp0DChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIEg4KBmR1cmluZxgKIAEoCRIRCgl0aW1lX3pvbmUYCyABKAkSDwoHd2FpdGluZxgMIAEoCBIMCgRzb3J0GA0gASgJEhIKCmpvaW5fdHdpbnMYDiABKAgSDQoFYWdlbnQYDyABKAkSDAoEdG9vbBgQIAEoCRINCgVtb2RlbBgRIAEoCRINCgVlcnJvchgSIAEoCRIQCghmZWVkYmFjaxgTIAEoCRIMCgR0ZXh0GBQgASgJEhUKDWNoYW5nZWRfZmlsZXMYFSADKAkSEAoIcHJlZml4ZXMYFiADKAkSEwoLYWxsb3dfc3RhbGUYFyABKAgiZgoZQ291bnRDb252ZXJzYXRpb25zUmVxdWVzdBI6CgRsaXN0GAEgASgLMiwuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVxdWVzdBINCgVxdWljaxgCIAEoCCLHAgoaQ291bnRDb252ZXJzYXRpb25zUmVzcG9uc2USJgoDYWxsGAEgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5EikKBmZhaWxlZBgCIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5UYWxseRIqCgd3YWl0aW5nGAMgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5EioKB2ZsYWdnZWQYBCABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuVGFsbHkSMAoNb3RoZXJfZW50cmllcxgFIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5UYWxseRIOCgZhZ2VudHMYBiADKAkSDAoEZ2FwcxgHIAMoCRIuCgZiZWhpbmQYCCABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuUm93c0JlaGluZCI/CgpSb3dzQmVoaW5kEg8KB2NoYW5nZWQYASABKA0SEAoIb3V0ZGF0ZWQYAiABKA0SDgoGbm90aWNlGAMgASgJIigKBVRhbGx5Eg0KBWNvdW50GAEgASgNEhAKCGF0X2xlYXN0GAIgASgIIlgKEUNvbnZlcnNhdGlvbk1hdGNoEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEcm9sZRgDIAEoCRIPCgdleGNlcnB0GAQgASgJItYBChlMaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlEj4KDWNvbnZlcnNhdGlvbnMYASADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uU3VtbWFyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSDAoEZ2FwcxgDIAMoCRIQCghleGFtaW5lZBgEIAEoDRIQCghyZXZpc2lvbhgFIAEoDRIuCgZiZWhpbmQYBiABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuUm93c0JlaGluZCLlBQoTQ29udmVyc2F0aW9uU3VtbWFyeRIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSDAoEdXNlchgDIAEoCRIWCg5maXJzdF9xdWVzdGlvbhgEIAEoCRINCgV0dXJucxgFIAEoDRISCgp0b29sX2NhbGxzGAYgASgNEhAKCGZhaWx1cmVzGAcgASgNEhQKDGlucHV0X3Rva2VucxgIIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAkgASgEEhEKBGNvc3QYCiABKAFIAIgBARIVCg1zdGFydGVkX2F0X25zGAsgASgEEhUKDXVwZGF0ZWRfYXRfbnMYDCABKAQSFgoOZXJhc2VkX2VudHJpZXMYDSABKA0SDwoHcHJvYmxlbRgOIAEoCRINCgV0aXRsZRgPIAEoCRIOCgZmYWlsZWQYECABKAgSFQoNY2FjaGVkX3Rva2VucxgRIAEoBBIaChJjYWNoZV93cml0ZV90b2tlbnMYEiABKAQSGAoQcmVhc29uaW5nX3Rva2VucxgTIAEoBBINCgV0d2lucxgUIAMoCRITCgtlbmRlZF9hdF9ucxgVIAEoBBIYCgtkdXJhdGlvbl9tcxgWIAEoAUgBiAEBEhMKC2xhc3RfYW5zd2VyGBcgASgJEhIKCmxhc3RfZXJyb3IYGCABKAkSEQoJd2FpdHNfZm9yGBkgASgJEigKBXNwZW5kGBogASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEjUKCGZlZWRiYWNrGBsgASgLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkZlZWRiYWNrU3VtbWFyeRI0CgVtYXRjaBgcIAEoCzIlLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NYXRjaBIZCgxjaGFuZ2VkX2ZpbGUYHSABKAlIAogBAUIHCgVfY29zdEIOCgxfZHVyYXRpb25fbXNCDwoNX2NoYW5nZWRfZmlsZSJcChdSZWFkQ29udmVyc2F0aW9uUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEi0KBHZpZXcYAiABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuVmlld1JlcXVlc3QirwIKGFJlYWRDb252ZXJzYXRpb25SZXNwb25zZRI4CgdzdW1tYXJ5GAEgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvblN1bW1hcnkSNwoHbWVtYmVycxgCIAMoCzImLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NZW1iZXISOQoIbWVzc2FnZXMYAyADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVzc2FnZRI2ChBnZW5lcmFsX2ZlZWRiYWNrGAQgAygLMhwuY29udmVyZ2UubGVkZ2VyLnYxLkZlZWRiYWNrEi0KBHZpZXcYBSABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuVmlld0NoYW5nZXMinAEKEVJlYWRJbnB1dHNSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSMQoHbWVzc2FnZRgCIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGxhY2USQAoKZmxhZ2dlZF9pbhgDIAEoCzIsLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QiQwoSUmVhZElucHV0c1Jlc3BvbnNlEi0KBWlucHV0GAEgASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLk1vZGVsSW5wdXQilQUKCk1vZGVsSW5wdXQSFwoPY29udmVyc2F0aW9uX2lkGAEgASgJEjcKBmFuc3dlchgCIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NZXNzYWdlEg4KBmxhYmVscxgDIAMoCRIxCgdtaXNzaW5nGAQgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLk1pc3NpbmdJbnB1dBIwCgZyZWNvcmQYBSABKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBsYWNlEg0KBW1vZGVsGAYgASgJEjYKCnBhcmFtZXRlcnMYByADKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuSW5wdXRQYXJhbWV0ZXISFAoMaW5zdHJ1Y3Rpb25zGAggASgJEjIKCG1lc3NhZ2VzGAkgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLklucHV0TWVzc2FnZRI0Cglkb2N1bWVudHMYCiADKAsyIS5jb252ZXJnZS5sZWRnZXIudjEuSW5wdXREb2N1bWVudBIsCgV0b29scxgLIAMoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5JbnB1dFRvb2wSEwoLdG9vbHNfa25vd24YDCABKAgSMAoKY29zdF90ZXJtcxgNIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5Db3N0VGVybRIxCgdjaGFuZ2VzGA4gASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLklucHV0Q2hhbmdlcxIxCgdoaXN0b3J5GA8gASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLklucHV0SGlzdG9yeRIPCgdjYXZlYXRzGBAgAygJEg0KBWZsYWdzGBEgAygJIkwKDElucHV0TWVzc2FnZRIMCgRyb2xlGAEgASgJEi4KBXBhcnRzGAIgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQYXJ0IicKEUxpc3RIYWx2ZXNSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkiWAoSTGlzdEhhbHZlc1Jlc3BvbnNlEjQKBmhhbHZlcxgBIAMoCzIkLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25IYWxmEgwKBGdhcHMYAiADKAkiRgoQQ29udmVyc2F0aW9uSGFsZhIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSFgoObWF0Y2hpbmdfdHJhY2UYAyABKAkiswEKElNlYWxFeHRyYWN0UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEjYKDGxhc3RfZW50cmllcxgCIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSMgoId2l0aGhvbGQYAyADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRXh0cmFjdEVudHJ5Eh0KFXdpdGhfZWFybGllcl93b3JkaW5ncxgEIAEoCCI0CgxFeHRyYWN0RW50cnkSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCJLChNTZWFsRXh0cmFjdFJlc3BvbnNlEg8KB3JlYWRpbmcYASABKAkSDAoEc2VhbBgCIAEoCRIVCg12ZXJpZmllcl9rZXlzGAMgAygJIlkKEkNvbnZlcnNhdGlvbk1lbWJlchISCgpjb250ZXh0X2lkGAEgASgJEgwKBHJvbGUYAiABKAkSDAoEc2l6ZRgDIAEoBBITCgtzaGFyZWRfd2l0aBgEIAMoCSLCBAoTQ29udmVyc2F0aW9uTWVzc2FnZRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHJvbGUYAyABKAkSLgoFcGFydHMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQSDwoHdGltZV9ucxgFIAEoBBINCgVtb2RlbBgGIAEoCRINCgVhZ2VudBgHIAEoCRIPCgdkcm9wcGVkGAggASgJEhQKDGlucHV0X3Rva2VucxgJIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAogASgEEhUKDWNhY2hlZF90b2tlbnMYCyABKAQSGgoSY2FjaGVfd3JpdGVfdG9rZW5zGAwgASgEEhgKEHJlYXNvbmluZ190b2tlbnMYDSABKAQSGAoLZHVyYXRpb25fbXMYDiABKAFIAIgBARIRCglzaWRlX2NhbGwYDyABKAgSMwoHZWFybGllchgQIAMoCzIiLmNvbnZlcmdlLmxlZGdlci52MS5FYXJsaWVyV29yZGluZxIoCgVzcGVuZBgRIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBINCgVpbmRleBgSIAEoDRIuCghmZWVkYmFjaxgTIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5GZWVkYmFjaxIOCgZmaW5pc2gYFSABKAkSDAoEdGllchgWIAEoCRIUCgxmcm9tX2hpc3RvcnkYFyABKAlCDgoMX2R1cmF0aW9uX21zImYKDkVhcmxpZXJXb3JkaW5nEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSLgoFcGFydHMYAyADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQimgEKC01lc3NhZ2VQYXJ0EgwKBGtpbmQYASABKAkSDAoEdGV4dBgCIAEoCRIMCgRuYW1lGAMgASgJEg8KB2NhbGxfaWQYBCABKAkSDgoGZmFpbGVkGAUgASgIEi4KBnJlc3VsdBgGIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Ub29sUmVzdWx0EhAKCHJlamVjdGVkGAcgASgIImoKClRvb2xSZXN1bHQSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIMCgR0ZXh0GAMgASgJEhgKC2R1cmF0aW9uX21zGAQgASgBSACIAQFCDgoMX2R1cmF0aW9uX21zIjYKEkxpc3RTZW5kZXJzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSEAoIc2luY2VfbnMYAiABKAQicwoTTGlzdFNlbmRlcnNSZXNwb25zZRIrCgdzZW5kZXJzGAEgAygLMhouY29udmVyZ2UubGVkZ2VyLnYxLlNlbmRlchIPCgdzYW1wbGVkGAIgASgIEhAKCGNvbnRleHRzGAMgASgNEgwKBGdhcHMYBCADKAkiwgIKBlNlbmRlchIOCgZzb3VyY2UYASABKAkSDgoGcHJlZml4GAIgASgJEg8KB3NlcnZpY2UYAyABKAkSPQoQaW5zdHJ1bWVudGF0aW9ucxgEIAMoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5JbnN0cnVtZW50YXRpb24SFAoMbGFzdF9zZWVuX25zGAUgASgEEhUKDWNvbnZlcnNhdGlvbnMYBiABKA0SDgoGb3RoZXJzGAcgASgNEg8KB3NhbXBsZWQYCCABKAgSLQoFbGFja3MYCSADKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuU2VuZGVyTGFjaxISCgphdHRyaWJ1dGVzGAogAygJEjcKCHByb3Bvc2FsGAsgASgLMiUuY29udmVyZ2UubGVkZ2VyLnYxLkF0dHJpYnV0ZVByb3Bvc2FsIjAKD0luc3RydW1lbnRhdGlvbhIMCgRuYW1lGAEgASgJEg8KB3ZlcnNpb24YAiABKAkibwoKU2VuZGVyTGFjaxIMCgRraW5kGAEgASgJEg0KBWNvdW50GAIgASgNEg0KBWNhdXNlGAMgASgJEg4KBnJlbWVkeRgEIAEoCRIPCgdleGFtcGxlGAUgASgJEhQKDGxhc3Rfc2Vlbl9ucxgGIAEoBCL1AQoLVmlld1JlcXVlc3QSDwoHdmVyc2lvbhgBIAEoDRIOCgZzb3VyY2UYAiABKAkSCwoDa2V5GAMgASgJEg0KBXRva2VuGAQgASgMEjYKDGxhc3RfZW50cmllcxgFIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSFgoOYWZ0ZXJfc2VxdWVuY2UYBiABKAQSMwoJY2F1c2VzX29mGAcgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQbGFjZRIPCgdpZF9vbmx5GAggASgIEhMKC3NvdXJjZV9vbmx5GAkgASgIIpABCgtWaWV3Q2hhbmdlcxItCgZwaWVjZXMYASADKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuVmlld1BpZWNlEg0KBXRva2VuGAIgASgMEhEKCXVuY2hhbmdlZBgDIAEoCBIwCgZjYXVzZXMYBCADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBsYWNlIkAKCVZpZXdQaWVjZRIMCgRpdGVtGAEgASgJEhEKCWtlcHRfZnJvbRgCIAEoDRISCgprZXB0X2NvdW50GAMgASgNMv8FChNDb252ZXJzYXRpb25TZXJ2aWNlEnUKEUxpc3RDb252ZXJzYXRpb25zEiwuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVxdWVzdBotLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlIgOQAgESeAoSQ291bnRDb252ZXJzYXRpb25zEi0uY29udmVyZ2UubGVkZ2VyLnYxLkNvdW50Q29udmVyc2F0aW9uc1JlcXVlc3QaLi5jb252ZXJnZS5sZWRnZXIudjEuQ291bnRDb252ZXJzYXRpb25zUmVzcG9uc2UiA5ACARJvChBSZWFkQ29udmVyc2F0aW9uEisuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXF1ZXN0GiwuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXNwb25zZTABEl0KClJlYWRJbnB1dHMSJS5jb252ZXJnZS5sZWRnZXIudjEuUmVhZElucHV0c1JlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuUmVhZElucHV0c1Jlc3BvbnNlMAESYAoKTGlzdEhhbHZlcxIlLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0SGFsdmVzUmVxdWVzdBomLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0SGFsdmVzUmVzcG9uc2UiA5ACARJgCgtTZWFsRXh0cmFjdBImLmNvbnZlcmdlLmxlZGdlci52MS5TZWFsRXh0cmFjdFJlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuU2VhbEV4dHJhY3RSZXNwb25zZTABEmMKC0xpc3RTZW5kZXJzEiYuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RTZW5kZXJzUmVxdWVzdBonLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0U2VuZGVyc1Jlc3BvbnNlIgOQAgFiBnByb3RvMw", [file_converge_ledger_v1_attributes, file_converge_ledger_v1_feedback, file_converge_ledger_v1_inputs, file_converge_ledger_v1_prices]);
+  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIr0DChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIEg4KBmR1cmluZxgKIAEoCRIRCgl0aW1lX3pvbmUYCyABKAkSDwoHd2FpdGluZxgMIAEoCBIMCgRzb3J0GA0gASgJEhIKCmpvaW5fdHdpbnMYDiABKAgSDQoFYWdlbnQYDyABKAkSDAoEdG9vbBgQIAEoCRINCgVtb2RlbBgRIAEoCRINCgVlcnJvchgSIAEoCRIQCghmZWVkYmFjaxgTIAEoCRIMCgR0ZXh0GBQgASgJEhUKDWNoYW5nZWRfZmlsZXMYFSADKAkSEAoIcHJlZml4ZXMYFiADKAkSEwoLYWxsb3dfc3RhbGUYFyABKAgSDgoGbGFiZWxzGBggAygJEg4KBmZpbmlzaBgZIAEoCSJmChlDb3VudENvbnZlcnNhdGlvbnNSZXF1ZXN0EjoKBGxpc3QYASABKAsyLC5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXF1ZXN0Eg0KBXF1aWNrGAIgASgIIvgCChpDb3VudENvbnZlcnNhdGlvbnNSZXNwb25zZRImCgNhbGwYASABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuVGFsbHkSKQoGZmFpbGVkGAIgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5EioKB3dhaXRpbmcYAyABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuVGFsbHkSKgoHZmxhZ2dlZBgEIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5UYWxseRIwCg1vdGhlcl9lbnRyaWVzGAUgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5Eg4KBmFnZW50cxgGIAMoCRIMCgRnYXBzGAcgAygJEi4KBmJlaGluZBgIIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Sb3dzQmVoaW5kEi8KBmxhYmVscxgJIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5MYWJlbFZhbHVlcyI9CgtMYWJlbFZhbHVlcxIMCgRuYW1lGAEgASgJEg4KBnZhbHVlcxgCIAMoCRIQCghoYXNfbW9yZRgDIAEoCCI/CgpSb3dzQmVoaW5kEg8KB2NoYW5nZWQYASABKA0SEAoIb3V0ZGF0ZWQYAiABKA0SDgoGbm90aWNlGAMgASgJIigKBVRhbGx5Eg0KBWNvdW50GAEgASgNEhAKCGF0X2xlYXN0GAIgASgIIlgKEUNvbnZlcnNhdGlvbk1hdGNoEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEcm9sZRgDIAEoCRIPCgdleGNlcnB0GAQgASgJItYBChlMaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlEj4KDWNvbnZlcnNhdGlvbnMYASADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uU3VtbWFyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSDAoEZ2FwcxgDIAMoCRIQCghleGFtaW5lZBgEIAEoDRIQCghyZXZpc2lvbhgFIAEoDRIuCgZiZWhpbmQYBiABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuUm93c0JlaGluZCLlBQoTQ29udmVyc2F0aW9uU3VtbWFyeRIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSDAoEdXNlchgDIAEoCRIWCg5maXJzdF9xdWVzdGlvbhgEIAEoCRINCgV0dXJucxgFIAEoDRISCgp0b29sX2NhbGxzGAYgASgNEhAKCGZhaWx1cmVzGAcgASgNEhQKDGlucHV0X3Rva2VucxgIIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAkgASgEEhEKBGNvc3QYCiABKAFIAIgBARIVCg1zdGFydGVkX2F0X25zGAsgASgEEhUKDXVwZGF0ZWRfYXRfbnMYDCABKAQSFgoOZXJhc2VkX2VudHJpZXMYDSABKA0SDwoHcHJvYmxlbRgOIAEoCRINCgV0aXRsZRgPIAEoCRIOCgZmYWlsZWQYECABKAgSFQoNY2FjaGVkX3Rva2VucxgRIAEoBBIaChJjYWNoZV93cml0ZV90b2tlbnMYEiABKAQSGAoQcmVhc29uaW5nX3Rva2VucxgTIAEoBBINCgV0d2lucxgUIAMoCRITCgtlbmRlZF9hdF9ucxgVIAEoBBIYCgtkdXJhdGlvbl9tcxgWIAEoAUgBiAEBEhMKC2xhc3RfYW5zd2VyGBcgASgJEhIKCmxhc3RfZXJyb3IYGCABKAkSEQoJd2FpdHNfZm9yGBkgASgJEigKBXNwZW5kGBogASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEjUKCGZlZWRiYWNrGBsgASgLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkZlZWRiYWNrU3VtbWFyeRI0CgVtYXRjaBgcIAEoCzIlLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NYXRjaBIZCgxjaGFuZ2VkX2ZpbGUYHSABKAlIAogBAUIHCgVfY29zdEIOCgxfZHVyYXRpb25fbXNCDwoNX2NoYW5nZWRfZmlsZSJcChdSZWFkQ29udmVyc2F0aW9uUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEi0KBHZpZXcYAiABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuVmlld1JlcXVlc3QirwIKGFJlYWRDb252ZXJzYXRpb25SZXNwb25zZRI4CgdzdW1tYXJ5GAEgASgLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvblN1bW1hcnkSNwoHbWVtYmVycxgCIAMoCzImLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NZW1iZXISOQoIbWVzc2FnZXMYAyADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVzc2FnZRI2ChBnZW5lcmFsX2ZlZWRiYWNrGAQgAygLMhwuY29udmVyZ2UubGVkZ2VyLnYxLkZlZWRiYWNrEi0KBHZpZXcYBSABKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuVmlld0NoYW5nZXMinAEKEVJlYWRJbnB1dHNSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSMQoHbWVzc2FnZRgCIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGxhY2USQAoKZmxhZ2dlZF9pbhgDIAEoCzIsLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QiQwoSUmVhZElucHV0c1Jlc3BvbnNlEi0KBWlucHV0GAEgASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLk1vZGVsSW5wdXQilQUKCk1vZGVsSW5wdXQSFwoPY29udmVyc2F0aW9uX2lkGAEgASgJEjcKBmFuc3dlchgCIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NZXNzYWdlEg4KBmxhYmVscxgDIAMoCRIxCgdtaXNzaW5nGAQgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLk1pc3NpbmdJbnB1dBIwCgZyZWNvcmQYBSABKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBsYWNlEg0KBW1vZGVsGAYgASgJEjYKCnBhcmFtZXRlcnMYByADKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuSW5wdXRQYXJhbWV0ZXISFAoMaW5zdHJ1Y3Rpb25zGAggASgJEjIKCG1lc3NhZ2VzGAkgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLklucHV0TWVzc2FnZRI0Cglkb2N1bWVudHMYCiADKAsyIS5jb252ZXJnZS5sZWRnZXIudjEuSW5wdXREb2N1bWVudBIsCgV0b29scxgLIAMoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5JbnB1dFRvb2wSEwoLdG9vbHNfa25vd24YDCABKAgSMAoKY29zdF90ZXJtcxgNIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5Db3N0VGVybRIxCgdjaGFuZ2VzGA4gASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLklucHV0Q2hhbmdlcxIxCgdoaXN0b3J5GA8gASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLklucHV0SGlzdG9yeRIPCgdjYXZlYXRzGBAgAygJEg0KBWZsYWdzGBEgAygJIkwKDElucHV0TWVzc2FnZRIMCgRyb2xlGAEgASgJEi4KBXBhcnRzGAIgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQYXJ0IicKEUxpc3RIYWx2ZXNSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkiWAoSTGlzdEhhbHZlc1Jlc3BvbnNlEjQKBmhhbHZlcxgBIAMoCzIkLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25IYWxmEgwKBGdhcHMYAiADKAkiRgoQQ29udmVyc2F0aW9uSGFsZhIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSFgoObWF0Y2hpbmdfdHJhY2UYAyABKAkiswEKElNlYWxFeHRyYWN0UmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEjYKDGxhc3RfZW50cmllcxgCIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSMgoId2l0aGhvbGQYAyADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRXh0cmFjdEVudHJ5Eh0KFXdpdGhfZWFybGllcl93b3JkaW5ncxgEIAEoCCI0CgxFeHRyYWN0RW50cnkSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBCJLChNTZWFsRXh0cmFjdFJlc3BvbnNlEg8KB3JlYWRpbmcYASABKAkSDAoEc2VhbBgCIAEoCRIVCg12ZXJpZmllcl9rZXlzGAMgAygJIlkKEkNvbnZlcnNhdGlvbk1lbWJlchISCgpjb250ZXh0X2lkGAEgASgJEgwKBHJvbGUYAiABKAkSDAoEc2l6ZRgDIAEoBBITCgtzaGFyZWRfd2l0aBgEIAMoCSLCBAoTQ29udmVyc2F0aW9uTWVzc2FnZRISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHJvbGUYAyABKAkSLgoFcGFydHMYBCADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQSDwoHdGltZV9ucxgFIAEoBBINCgVtb2RlbBgGIAEoCRINCgVhZ2VudBgHIAEoCRIPCgdkcm9wcGVkGAggASgJEhQKDGlucHV0X3Rva2VucxgJIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAogASgEEhUKDWNhY2hlZF90b2tlbnMYCyABKAQSGgoSY2FjaGVfd3JpdGVfdG9rZW5zGAwgASgEEhgKEHJlYXNvbmluZ190b2tlbnMYDSABKAQSGAoLZHVyYXRpb25fbXMYDiABKAFIAIgBARIRCglzaWRlX2NhbGwYDyABKAgSMwoHZWFybGllchgQIAMoCzIiLmNvbnZlcmdlLmxlZGdlci52MS5FYXJsaWVyV29yZGluZxIoCgVzcGVuZBgRIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBINCgVpbmRleBgSIAEoDRIuCghmZWVkYmFjaxgTIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5GZWVkYmFjaxIOCgZmaW5pc2gYFSABKAkSDAoEdGllchgWIAEoCRIUCgxmcm9tX2hpc3RvcnkYFyABKAlCDgoMX2R1cmF0aW9uX21zImYKDkVhcmxpZXJXb3JkaW5nEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSLgoFcGFydHMYAyADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQimgEKC01lc3NhZ2VQYXJ0EgwKBGtpbmQYASABKAkSDAoEdGV4dBgCIAEoCRIMCgRuYW1lGAMgASgJEg8KB2NhbGxfaWQYBCABKAkSDgoGZmFpbGVkGAUgASgIEi4KBnJlc3VsdBgGIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Ub29sUmVzdWx0EhAKCHJlamVjdGVkGAcgASgIImoKClRvb2xSZXN1bHQSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIMCgR0ZXh0GAMgASgJEhgKC2R1cmF0aW9uX21zGAQgASgBSACIAQFCDgoMX2R1cmF0aW9uX21zIjYKEkxpc3RTZW5kZXJzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSEAoIc2luY2VfbnMYAiABKAQicwoTTGlzdFNlbmRlcnNSZXNwb25zZRIrCgdzZW5kZXJzGAEgAygLMhouY29udmVyZ2UubGVkZ2VyLnYxLlNlbmRlchIPCgdzYW1wbGVkGAIgASgIEhAKCGNvbnRleHRzGAMgASgNEgwKBGdhcHMYBCADKAkiwgIKBlNlbmRlchIOCgZzb3VyY2UYASABKAkSDgoGcHJlZml4GAIgASgJEg8KB3NlcnZpY2UYAyABKAkSPQoQaW5zdHJ1bWVudGF0aW9ucxgEIAMoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5JbnN0cnVtZW50YXRpb24SFAoMbGFzdF9zZWVuX25zGAUgASgEEhUKDWNvbnZlcnNhdGlvbnMYBiABKA0SDgoGb3RoZXJzGAcgASgNEg8KB3NhbXBsZWQYCCABKAgSLQoFbGFja3MYCSADKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuU2VuZGVyTGFjaxISCgphdHRyaWJ1dGVzGAogAygJEjcKCHByb3Bvc2FsGAsgASgLMiUuY29udmVyZ2UubGVkZ2VyLnYxLkF0dHJpYnV0ZVByb3Bvc2FsIjAKD0luc3RydW1lbnRhdGlvbhIMCgRuYW1lGAEgASgJEg8KB3ZlcnNpb24YAiABKAkibwoKU2VuZGVyTGFjaxIMCgRraW5kGAEgASgJEg0KBWNvdW50GAIgASgNEg0KBWNhdXNlGAMgASgJEg4KBnJlbWVkeRgEIAEoCRIPCgdleGFtcGxlGAUgASgJEhQKDGxhc3Rfc2Vlbl9ucxgGIAEoBCL1AQoLVmlld1JlcXVlc3QSDwoHdmVyc2lvbhgBIAEoDRIOCgZzb3VyY2UYAiABKAkSCwoDa2V5GAMgASgJEg0KBXRva2VuGAQgASgMEjYKDGxhc3RfZW50cmllcxgFIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSFgoOYWZ0ZXJfc2VxdWVuY2UYBiABKAQSMwoJY2F1c2VzX29mGAcgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQbGFjZRIPCgdpZF9vbmx5GAggASgIEhMKC3NvdXJjZV9vbmx5GAkgASgIIpABCgtWaWV3Q2hhbmdlcxItCgZwaWVjZXMYASADKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuVmlld1BpZWNlEg0KBXRva2VuGAIgASgMEhEKCXVuY2hhbmdlZBgDIAEoCBIwCgZjYXVzZXMYBCADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBsYWNlIkAKCVZpZXdQaWVjZRIMCgRpdGVtGAEgASgJEhEKCWtlcHRfZnJvbRgCIAEoDRISCgprZXB0X2NvdW50GAMgASgNMv8FChNDb252ZXJzYXRpb25TZXJ2aWNlEnUKEUxpc3RDb252ZXJzYXRpb25zEiwuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVxdWVzdBotLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlIgOQAgESeAoSQ291bnRDb252ZXJzYXRpb25zEi0uY29udmVyZ2UubGVkZ2VyLnYxLkNvdW50Q29udmVyc2F0aW9uc1JlcXVlc3QaLi5jb252ZXJnZS5sZWRnZXIudjEuQ291bnRDb252ZXJzYXRpb25zUmVzcG9uc2UiA5ACARJvChBSZWFkQ29udmVyc2F0aW9uEisuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXF1ZXN0GiwuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXNwb25zZTABEl0KClJlYWRJbnB1dHMSJS5jb252ZXJnZS5sZWRnZXIudjEuUmVhZElucHV0c1JlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuUmVhZElucHV0c1Jlc3BvbnNlMAESYAoKTGlzdEhhbHZlcxIlLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0SGFsdmVzUmVxdWVzdBomLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0SGFsdmVzUmVzcG9uc2UiA5ACARJgCgtTZWFsRXh0cmFjdBImLmNvbnZlcmdlLmxlZGdlci52MS5TZWFsRXh0cmFjdFJlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuU2VhbEV4dHJhY3RSZXNwb25zZTABEmMKC0xpc3RTZW5kZXJzEiYuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RTZW5kZXJzUmVxdWVzdBonLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0U2VuZGVyc1Jlc3BvbnNlIgOQAgFiBnByb3RvMw", [file_converge_ledger_v1_attributes, file_converge_ledger_v1_feedback, file_converge_ledger_v1_inputs, file_converge_ledger_v1_prices]);
 
 /**
  * @generated from message converge.ledger.v1.ListConversationsRequest
@@ -184,6 +184,21 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
    * @generated from field: bool allow_stale = 23;
    */
   allowStale: boolean;
+
+  /**
+   * Only those with a turn that has all these labels, each as NAME=VALUE; NAME= means a turn without that label. failed, thumbs,
+   * notes, tool, model, error and finish then apply to these turns. Servers up to version 0.5.0 ignore it, and finish.
+   *
+   * @generated from field: repeated string labels = 24;
+   */
+  labels: string[];
+
+  /**
+   * Only those with an answer, within during, that has ended so: length, filtered, refused or empty.
+   *
+   * @generated from field: string finish = 25;
+   */
+  finish: string;
 };
 
 /**
@@ -268,6 +283,14 @@ export type CountConversationsResponse = Message<"converge.ledger.v1.CountConver
    * @generated from field: converge.ledger.v1.RowsBehind behind = 8;
    */
   behind?: RowsBehind | undefined;
+
+  /**
+   * Names and values for the filter labels, the built-in names first. Of many conversations, the newest and the newest failed ones
+   * are looked at. Only the prefix, user and period of the list apply.
+   *
+   * @generated from field: repeated converge.ledger.v1.LabelValues labels = 9;
+   */
+  labels: LabelValues[];
 };
 
 /**
@@ -276,6 +299,37 @@ export type CountConversationsResponse = Message<"converge.ledger.v1.CountConver
  */
 export const CountConversationsResponseSchema: GenMessage<CountConversationsResponse> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_conversations, 2);
+
+/**
+ * @generated from message converge.ledger.v1.LabelValues
+ */
+export type LabelValues = Message<"converge.ledger.v1.LabelValues"> & {
+  /**
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * The most frequent first.
+   *
+   * @generated from field: repeated string values = 2;
+   */
+  values: string[];
+
+  /**
+   * True if values were left out.
+   *
+   * @generated from field: bool has_more = 3;
+   */
+  hasMore: boolean;
+};
+
+/**
+ * Describes the message converge.ledger.v1.LabelValues.
+ * Use `create(LabelValuesSchema)` to create a new message.
+ */
+export const LabelValuesSchema: GenMessage<LabelValues> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 3);
 
 /**
  * The stored rows that an answer has used, or lacks, although they are not up to date. It is missing from an exact answer.
@@ -311,7 +365,7 @@ export type RowsBehind = Message<"converge.ledger.v1.RowsBehind"> & {
  * Use `create(RowsBehindSchema)` to create a new message.
  */
 export const RowsBehindSchema: GenMessage<RowsBehind> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 3);
+  messageDesc(file_converge_ledger_v1_conversations, 4);
 
 /**
  * @generated from message converge.ledger.v1.Tally
@@ -335,7 +389,7 @@ export type Tally = Message<"converge.ledger.v1.Tally"> & {
  * Use `create(TallySchema)` to create a new message.
  */
 export const TallySchema: GenMessage<Tally> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 4);
+  messageDesc(file_converge_ledger_v1_conversations, 5);
 
 /**
  * The message of a conversation that has the words of a search.
@@ -373,7 +427,7 @@ export type ConversationMatch = Message<"converge.ledger.v1.ConversationMatch"> 
  * Use `create(ConversationMatchSchema)` to create a new message.
  */
 export const ConversationMatchSchema: GenMessage<ConversationMatch> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 5);
+  messageDesc(file_converge_ledger_v1_conversations, 6);
 
 /**
  * @generated from message converge.ledger.v1.ListConversationsResponse
@@ -408,7 +462,7 @@ export type ListConversationsResponse = Message<"converge.ledger.v1.ListConversa
   examined: number;
 
   /**
-   * 1. Servers up to version 0.4.0 send 0, and ignore the fields from during on.
+   * 2. Servers of version 0.5.0 send 1, and ignore the fields from allow_stale on. Earlier ones send 0, and ignore those from during on.
    *
    * @generated from field: uint32 revision = 5;
    */
@@ -425,7 +479,7 @@ export type ListConversationsResponse = Message<"converge.ledger.v1.ListConversa
  * Use `create(ListConversationsResponseSchema)` to create a new message.
  */
 export const ListConversationsResponseSchema: GenMessage<ListConversationsResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 6);
+  messageDesc(file_converge_ledger_v1_conversations, 7);
 
 /**
  * @generated from message converge.ledger.v1.ConversationSummary
@@ -630,7 +684,7 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
  * Use `create(ConversationSummarySchema)` to create a new message.
  */
 export const ConversationSummarySchema: GenMessage<ConversationSummary> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 7);
+  messageDesc(file_converge_ledger_v1_conversations, 8);
 
 /**
  * @generated from message converge.ledger.v1.ReadConversationRequest
@@ -656,7 +710,7 @@ export type ReadConversationRequest = Message<"converge.ledger.v1.ReadConversati
  * Use `create(ReadConversationRequestSchema)` to create a new message.
  */
 export const ReadConversationRequestSchema: GenMessage<ReadConversationRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 8);
+  messageDesc(file_converge_ledger_v1_conversations, 9);
 
 /**
  * @generated from message converge.ledger.v1.ReadConversationResponse
@@ -703,7 +757,7 @@ export type ReadConversationResponse = Message<"converge.ledger.v1.ReadConversat
  * Use `create(ReadConversationResponseSchema)` to create a new message.
  */
 export const ReadConversationResponseSchema: GenMessage<ReadConversationResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 9);
+  messageDesc(file_converge_ledger_v1_conversations, 10);
 
 /**
  * @generated from message converge.ledger.v1.ReadInputsRequest
@@ -737,7 +791,7 @@ export type ReadInputsRequest = Message<"converge.ledger.v1.ReadInputsRequest"> 
  * Use `create(ReadInputsRequestSchema)` to create a new message.
  */
 export const ReadInputsRequestSchema: GenMessage<ReadInputsRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 10);
+  messageDesc(file_converge_ledger_v1_conversations, 11);
 
 /**
  * @generated from message converge.ledger.v1.ReadInputsResponse
@@ -754,7 +808,7 @@ export type ReadInputsResponse = Message<"converge.ledger.v1.ReadInputsResponse"
  * Use `create(ReadInputsResponseSchema)` to create a new message.
  */
 export const ReadInputsResponseSchema: GenMessage<ReadInputsResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 11);
+  messageDesc(file_converge_ledger_v1_conversations, 12);
 
 /**
  * What a model was given for one answer.
@@ -881,7 +935,7 @@ export type ModelInput = Message<"converge.ledger.v1.ModelInput"> & {
  * Use `create(ModelInputSchema)` to create a new message.
  */
 export const ModelInputSchema: GenMessage<ModelInput> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 12);
+  messageDesc(file_converge_ledger_v1_conversations, 13);
 
 /**
  * @generated from message converge.ledger.v1.InputMessage
@@ -905,7 +959,7 @@ export type InputMessage = Message<"converge.ledger.v1.InputMessage"> & {
  * Use `create(InputMessageSchema)` to create a new message.
  */
 export const InputMessageSchema: GenMessage<InputMessage> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 13);
+  messageDesc(file_converge_ledger_v1_conversations, 14);
 
 /**
  * @generated from message converge.ledger.v1.ListHalvesRequest
@@ -924,7 +978,7 @@ export type ListHalvesRequest = Message<"converge.ledger.v1.ListHalvesRequest"> 
  * Use `create(ListHalvesRequestSchema)` to create a new message.
  */
 export const ListHalvesRequestSchema: GenMessage<ListHalvesRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 14);
+  messageDesc(file_converge_ledger_v1_conversations, 15);
 
 /**
  * @generated from message converge.ledger.v1.ListHalvesResponse
@@ -950,7 +1004,7 @@ export type ListHalvesResponse = Message<"converge.ledger.v1.ListHalvesResponse"
  * Use `create(ListHalvesResponseSchema)` to create a new message.
  */
 export const ListHalvesResponseSchema: GenMessage<ListHalvesResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 15);
+  messageDesc(file_converge_ledger_v1_conversations, 16);
 
 /**
  * @generated from message converge.ledger.v1.ConversationHalf
@@ -983,7 +1037,7 @@ export type ConversationHalf = Message<"converge.ledger.v1.ConversationHalf"> & 
  * Use `create(ConversationHalfSchema)` to create a new message.
  */
 export const ConversationHalfSchema: GenMessage<ConversationHalf> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 16);
+  messageDesc(file_converge_ledger_v1_conversations, 17);
 
 /**
  * @generated from message converge.ledger.v1.SealExtractRequest
@@ -1023,7 +1077,7 @@ export type SealExtractRequest = Message<"converge.ledger.v1.SealExtractRequest"
  * Use `create(SealExtractRequestSchema)` to create a new message.
  */
 export const SealExtractRequestSchema: GenMessage<SealExtractRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 17);
+  messageDesc(file_converge_ledger_v1_conversations, 18);
 
 /**
  * @generated from message converge.ledger.v1.ExtractEntry
@@ -1045,7 +1099,7 @@ export type ExtractEntry = Message<"converge.ledger.v1.ExtractEntry"> & {
  * Use `create(ExtractEntrySchema)` to create a new message.
  */
 export const ExtractEntrySchema: GenMessage<ExtractEntry> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 18);
+  messageDesc(file_converge_ledger_v1_conversations, 19);
 
 /**
  * @generated from message converge.ledger.v1.SealExtractResponse
@@ -1078,7 +1132,7 @@ export type SealExtractResponse = Message<"converge.ledger.v1.SealExtractRespons
  * Use `create(SealExtractResponseSchema)` to create a new message.
  */
 export const SealExtractResponseSchema: GenMessage<SealExtractResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 19);
+  messageDesc(file_converge_ledger_v1_conversations, 20);
 
 /**
  * A context that belongs to a conversation.
@@ -1118,7 +1172,7 @@ export type ConversationMember = Message<"converge.ledger.v1.ConversationMember"
  * Use `create(ConversationMemberSchema)` to create a new message.
  */
 export const ConversationMemberSchema: GenMessage<ConversationMember> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 20);
+  messageDesc(file_converge_ledger_v1_conversations, 21);
 
 /**
  * @generated from message converge.ledger.v1.ConversationMessage
@@ -1266,7 +1320,7 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
  * Use `create(ConversationMessageSchema)` to create a new message.
  */
 export const ConversationMessageSchema: GenMessage<ConversationMessage> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 21);
+  messageDesc(file_converge_ledger_v1_conversations, 22);
 
 /**
  * @generated from message converge.ledger.v1.EarlierWording
@@ -1293,7 +1347,7 @@ export type EarlierWording = Message<"converge.ledger.v1.EarlierWording"> & {
  * Use `create(EarlierWordingSchema)` to create a new message.
  */
 export const EarlierWordingSchema: GenMessage<EarlierWording> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 22);
+  messageDesc(file_converge_ledger_v1_conversations, 23);
 
 /**
  * @generated from message converge.ledger.v1.MessagePart
@@ -1353,7 +1407,7 @@ export type MessagePart = Message<"converge.ledger.v1.MessagePart"> & {
  * Use `create(MessagePartSchema)` to create a new message.
  */
 export const MessagePartSchema: GenMessage<MessagePart> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 23);
+  messageDesc(file_converge_ledger_v1_conversations, 24);
 
 /**
  * @generated from message converge.ledger.v1.ToolResult
@@ -1389,7 +1443,7 @@ export type ToolResult = Message<"converge.ledger.v1.ToolResult"> & {
  * Use `create(ToolResultSchema)` to create a new message.
  */
 export const ToolResultSchema: GenMessage<ToolResult> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 24);
+  messageDesc(file_converge_ledger_v1_conversations, 25);
 
 /**
  * @generated from message converge.ledger.v1.ListSendersRequest
@@ -1415,7 +1469,7 @@ export type ListSendersRequest = Message<"converge.ledger.v1.ListSendersRequest"
  * Use `create(ListSendersRequestSchema)` to create a new message.
  */
 export const ListSendersRequestSchema: GenMessage<ListSendersRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 25);
+  messageDesc(file_converge_ledger_v1_conversations, 26);
 
 /**
  * @generated from message converge.ledger.v1.ListSendersResponse
@@ -1455,7 +1509,7 @@ export type ListSendersResponse = Message<"converge.ledger.v1.ListSendersRespons
  * Use `create(ListSendersResponseSchema)` to create a new message.
  */
 export const ListSendersResponseSchema: GenMessage<ListSendersResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 26);
+  messageDesc(file_converge_ledger_v1_conversations, 27);
 
 /**
  * A traced service, or a format below a prefix.
@@ -1542,7 +1596,7 @@ export type Sender = Message<"converge.ledger.v1.Sender"> & {
  * Use `create(SenderSchema)` to create a new message.
  */
 export const SenderSchema: GenMessage<Sender> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 27);
+  messageDesc(file_converge_ledger_v1_conversations, 28);
 
 /**
  * An instrumentation scope of OpenTelemetry.
@@ -1566,7 +1620,7 @@ export type Instrumentation = Message<"converge.ledger.v1.Instrumentation"> & {
  * Use `create(InstrumentationSchema)` to create a new message.
  */
 export const InstrumentationSchema: GenMessage<Instrumentation> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 28);
+  messageDesc(file_converge_ledger_v1_conversations, 29);
 
 /**
  * @generated from message converge.ledger.v1.SenderLack
@@ -1614,7 +1668,7 @@ export type SenderLack = Message<"converge.ledger.v1.SenderLack"> & {
  * Use `create(SenderLackSchema)` to create a new message.
  */
 export const SenderLackSchema: GenMessage<SenderLack> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 29);
+  messageDesc(file_converge_ledger_v1_conversations, 30);
 
 /**
  * What the console's page of a context shows. A view is a list of items in JSON, whose form may change with any release.
@@ -1691,7 +1745,7 @@ export type ViewRequest = Message<"converge.ledger.v1.ViewRequest"> & {
  * Use `create(ViewRequestSchema)` to create a new message.
  */
 export const ViewRequestSchema: GenMessage<ViewRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 30);
+  messageDesc(file_converge_ledger_v1_conversations, 31);
 
 /**
  * @generated from message converge.ledger.v1.ViewChanges
@@ -1727,7 +1781,7 @@ export type ViewChanges = Message<"converge.ledger.v1.ViewChanges"> & {
  * Use `create(ViewChangesSchema)` to create a new message.
  */
 export const ViewChangesSchema: GenMessage<ViewChanges> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 31);
+  messageDesc(file_converge_ledger_v1_conversations, 32);
 
 /**
  * One item, or else a run of the items of the token's answer.
@@ -1756,7 +1810,7 @@ export type ViewPiece = Message<"converge.ledger.v1.ViewPiece"> & {
  * Use `create(ViewPieceSchema)` to create a new message.
  */
 export const ViewPieceSchema: GenMessage<ViewPiece> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 32);
+  messageDesc(file_converge_ledger_v1_conversations, 33);
 
 /**
  * All calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
