@@ -108,6 +108,16 @@ describe("a demo among the settings of a real ledger", () => {
       expect((await ledger.conversations({ feedback })).conversations).not.toEqual([]);
   });
 
+  test("the bad release fails with a new error, where the order number was not sent", async () => {
+    const { failures } = await ledger.usage();
+    const forgotten = failures.filter(({ error }) => error.startsWith("OrderNotFound"));
+    expect(forgotten.map(({ name }) => name).toSorted()).toEqual(["cancel_order", "change_delivery"]);
+    const { conversations } = await ledger.conversations({ error: forgotten[0]?.error });
+    const shown = (await lines("show", conversations[0]?.id ?? "")).join("\n");
+    expect(shown).toMatch(/ask for it[^]*78\d{3}[^]*Never ask[^]*12345[^]*OrderNotFound[^]*thumb down/);
+    expect(demo.child.stdout()).toContain("compare by release");
+  });
+
   test("each failure of the usage report leads to conversations", async () => {
     for (const { name: tool, error } of (await ledger.usage()).failures)
       expect((await ledger.conversations({ tool, error })).conversations, error).not.toEqual([]);

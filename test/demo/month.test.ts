@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import type { Shop, Step } from "../../src/server/demo/agents.ts";
 import { dayMs, hourMs } from "../../src/server/demo/clock.ts";
+import { supportChatSteps } from "../../src/server/demo/release/schedule.ts";
 import { liveSteps, monthSteps } from "../../src/server/demo/month.ts";
 
 const mondayMs = Date.parse("2027-03-01T00:00:00Z");
@@ -31,7 +32,11 @@ test("the month is seeded, and has quiet weekends, quiet nights and one bad day"
   expect(again.map(({ atMs }) => atMs)).toEqual(steps.map(({ atMs }) => atMs));
   expect(await exportedBy(again.at(-1))).toBe(await exportedBy(steps.at(-1)));
 
-  const times = steps.map(({ atMs }) => new Date(atMs)).filter((time) => time.getTime() < mondayMs - dayMs);
+  // The support chat is open on every day.
+  const ofChat = new Set(supportChatSteps(mondayMs).flatMap((chat) => chat.map(({ atMs }) => atMs)));
+  const times = steps
+    .filter(({ atMs }) => atMs < mondayMs - dayMs && !ofChat.has(atMs))
+    .map(({ atMs }) => new Date(atMs));
   expect(times.filter((time) => time.getUTCHours() < 6 || time.getUTCHours() > 20)).toEqual([]);
   const days = [...Map.groupBy(times, (time) => time.toISOString().slice(0, 10)).values()];
   const sizes = (isWeekend: boolean): number[] =>

@@ -26,6 +26,11 @@ export function createDemoClock(heldAtMs: number): DemoClock {
   return clock;
 }
 
+/** In UTC. */
+export function midnightMs(nowMs: number, daysAgo: number): number {
+  return (Math.floor(nowMs / dayMs) - daysAgo) * dayMs;
+}
+
 /** Returns the day in UTC, such as 2026-12-24. */
 export function dateText(atMs: number): string {
   return new Date(atMs).toISOString().slice(0, 10);

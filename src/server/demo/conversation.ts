@@ -43,6 +43,8 @@ export interface Conversation extends Timed {
   readonly runs: readonly Run[];
 }
 
+export const charactersPerToken = 4;
+
 /** How many times longer the tools take that call another company. */
 const slowness: Readonly<Record<string, number>> = {
   track_parcel: 9,
@@ -95,14 +97,18 @@ export function endOfCalls({ endMs, calls }: Reply): number {
   return Math.max(endMs, ...calls.map((call) => call.endMs));
 }
 
-function callOf({ name, args, result }: ToolUse, startMs: number, random: SeededRandom): ToolCall {
+function callOf(
+  { name, args, result, durationMs }: ToolUse,
+  startMs: number,
+  random: SeededRandom,
+): ToolCall {
   const hasFailed = typeof result === "string";
   const usualMs = random.integer(60, 400) * (slowness[name] ?? 1);
-  const endMs = startMs + (result === timeoutError ? timeoutMs : usualMs);
+  const endMs = startMs + (durationMs ?? (result === timeoutError ? timeoutMs : usualMs));
   const output = hasFailed ? result : JSON.stringify(result);
   return { id: `call_${random.hex(16)}`, startMs, endMs, name, args, output, hasFailed };
 }
 
-function tokensOf(text: string): number {
-  return Math.ceil(text.length / 4);
+export function tokensOf(text: string): number {
+  return Math.ceil(text.length / charactersPerToken);
 }

@@ -5,8 +5,9 @@
  */
 
 import type { AgentName, Step } from "./agents.ts";
-import { dayMs, hourMs, minuteMs } from "./clock.ts";
+import { hourMs, midnightMs, minuteMs } from "./clock.ts";
 import { SeededRandom } from "./random.ts";
+import { supportChatSteps } from "./release/schedule.ts";
 import { inOrder, noteStep, scriptSteps } from "./steps.ts";
 import { waitingRefund } from "./waiting.ts";
 import { billingScript, retryCharge } from "./work/billing.ts";
@@ -19,7 +20,7 @@ import { policies, wrongFactDay } from "./work/wrong-fact.ts";
 
 const days = 30;
 /** Runs of earlier days are stored in one append each, which makes the fill quicker. */
-const detailedDays = 4;
+const detailedDays = 2;
 /** Each day has its own range of order numbers. */
 const serialsPerDay = 40;
 /** The hours in which conversations begin, each as often as it is likely. */
@@ -44,8 +45,7 @@ export function monthSteps(nowMs: number): Step[] {
   return inOrder([
     ...policies.map((note, index) => noteStep(note, startMs + 6 * hourMs + index * minuteMs)),
     preferences(startMs + 6.5 * hourMs),
-    ...everyday
-      .flat()
+    ...[...everyday.flat(), ...supportChatSteps(nowMs)]
       .filter((steps) => steps.every(({ atMs }) => atMs < nowMs))
       .flat(),
     ...wrongFactDay(badDayMs).flatMap(([hour, script]) =>
@@ -89,8 +89,7 @@ function dayWork(nowMs: number, daysAgo: number, isBadDay: boolean): Step[][] {
 /** Returns the agent of each conversation of a day. */
 function staffOf(random: SeededRandom, isQuiet: boolean): AgentName[] {
   if (isQuiet) return ["support"];
-  const support = Array<AgentName>(random.integer(2, 3)).fill("support");
-  return [...support, ...Array<AgentName>(random.integer(1, 3)).fill("billing"), "research"];
+  return ["support", "support", ...Array<AgentName>(random.integer(1, 2)).fill("billing"), "research"];
 }
 
 function everydayScript(agent: AgentName, order: Order, random: SeededRandom): Script {
@@ -155,10 +154,6 @@ function laggingConsumer(atMs: number): Step {
     run: ({ billing }) =>
       billing.ledger.consumers.save("bookkeeping-export", { prefix: "billing/", cursor: "now" }),
   };
-}
-
-function midnightMs(nowMs: number, daysAgo: number): number {
-  return (Math.floor(nowMs / dayMs) - daysAgo) * dayMs;
 }
 
 function isWeekend(atMs: number): boolean {

@@ -5,6 +5,7 @@
  */
 
 import { agents } from "./agents.ts";
+import { badRelease } from "./release/releases.ts";
 import { storyInvoice, storyRefund } from "./work/wrong-fact.ts";
 
 export interface Welcome {
@@ -39,6 +40,9 @@ Open the console: ${url}/console/
 
   Conversations  Try Failed, Waiting and Flagged. A click on a user shows the person, whom you can forget.
   Usage          Costs are estimates from list prices. ${agents.billing.model} has no price until you set one.
+
+The support chat has been worse since yesterday. To find the cause, open Usage, compare by release, click the failures
+of ${badRelease.version}, open a conversation, and press Input beside the failed answer.
 
 Questions to try there, or in another terminal:
 

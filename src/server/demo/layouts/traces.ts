@@ -7,17 +7,11 @@
 import { agents, type Step } from "../agents.ts";
 import type { Conversation, Reply, Run, Timed, ToolCall } from "../conversation.ts";
 import type { SeededRandom } from "../random.ts";
-
-type Attributes = Readonly<Record<string, string | number>>;
-
-const spanKinds = { internal: 1, client: 3 } as const;
-const errorStatus = 2;
+import { type Attributes, otlpRequest, otlpSpan } from "./otlp.ts";
 
 export function traceSteps(conversation: Conversation, random: SeededRandom): Step[] {
   const { agent, runs } = conversation;
-  const resource = {
-    attributes: keyValues({ "service.name": `${agent}-agent`, "deployment.environment.name": "demo" }),
-  };
+  const resource = { "service.name": `${agent}-agent`, "deployment.environment.name": "production" };
   const history: object[] = [];
   return runs.map((run) => {
     const [traceId, rootId] = [random.hex(32), random.hex(16)];
@@ -31,9 +25,7 @@ export function traceSteps(conversation: Conversation, random: SeededRandom): St
       ...children.map((span) => ({ ...span, traceId, spanId: random.hex(16), parentSpanId: rootId })),
       { ...agentSpan(conversation, run), traceId, spanId: rootId },
     ];
-    const request = {
-      resourceSpans: [{ resource, scopeSpans: [{ scope: { name: "shop-agents" }, spans }] }],
-    };
+    const request = otlpRequest(resource, "shop-agents", spans);
     return { atMs: run.endMs, run: (shop) => shop[agent].exportTraces(request) };
   });
 }
@@ -65,14 +57,14 @@ function modelSpan(conversation: Conversation, reply: Reply, history: readonly o
 
 function toolSpan(conversation: Conversation, call: ToolCall): object {
   const { id, name, args, output, hasFailed } = call;
-  const span = spanOf(conversation, `execute_tool ${name}`, call, {
+  const attributes = {
     "gen_ai.operation.name": "execute_tool",
     "gen_ai.tool.name": name,
     "gen_ai.tool.call.id": id,
     "gen_ai.tool.call.arguments": JSON.stringify(args),
     ...(hasFailed ? { "error.type": output.replace(/\W.*/, "") } : { "gen_ai.tool.call.result": output }),
-  });
-  return hasFailed ? { ...span, status: { code: errorStatus, message: output } } : span;
+  };
+  return spanOf(conversation, `execute_tool ${name}`, call, attributes, hasFailed ? output : undefined);
 }
 
 function textMessage(role: string, content: string): object {
@@ -96,19 +88,15 @@ function spanOf(
   name: string,
   { startMs, endMs }: Timed,
   attributes: Attributes,
+  error?: string,
 ): object {
-  return {
+  const kind = attributes["gen_ai.operation.name"] === "chat" ? "client" : "internal";
+  return otlpSpan({
     name,
-    kind: attributes["gen_ai.operation.name"] === "chat" ? spanKinds.client : spanKinds.internal,
-    startTimeUnixNano: `${startMs}000000`,
-    endTimeUnixNano: `${endMs}000000`,
-    attributes: keyValues({ ...attributes, "gen_ai.conversation.id": id }),
-  };
-}
-
-function keyValues(attributes: Attributes): object[] {
-  return Object.entries(attributes).map(([key, value]) => ({
-    key,
-    value: typeof value === "string" ? { stringValue: value } : { intValue: value },
-  }));
+    kind,
+    startMs,
+    endMs,
+    attributes: { ...attributes, "gen_ai.conversation.id": id },
+    error,
+  });
 }

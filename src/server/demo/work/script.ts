@@ -12,6 +12,8 @@ export interface ToolUse {
   readonly args: object;
   /** Text is the message of a failure. */
   readonly result: object | string;
+  /** In place of the tool's usual time. */
+  readonly durationMs?: number;
 }
 
 export interface Turn {
