@@ -115,6 +115,9 @@ export const limits = {
   usageDayRowsMax: 2000,
   usageFailuresMax: 100,
   usageSpendersMax: 10,
+  /** The names of labels that a usage report lists, and the new failures of each compared value. `usageNamesMax` bounds the values. */
+  usageLabelNamesMax: 100,
+  usageNewFailuresMax: 5,
   /** The memory in which a usage report adds up users and errors. Beyond it, the lesser half is forgotten. */
   usageUsersBytesMax: 6 * MiB,
   usageFailuresBytesMax: 2 * MiB,

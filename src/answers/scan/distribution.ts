@@ -28,7 +28,7 @@ const fractionBits = 7;
 const bucketsInOctave = 2 ** fractionBits;
 /** The upper half of a double has 20 bits of the fraction. */
 const droppedBits = 20 - fractionBits;
-const runLength = 2048;
+const usualRunLength = 2048;
 const emptyBytes = 160;
 /** With the spare room of a growing array. */
 const pendingBytes = 12;
@@ -37,14 +37,17 @@ const double = new DataView(new ArrayBuffer(8));
 
 export class Distribution {
   readonly #memory: DistributionMemory;
+  readonly #runLength: number;
   readonly #runs: Run[] = [];
   #pending: number[] = [];
   /** By sign and exponent: how often each rounded fraction has come. */
   #octaves: Map<number, Float64Array> | undefined;
   #size = 0;
 
-  constructor(memory: DistributionMemory) {
+  /** Each has up to `runLength` numbers that wait for their run, so many distributions need a small one. */
+  constructor(memory: DistributionMemory, runLength = usualRunLength) {
     this.#memory = memory;
+    this.#runLength = runLength;
     memory.bytes += emptyBytes;
   }
 
@@ -57,15 +60,29 @@ export class Distribution {
     const memory = this.#memory;
     this.#size += 1;
     memory.bytes += pendingBytes;
-    if (this.#pending.push(value) < runLength) return;
+    if (this.#pending.push(value) < this.#runLength) return;
     const values = new Float64Array(this.#pending);
     this.#pending = [];
-    memory.bytes -= runLength * pendingBytes;
+    memory.bytes -= this.#runLength * pendingBytes;
     if (values.byteLength <= memory.freeRunBytes) {
       this.#runs.push({ values: values.sort() });
       memory.freeRunBytes -= values.byteLength;
       memory.bytes += values.byteLength;
     } else for (const each of values) this.#addRounded(each);
+  }
+
+  /** Takes over the numbers of one with the same memory, which must not be used afterwards. */
+  absorb(other: Distribution): void {
+    const memory = this.#memory;
+    this.#size += other.#size - other.#pending.length;
+    memory.bytes -= emptyBytes + other.#pending.length * pendingBytes;
+    for (const value of other.#pending) this.add(value);
+    for (const run of other.#runs) this.#runs.push(run);
+    for (const [octave, counts] of other.#octaves ?? []) {
+      const own = this.#countsOf(octave);
+      for (const [fraction, count] of counts.entries()) own[fraction] = (own[fraction] ?? 0) + count;
+      memory.bytes -= counts.byteLength;
+    }
   }
 
   /** Interpolates between the two nearest numbers, as SQL's `percentile_cont` does. There must be a number. */
@@ -99,12 +116,16 @@ export class Distribution {
   #addRounded(value: number): void {
     double.setFloat64(0, value);
     const bucket = (double.getUint32(0) + 2 ** (droppedBits - 1)) >>> droppedBits;
+    const counts = this.#countsOf(bucket >> fractionBits);
+    counts[bucket % bucketsInOctave] = (counts[bucket % bucketsInOctave] ?? 0) + 1;
+  }
+
+  #countsOf(octave: number): Float64Array {
     this.#octaves ??= new Map();
-    const counts = this.#octaves.getOrInsertComputed(bucket >> fractionBits, () => {
+    return this.#octaves.getOrInsertComputed(octave, () => {
       this.#memory.bytes += bucketsInOctave * Float64Array.BYTES_PER_ELEMENT;
       return new Float64Array(bucketsInOctave);
     });
-    counts[bucket % bucketsInOctave] = (counts[bucket % bucketsInOctave] ?? 0) + 1;
   }
 }
 

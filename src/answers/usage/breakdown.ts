@@ -1,18 +1,49 @@
-import type { UsageReport } from "../../gen/converge/ledger/v1/usage_pb.ts";
+import type { Labels } from "../../core/labels.ts";
+import type { Period } from "../../core/period.ts";
+import type { GetUsageReportRequest, UsageReport } from "../../gen/converge/ledger/v1/usage_pb.ts";
 import { isCall, type Pricer } from "../../readers/prices/pricer.ts";
 import type { DistributionMemory } from "../scan/distribution.ts";
 import type { ScanSlot } from "../scan/scan-pool.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { CallGroups } from "./call-groups.ts";
-import { FailureGroups } from "./failure-groups.ts";
+import { Comparison } from "./comparison.ts";
+import { DurationSet } from "./durations.ts";
+import { failureGroupKeyOf, FailureGroups } from "./failure-groups.ts";
+import { LabelNames } from "./label-names.ts";
 import { ModelDays } from "./model-days.ts";
-import { Spenders } from "./spenders.ts";
+import { type ChatUsage, Spenders } from "./spenders.ts";
+import { Timeline } from "./timeline.ts";
+import type { Turn } from "./turn-follower.ts";
+import { hasOutcome, TurnUsage } from "./turn-usage.ts";
 import { UnpricedProviders } from "./unpriced-providers.ts";
+import { unionOf, type ValueUsage } from "./value-usage.ts";
 
 export type UsageLists = Pick<
   UsageReport,
-  "days" | "failures" | "tools" | "models" | "conversations" | "users"
+  | "days"
+  | "failures"
+  | "tools"
+  | "models"
+  | "conversations"
+  | "users"
+  | "comparison"
+  | "labelNames"
+  | "timeline"
+  | "timelineUnit"
 >;
+
+export interface BreakdownParts extends Pick<GetUsageReportRequest, "timeZone" | "compareBy"> {
+  readonly period: Period;
+  readonly nowMs: number;
+  readonly pricer: Pricer;
+  /** For the durations of tools and models. */
+  readonly memory: DistributionMemory;
+  /** For the times to answer of intervals and values, which would otherwise make the totals round earlier. */
+  readonly turnMemory: DistributionMemory;
+}
+
+/** There may be hundreds of intervals and values. */
+const turnRunLength = 256;
 
 const sharedCallsNotice =
   'a call that forks or copies share counts once, for the first of them by id; "show" and the list give each of them all its calls';
@@ -20,6 +51,10 @@ const sharedCallsNotice =
 /** The lists of a report. The period before has none. */
 export class Breakdown {
   readonly spenders: Spenders;
+  readonly comparison: Comparison;
+  readonly labelNames = new LabelNames();
+  readonly #parts: BreakdownParts;
+  readonly #timeline: Timeline;
   readonly #failures = new FailureGroups();
   readonly #tools: CallGroups;
   readonly #models: CallGroups;
@@ -27,7 +62,12 @@ export class Breakdown {
   readonly #providers: UnpricedProviders;
   #hasSharedCalls = false;
 
-  constructor(pricer: Pricer, timeZone: string, memory: DistributionMemory) {
+  constructor(parts: BreakdownParts) {
+    const { period, nowMs, timeZone, compareBy, pricer, memory, turnMemory } = parts;
+    const newUsage = (): TurnUsage => new TurnUsage(pricer, new DurationSet(turnMemory, turnRunLength));
+    this.#parts = parts;
+    this.comparison = new Comparison(compareBy, newUsage);
+    this.#timeline = new Timeline(period, nowMs, timeZone, newUsage);
     this.spenders = new Spenders(pricer);
     this.#tools = new CallGroups("tools", memory);
     this.#models = new CallGroups("models", memory);
@@ -35,17 +75,23 @@ export class Breakdown {
     this.#providers = new UnpricedProviders(pricer);
   }
 
-  /** An estimate of its memory, without that of durations. */
+  /** An estimate of its memory, without that of the durations of calls. */
   get bytes(): number {
-    return this.spenders.bytes + this.#failures.bytes + this.#days.bytes;
+    const ofTurns = this.comparison.bytes + this.#timeline.bytes + this.#parts.turnMemory.bytes;
+    return this.spenders.bytes + this.#failures.bytes + this.#days.bytes + ofTurns;
   }
 
   get hasExactDurations(): boolean {
-    return this.#tools.isExact && this.#models.isExact;
+    return (
+      this.#tools.isExact &&
+      this.#models.isExact &&
+      this.#timeline.hasExactDurations &&
+      this.comparison.hasExactDurations
+    );
   }
 
   get notices(): string[] {
-    return [this.#days, this.#failures, this.#tools, this.#models, this.spenders].flatMap(
+    return [this.#days, this.#failures, this.#tools, this.#models, this.spenders, this.labelNames].flatMap(
       ({ notices }) => notices,
     );
   }
@@ -55,8 +101,17 @@ export class Breakdown {
     return this.#providers.notices.concat(this.#hasSharedCalls ? sharedCallsNotice : []);
   }
 
-  addStep(step: StepRow): void {
-    if (step.status === "error") this.#failures.add(step);
+  addStep(step: StepRow, labels: Labels | undefined, chat: ChatUsage): void {
+    const values = this.#see(step, labels, chat, false);
+    if (step.status === "error") {
+      const key = failureGroupKeyOf(step);
+      this.#failures.add(key, step);
+      if (!step.isRoutine) this.comparison.addFailure(key, step, values);
+    }
+    if (isCall(step)) {
+      this.#timeline.at(step.timeMs)?.consumption.add(step);
+      for (const { usage } of values) usage.consumption.add(step);
+    }
     if (step.kind === "tool") this.#tools.add(step.tool ?? "", step);
     else if (isCall(step)) {
       const { model = "" } = step;
@@ -65,14 +120,30 @@ export class Breakdown {
     }
   }
 
-  /** Takes a step that has been counted in a fork. */
-  addCopy(step: StepRow): void {
-    this.#hasSharedCalls ||= isCall(step);
+  /** Takes a step that counts in a fork, or in another telling. */
+  addCopy(step: StepRow, labels: Labels | undefined, chat: ChatUsage, isInFork: boolean): void {
+    this.#see(step, labels, chat, true);
+    this.#hasSharedCalls ||= isInFork && isCall(step);
+  }
+
+  addTurn(turn: Turn): void {
+    // The list finds a failed turn by the time of its failure.
+    this.#timeline.at(turn.failedMs ?? turn.beganMs)?.addTurn(turn);
+    for (const { usage } of this.comparison.valuesOf(turn.labels)) usage.addTurn(turn);
+  }
+
+  addChat(chat: ChatUsage, isListed: boolean): void {
+    this.spenders.add(chat, isListed);
+    if (!isListed) return;
+    for (const value of chat.values) value.conversations += 1;
+    for (const value of chat.failedValues) value.failedConversations += 1;
   }
 
   async toLists(slot: ScanSlot): Promise<UsageLists> {
     const models = await this.#models.toMessages(slot);
     const totals = this.#days.totalsByModel();
+    const labelNames = this.labelNames.toList();
+    const hasBeginning = this.#parts.period.sinceNs !== undefined;
     return {
       models: models.map((model) => {
         const total = totals.get(model.name);
@@ -83,6 +154,21 @@ export class Breakdown {
       tools: await this.#tools.toMessages(slot),
       conversations: this.spenders.conversations(),
       users: this.spenders.users(),
+      labelNames,
+      comparison: await this.comparison.toMessage(slot, { labelNames, hasBeginning }),
+      ...(await this.#timeline.toFields(slot)),
     };
+  }
+
+  /** Notes what a copy adds too. Returns the step's values of the compared label. */
+  #see(step: StepRow, labels: Labels | undefined, chat: ChatUsage, isCopy: boolean): readonly ValueUsage[] {
+    const values = this.comparison.see(step, labels);
+    chat.values = unionOf(chat.values, values);
+    if (step.status === "error" && !step.isRoutine) chat.failedValues = unionOf(chat.failedValues, values);
+    if (hasOutcome(step)) {
+      this.#timeline.at(step.timeMs)?.addOutcome(step, isCopy);
+      for (const { usage } of values) usage.addOutcome(step, isCopy);
+    }
+    return values;
   }
 }

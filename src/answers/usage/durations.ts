@@ -7,8 +7,9 @@ export class DurationSet {
   readonly #distribution: Distribution;
   #measured = 0;
 
-  constructor(memory: DistributionMemory) {
-    this.#distribution = new Distribution(memory);
+  /** The arguments are those of `Distribution`. */
+  constructor(memory: DistributionMemory, runLength?: number) {
+    this.#distribution = new Distribution(memory, runLength);
   }
 
   get isExact(): boolean {
@@ -19,6 +20,12 @@ export class DurationSet {
     if (durationMs === undefined || !Number.isFinite(durationMs)) return;
     this.#measured += 1;
     this.#distribution.add(durationMs);
+  }
+
+  /** `other` must not be used afterwards. */
+  absorb(other: DurationSet): void {
+    this.#measured += other.#measured;
+    this.#distribution.absorb(other.#distribution);
   }
 
   toDurations(): Durations | undefined {

@@ -7,8 +7,13 @@ import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { timeNsOf } from "../../readers/rows/step-values.ts";
 import { HeaviestGroups } from "./heaviest.ts";
 
-class Group {
-  /** The kind, name and error as JSON. Unlike a slice of the error, it keeps no longer text in memory. */
+/** Returns the kind, name and error as JSON. Unlike a slice of the error, it keeps no longer text in memory. */
+export function failureGroupKeyOf(step: StepRow): string {
+  return JSON.stringify([step.kind, step.tool ?? step.model ?? "", failureKeyOf(step.error)]);
+}
+
+/** The occurrences of one error. */
+export class FailureCount {
   readonly #key: string;
   #count = 0;
   #firstMs = Infinity;
@@ -47,7 +52,7 @@ class Group {
 
 /** The failed steps of a period, by tool or model and by error. */
 export class FailureGroups {
-  readonly #groups = new HeaviestGroups(limits.usageFailuresBytesMax, (key) => new Group(key));
+  readonly #groups = new HeaviestGroups(limits.usageFailuresBytesMax, (key) => new FailureCount(key));
 
   get bytes(): number {
     return this.#groups.bytes;
@@ -64,8 +69,7 @@ export class FailureGroups {
       : [];
   }
 
-  add(step: StepRow): void {
-    const key = JSON.stringify([step.kind, step.tool ?? step.model ?? "", failureKeyOf(step.error)]);
+  add(key: string, step: StepRow): void {
     this.#groups.groupOf(key).add(step);
   }
 

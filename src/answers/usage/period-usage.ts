@@ -13,6 +13,7 @@ import { stepsOfUser } from "../list/own-part.ts";
 import { millisecondsOf } from "../list/question.ts";
 import { unsigned } from "../../readers/summary.ts";
 import { joinedSteps } from "../../readers/twins/step-pairs.ts";
+import { hasLabels, type Labels } from "../../core/labels.ts";
 import type { Period } from "../../core/period.ts";
 import {
   type GetUsageReportRequest,
@@ -25,17 +26,20 @@ import type { DistributionMemory } from "../scan/distribution.ts";
 import { halvesOf } from "../../readers/rows/chat-pairing.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { userOf, userValueOf } from "../../readers/rows/step-values.ts";
-import { AnswerTimer } from "./answer-timer.ts";
 import type { Breakdown } from "./breakdown.ts";
-import { Consumption } from "./consumption.ts";
+import type { Comparison } from "./comparison.ts";
 import { DurationSet } from "./durations.ts";
 import { ChatUsage } from "./spenders.ts";
+import { isTalk, type Turn, TurnFollower } from "./turn-follower.ts";
+import { hasOutcome, TurnUsage } from "./turn-usage.ts";
 
-export interface PeriodParts extends Pick<GetUsageReportRequest, "prefix" | "user" | "agent"> {
+export interface PeriodParts extends Pick<GetUsageReportRequest, "prefix" | "user" | "agent" | "labels"> {
   readonly period: Period;
   readonly pricer: Pricer;
   readonly memory: DistributionMemory;
   readonly breakdown?: Breakdown;
+  /** Given for the period before, which tells what is new. */
+  readonly laterComparison?: Comparison;
 }
 
 const undecidedMax = 4096;
@@ -44,15 +48,17 @@ const linesPerRead = 64;
 export class PeriodUsage implements ChatObserver {
   readonly period: Period;
   readonly narrowing: ChatObserver["narrowing"];
-  readonly answerTimes: DurationSet;
   readonly #parts: PeriodParts;
   /** As a step has it. */
   readonly #user: string;
-  readonly #timer: AnswerTimer;
-  readonly #consumption: Consumption;
+  readonly #turns = new TurnFollower((turn) => this.#addTurn(turn));
+  readonly #usage: TurnUsage;
   /** The chats whose steps do not tell if the list has them: they may have only embeddings, or messages that are no steps. */
   readonly #undecided: ChatUsage[] = [];
   #chat: ChatUsage | undefined;
+  /** Those of the last step. The steps of a turn share the array, so they are tested once. */
+  #labels: Labels | undefined;
+  #hasWantedLabels: boolean;
   #conversations = 0;
   #failedConversations = 0;
 
@@ -65,11 +71,14 @@ export class PeriodUsage implements ChatObserver {
           ? undefined
           : millisecondsOf(parts.period),
     };
-    this.answerTimes = new DurationSet(parts.memory);
     this.#parts = parts;
     this.#user = userValueOf(parts.user);
-    this.#timer = new AnswerTimer(this.answerTimes);
-    this.#consumption = new Consumption(parts.pricer);
+    this.#usage = new TurnUsage(parts.pricer, new DurationSet(parts.memory));
+    this.#hasWantedLabels = hasLabels(undefined, parts.labels);
+  }
+
+  get hasExactDurations(): boolean {
+    return this.#usage.answerTimes.isExact;
   }
 
   get bytes(): number {
@@ -89,38 +98,61 @@ export class PeriodUsage implements ChatObserver {
     // Only the breakdown is worth decoding the users.
     const owner = breakdown && userOf(halves.find(({ users }) => users.length > 0) ?? first);
     this.#chat = new ChatUsage(pricer, first.id, first.twins, owner);
-    this.#timer.beginChat(first);
+    this.#turns.beginChat(first);
     return true;
   }
 
   addStep(step: StepRow): void {
-    if (this.#isOfOthers(step)) return;
-    this.#noteActivity(step);
-    this.#chat?.add(step);
-    this.#timer.add(step);
-    this.#parts.breakdown?.addStep(step);
+    const chat = this.#chat;
+    if (chat === undefined || !this.#selects(step)) return;
+    const labels = this.#labels;
+    this.#noteActivity(chat, step, false);
+    chat.add(step);
+    this.#turns.add(step, labels, false);
+    this.#parts.breakdown?.addStep(step, labels, chat);
+    if (step.status === "error" && !step.isRoutine)
+      this.#parts.laterComparison?.addEarlierFailure(step, labels);
   }
 
   addCopy(step: StepRow): void {
-    if (this.#isOfOthers(step)) return;
-    this.#noteActivity(step);
-    this.#parts.breakdown?.addCopy(step);
+    this.#addCounted(step, true);
   }
 
   addRepeat(step: StepRow): void {
-    if (!this.#isOfOthers(step)) this.#noteActivity(step);
+    this.#addCounted(step, false);
   }
 
-  #isOfOthers({ user }: StepRow): boolean {
-    return user !== undefined && this.#user !== "" && user !== this.#user;
-  }
-
-  #noteActivity({ kind, status, isRoutine, tokens }: StepRow): void {
+  /** Takes a step that counts in another conversation. */
+  #addCounted(step: StepRow, isInFork: boolean): void {
     const chat = this.#chat;
-    if (chat === undefined) return;
-    // An embedding is a model call without output.
-    chat.hasTalk ||= kind !== "model" || (tokens?.output ?? 0) > 0;
-    chat.hasFailed ||= status === "error" && !isRoutine;
+    if (chat === undefined || !this.#selects(step)) return;
+    this.#noteActivity(chat, step, true);
+    if (step.kind === "user") this.#turns.add(step, this.#labels, true);
+    this.#parts.breakdown?.addCopy(step, this.#labels, chat, isInFork);
+  }
+
+  #selects(step: StepRow): boolean {
+    const { user } = step;
+    if (user !== undefined && this.#user !== "" && user !== this.#user) return false;
+    const { labels } = step;
+    if (labels === this.#labels) return this.#hasWantedLabels;
+    this.#labels = labels;
+    this.#hasWantedLabels = hasLabels(labels, this.#parts.labels);
+    if (labels !== undefined && this.#hasWantedLabels) this.#parts.breakdown?.labelNames.add(labels);
+    return this.#hasWantedLabels;
+  }
+
+  #noteActivity(chat: ChatUsage, step: StepRow, isCopy: boolean): void {
+    chat.hasSelectedStep = true;
+    chat.hasTalk ||= isTalk(step);
+    chat.hasFailed ||= step.status === "error" && !step.isRoutine;
+    if (hasOutcome(step)) this.#usage.addOutcome(step, isCopy);
+  }
+
+  #addTurn(turn: Turn): void {
+    this.#usage.addTurn(turn);
+    this.#parts.breakdown?.addTurn(turn);
+    this.#parts.laterComparison?.addEarlierTurn(turn);
   }
 
   async settle(linesOf: LineReader): Promise<void> {
@@ -140,8 +172,8 @@ export class PeriodUsage implements ChatObserver {
       untilNs: unsigned(this.period.untilNs),
       conversations: this.#conversations,
       failedConversations: this.#failedConversations,
-      timeToAnswer: this.answerTimes.toDurations(),
-      ...this.#consumption.splitFields(),
+      ...this.#usage.fields(),
+      ...this.#usage.consumption.splitFields(),
     });
   }
 
@@ -149,7 +181,8 @@ export class PeriodUsage implements ChatObserver {
     const chat = this.#chat;
     if (chat === undefined) return;
     this.#chat = undefined;
-    this.#timer.endChat();
+    this.#turns.endChat();
+    if (!chat.hasSelectedStep && this.#parts.labels.length > 0) return;
     if (!this.#hasListedId(chat)) this.#addChat(chat, false);
     else if (chat.hasTalk) this.#addChat(chat, true);
     else this.#undecided.push(chat);
@@ -174,8 +207,8 @@ export class PeriodUsage implements ChatObserver {
   }
 
   #addChat(chat: ChatUsage, isListed: boolean): void {
-    this.#consumption.merge(chat);
-    this.#parts.breakdown?.spenders.add(chat, isListed);
+    this.#usage.consumption.merge(chat);
+    this.#parts.breakdown?.addChat(chat, isListed);
     if (!isListed) return;
     this.#conversations += 1;
     if (chat.hasFailed) this.#failedConversations += 1;

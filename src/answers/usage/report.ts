@@ -6,6 +6,7 @@
  */
 
 import { create } from "@bufbuild/protobuf";
+import { checkLabelFilter } from "../../core/label-filter.ts";
 import { limits } from "../../core/limits.ts";
 import { parsePeriod, type Period, periodBefore } from "../../core/period.ts";
 import {
@@ -27,6 +28,7 @@ import type { ScanSlot } from "../scan/scan-pool.ts";
 import type { ScanCall } from "../scan/scan.ts";
 import { type CountPlace, parseWholeToken } from "../scan/tokens.ts";
 import { Breakdown } from "./breakdown.ts";
+import { checkComparedName } from "./comparison.ts";
 import { PeriodUsage } from "./period-usage.ts";
 
 export type UsageRequest = Omit<GetUsageReportRequest, "$typeName">;
@@ -34,6 +36,8 @@ export type UsageRequest = Omit<GetUsageReportRequest, "$typeName">;
 const allTime: Period = { sinceNs: undefined, untilNs: undefined };
 /** The part of a count's memory for durations that are kept without rounding. */
 const exactShare = 0.2;
+/** The same for the times to answer of intervals and of a label's values. */
+const exactTurnShare = 0.1;
 const roundedNotice = `some durations were rounded by up to ${100 * roundingError}%, since the server has no memory for all: choose a shorter period for exact ones`;
 const unreadPricesGap =
   'your own prices cannot be read, so no cost is estimated: "converge-ledger prices" shows the error';
@@ -45,6 +49,8 @@ export async function getUsageReport(
   bounds: CountBounds = limits,
 ): Promise<GetUsageReportResponse> {
   checkCountRequest(countRequestOf(request.prefix, allTime));
+  checkLabelFilter(request.labels);
+  checkComparedName(request.compareBy);
   const token = request.pageToken === "" ? undefined : parseWholeToken(request.pageToken);
   const pricer = await call.prices.load();
   using slot = call.pool.open(call.holder, call.signal);
@@ -74,17 +80,19 @@ class UsageCount {
 
   /** Throws INVALID_ARGUMENT. */
   constructor(request: UsageRequest, pricer: Pricer, bytesMax: number) {
-    const { prefix, user, agent, during, timeZone } = request;
+    const { prefix, user, agent, labels, during, timeZone, compareBy } = request;
     const nowMs = Date.now();
     const period = during === "" ? allTime : parsePeriod(during, nowMs, timeZone);
     const before = during === "" ? undefined : periodBefore(during, nowMs, timeZone);
     const memory = { bytes: 0, freeRunBytes: exactShare * bytesMax };
-    const parts = { prefix, user, agent, pricer, memory };
+    const turnMemory = { bytes: 0, freeRunBytes: exactTurnShare * bytesMax };
+    const parts = { prefix, user, agent, labels, pricer, memory };
     this.#prefix = prefix;
     this.#allowsStale = request.allowStale;
-    this.#breakdown = new Breakdown(pricer, timeZone, memory);
+    this.#breakdown = new Breakdown({ period, nowMs, timeZone, compareBy, pricer, memory, turnMemory });
     this.#current = new PeriodUsage({ ...parts, period, breakdown: this.#breakdown });
-    this.#previous = before && new PeriodUsage({ ...parts, period: before });
+    this.#previous =
+      before && new PeriodUsage({ ...parts, period: before, laterComparison: this.#breakdown.comparison });
     this.#running = this.#current;
     if (pricer === unreadPrices) this.#gaps.add(unreadPricesGap);
   }
@@ -127,16 +135,18 @@ class UsageCount {
 
   async #report(slot: ScanSlot): Promise<UsageReport> {
     const totals = this.#current.toTotals();
+    // Joining intervals may round their durations.
+    const lists = await this.#breakdown.toLists(slot);
     const isExact =
       this.#breakdown.hasExactDurations &&
-      this.#current.answerTimes.isExact &&
-      this.#previous?.answerTimes.isExact !== false;
+      this.#current.hasExactDurations &&
+      this.#previous?.hasExactDurations !== false;
     return create(UsageReportSchema, {
       sinceNs: totals.sinceNs,
       untilNs: totals.untilNs,
       totals,
       previous: this.#previous?.toTotals(),
-      ...(await this.#breakdown.toLists(slot)),
+      ...lists,
       gaps: [...this.#gaps],
       behind: this.#behind,
       // Those about approximate figures come first, because MCP cuts a long list.

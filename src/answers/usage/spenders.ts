@@ -1,5 +1,5 @@
 /**
- * The dearest conversations and users.
+ * The most expensive conversations and users.
  *
  * @module
  */
@@ -16,6 +16,7 @@ import { halvesOf } from "../../readers/rows/chat-pairing.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { Consumption } from "./consumption.ts";
 import { HeaviestGroups, Top } from "./heaviest.ts";
+import { noValues } from "./value-usage.ts";
 
 /** The part of a chat that lies in the period. */
 export class ChatUsage extends Consumption {
@@ -28,6 +29,11 @@ export class ChatUsage extends Consumption {
   hasFailed = false;
   /** True if one of its steps shows that something was said or failed. */
   hasTalk = false;
+  /** True if one of its steps passes the filters. */
+  hasSelectedStep = false;
+  /** Those of the compared label that its steps have, and that its failures have. */
+  values = noValues;
+  failedValues = noValues;
   readonly #pricer: Pricer;
   readonly #firstUser: string | undefined;
 
@@ -69,7 +75,7 @@ class UserUsage extends Consumption {
 }
 
 const forgottenNotice =
-  "there are too many users to add up all, so the sums of the dearest may be too low, and one with many cheap conversations may be missing: choose a shorter period, or ask for one user";
+  "there are too many users to add up all, so the sums of the most expensive may be too low, and one with many cheap conversations may be missing: choose a shorter period, or ask for one user";
 
 export class Spenders {
   readonly #chats = new Top<ChatUsage>(limits.usageSpendersMax);

@@ -1,0 +1,37 @@
+import { compareCodePoints } from "../../core/entry.ts";
+import { builtInLabelNames, type Labels, splitLabel } from "../../core/labels.ts";
+import { limits } from "../../core/limits.ts";
+
+/** The names of the labels that a report has met. */
+export class LabelNames {
+  readonly #names = new Set<string>();
+  /** Each name with its `=`, at its position in the last labels. Most turns have the same names. */
+  readonly #prefixes: string[] = [];
+  #isCut = false;
+
+  get notices(): string[] {
+    return this.#isCut
+      ? [
+          `labels have more than ${limits.usageLabelNamesMax} names; the others are not listed, but can be compared`,
+        ]
+      : [];
+  }
+
+  add(labels: Labels): void {
+    for (let at = 0; at < labels.length; at += 1) {
+      const label = labels[at] ?? "";
+      if (label.startsWith(this.#prefixes[at] ?? "=")) continue;
+      const { name } = splitLabel(label);
+      this.#prefixes[at] = `${name}=`;
+      if (this.#names.size < limits.usageLabelNamesMax || builtInLabelNames.includes(name))
+        this.#names.add(name);
+      else this.#isCut ||= !this.#names.has(name);
+    }
+  }
+
+  /** The built-in ones come first. */
+  toList(): string[] {
+    const own = [...this.#names].filter((name) => !builtInLabelNames.includes(name));
+    return [...builtInLabelNames.filter((name) => this.#names.has(name)), ...own.sort(compareCodePoints)];
+  }
+}
