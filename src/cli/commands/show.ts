@@ -1,4 +1,5 @@
 import { type Grammar, serverCommand } from "../command.ts";
+import { consoleLink } from "../console-link.ts";
 import { entryUnlessContext } from "../entry-or-context.ts";
 import { namesTextSetting, notify, notRecordedTextFor } from "../notices.ts";
 
@@ -27,16 +28,12 @@ export const showCommand = serverCommand(grammar, async (session, given) => {
   const { transcriptText } = await import("../../readers/transcript-text.ts");
   await io.stdout.write(json ? `${JSON.stringify(transcript)}\n` : transcriptText(transcript));
   if (io.stdout.isTerminal && !json && io.memory === undefined)
-    await io.stdout.write(`\nIn the console: ${consoleLink(session.url, transcript.id)}\n`);
+    await io.stdout.write(
+      `\nIn the console: ${consoleLink(session.url, `in/${encodeURIComponent(transcript.id)}`)}\n`,
+    );
   const lacksText = transcript.messages.some(({ parts }) =>
     parts.some(({ text }) => text === "(not recorded)"),
   );
   if (lacksText && !namesTextSetting(transcript.problem))
     await notify(session, "not-recorded", notRecordedTextFor([transcript.problem]));
 });
-
-/** Takes the first of several addresses, without a name or password in it. */
-function consoleLink(urls: string, id: string): string {
-  const { origin, pathname } = new URL(urls.split(",")[0] ?? urls);
-  return `${origin}${pathname.replace(/\/$/, "")}/console/in/${encodeURIComponent(id)}`;
-}
