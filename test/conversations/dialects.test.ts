@@ -232,6 +232,17 @@ describe("a caveat", () => {
     expect(read(attributes)).toMatchObject({ kind: "llm", lines, caveats: [{ ...caveats }[name]] });
   });
 
+  test("names the setting that has redacted an image, and none for an image that is recorded", () => {
+    const withImage = (url: string): JsonObject => ({
+      ...inference,
+      "llm.input_messages.0.message.role": "user",
+      "llm.input_messages.0.message.contents.0.message_content.type": "image",
+      "llm.input_messages.0.message.contents.0.message_content.image.image.url": url,
+    });
+    expect(read(withImage("__REDACTED__")).caveats).toEqual([caveats.redactedFile]);
+    expect(read(withImage("https://example.com/a.png")).caveats).toEqual([]);
+  });
+
   test.each<JsonObject>([
     { "http.request.body": { name: "desk", role: "user" }, "http.response.body": "ok" },
     { "device.model": "phone", "form.input": "3 chairs" },

@@ -6,6 +6,7 @@
 
 import type { Caveat } from "../../caveat.ts";
 import { lackingTextNotices } from "./coding-agents/caveats.ts";
+import { redactedFile } from "./span-caveats.ts";
 
 const namesSetting = '"converge-ledger senders" names the setting';
 const proposesNames = '"converge-ledger senders" shows how to name them';
@@ -77,5 +78,5 @@ export const noConversationId: Caveat = {
 export function suppliedByStore(storesTokens: boolean): string[] {
   const ofTokens = storesTokens ? [noTokens, unreadTokens, streamWithoutUsage] : [];
   const supplied = [noText, unreadText, noQuestion, noAnswer, noResult, noConversationId, ...ofTokens];
-  return [...supplied.map(({ text }) => text), ...lackingTextNotices];
+  return [...supplied.map(({ text }) => text), redactedFile.text, ...lackingTextNotices];
 }

@@ -36,6 +36,12 @@ export const redactedValue: Caveat = {
   affectsSums: false,
 };
 
+export const redactedFile: Caveat = {
+  kind: "missing",
+  text: "OpenInference has replaced an image or file with __REDACTED__, as it does above 32,000 characters: raise OPENINFERENCE_BASE64_IMAGE_MAX_LENGTH in the sender",
+  affectsSums: false,
+};
+
 export const unknownRequest: Caveat = {
   kind: "unknown",
   text: "a model's input is in an unknown form, and is shown raw: record it as a list of messages with role and content",

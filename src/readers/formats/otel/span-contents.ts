@@ -26,6 +26,7 @@ import {
   cutValue,
   droppedAttributes,
   droppedEvents,
+  redactedFile,
   redactedValue,
   spansOfPhases,
   unknownDialect,
@@ -103,6 +104,7 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
     phaseName.test(firstText(span.record["name"]) ?? "") ? spansOfPhases : undefined,
     kind === "llm" ? limitCaveatOf(span) : undefined,
     [input, output].some(lacksContents) && [span, ...events].some(hasRedaction) ? redactedValue : undefined,
+    [input, output].some(hasRedactedFile) ? redactedFile : undefined,
   ];
   const hasMessages = [input, output].some((side) => !lacksContents(side));
   const clues = kind === "llm" || kind === "other" ? cluesOf(span, hasMessages || kind !== "llm") : [];
@@ -219,6 +221,11 @@ function lacksContents({ messages, value }: ReadSide): boolean {
   return value === undefined && asList(messages.at(-1)?.parts).length === 0;
 }
 
+function hasRedactedFile({ messages }: ReadSide): boolean {
+  return messages.some(({ parts }) => parts.some((part) => part.kind === "file" && isRedaction(part.url)));
+}
+
+/** The address of a file is redacted by another setting. */
 function hasRedaction({ attributes }: { readonly attributes: JsonObject }): boolean {
-  return Object.values(attributes).some(isRedaction);
+  return Object.entries(attributes).some(([name, value]) => isRedaction(value) && !name.endsWith(".url"));
 }
