@@ -6,11 +6,12 @@
 
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
-import type { TranscriptMessage } from "../../src/client/conversations.ts";
-import { type Message, type Part, type ToolCall, toolDurationOf } from "../../src/readers/message.ts";
-import { messagesOfTurn, type Turn, turnOf } from "../../src/readers/turns.ts";
+import type { ViewMessage } from "../../src/answers/transcript/view-items.ts";
+import { type Part, type ToolCall, toolDurationOf } from "../../src/readers/message.ts";
+import { isFailure, messagesOfTurn, type Turn, turnOf } from "../../src/readers/turns.ts";
+import { finishLabel } from "../../src/core/finish-text.ts";
 import { shortened } from "../../src/core/json-view.ts";
-import { Content, isFormatted, Parts, tokensText } from "../conversation/turn.tsx";
+import { Content, FinishMark, isFormatted, Parts, tokensText } from "../conversation/turn.tsx";
 import { Fold } from "../payload/bounded.tsx";
 import { counted, dateOf, localTime, utcTime } from "../shell/format.ts";
 import { Money } from "../shell/money.tsx";
@@ -22,13 +23,15 @@ import { ToolLine } from "./tools/tool-line.tsx";
 interface Props extends Parent {
   readonly of: Turn;
   /** Returns the links and the proof state of the entry that a message came from. */
-  readonly source: (message: Message) => ComponentChildren;
+  readonly source: (message: ViewMessage) => ComponentChildren;
   readonly isMarked?: boolean;
   readonly isCause?: boolean;
   readonly opensCalls: boolean;
   readonly callStates?: ReadonlyMap<ToolCall, CallState>;
-  readonly spend?: TranscriptMessage["spend"];
   readonly why?: { readonly isAsked: boolean; readonly toggle: () => void };
+  readonly input?: { readonly isAsked: boolean; readonly toggle: () => void } | undefined;
+  /** True if the input that is shown lacks this message. */
+  readonly isUnsent?: boolean;
   readonly feedback?: MessageFeedback;
 }
 
@@ -36,8 +39,10 @@ const droppedLabels = { removed: "removed from the history", branch: "on an aban
 const historyLabels = { turn: "only in a history", example: "an example" } as const;
 
 export function ChatMessage(props: Props): JSX.Element {
-  const { of: turn, source, isMarked = false, isCause, opensCalls, callStates, spend, why, children } = props;
-  const { message, parts, answers } = turn;
+  const { of: turn, source, isMarked = false, isCause, opensCalls, callStates, children } = props;
+  const { why, input, isUnsent } = props;
+  const { parts, answers } = turn;
+  const message = turn.message as ViewMessage;
   const { role, dropped, fromHistory } = message;
   const wordings = messagesOfTurn(turn).flatMap(({ earlier = [] }) => earlier);
   const [isSource, setSource] = useState(false);
@@ -53,7 +58,9 @@ export function ChatMessage(props: Props): JSX.Element {
         state={callStates?.get(part)}
         durationMs={answer && toolDurationOf(answer.message)}
         opens={opensCalls}
-        source={answer && answer.message.sequence !== message.sequence && source(answer.message)}
+        source={
+          answer && answer.message.sequence !== message.sequence && source(answer.message as ViewMessage)
+        }
       />
     );
   };
@@ -63,6 +70,9 @@ export function ChatMessage(props: Props): JSX.Element {
     role === "assistant" && parts.at(-1)?.kind === "text" && "answers",
     dropped && "dropped",
     isCause && "is-cause",
+    isUnsent && "is-unsent",
+    input?.isAsked && "is-asked",
+    (finishLabel(message.finish) !== undefined || hasFailure(turn)) && "is-notable",
   ];
   return (
     <div
@@ -75,14 +85,27 @@ export function ChatMessage(props: Props): JSX.Element {
           <Text of={shortened(role)} />
         </b>
         {isCause && <Badge tone="warn">cause</Badge>}
+        {isUnsent && <Badge tone="warn">not sent</Badge>}
         {dropped && <Badge tone="warn">{droppedLabels[dropped]}</Badge>}
         {fromHistory && <Badge tone="warn">{historyLabels[fromHistory]}</Badge>}
         {wordings.length > 0 && <Badge tone="warn">rewritten</Badge>}
-        <CallFacts of={message} spend={spend} />
+        <FinishMark of={message.finish} />
+        <CallFacts of={message} />
         <span class="source">
           {parts.some(isFormatted) && (
             <button type="button" class="quiet" aria-pressed={isSource} onClick={() => setSource(!isSource)}>
               Source
+            </button>
+          )}
+          {input && (
+            <button
+              type="button"
+              class="quiet input-button"
+              aria-haspopup="dialog"
+              aria-expanded={input.isAsked}
+              onClick={input.toggle}
+            >
+              Input
             </button>
           )}
           {source(message)}
@@ -94,7 +117,7 @@ export function ChatMessage(props: Props): JSX.Element {
           {feedback.buttons}
         </span>
       </div>
-      <Parts of={parts} shown={shown} />
+      <Parts of={parts} finish={message.finish} shown={shown} />
       {wordings.map((wording) => (
         <div class="other" key={wording.sequence}>
           <Fold head={<b>Earlier wording</b>}>
@@ -108,8 +131,12 @@ export function ChatMessage(props: Props): JSX.Element {
   );
 }
 
-function CallFacts({ of, spend }: { readonly of: Message } & Pick<Props, "spend">): JSX.Element {
-  const { role, model, tokens, timeNs, durationMs } = of;
+function hasFailure({ parts, answers }: Turn): boolean {
+  return parts.some(isFailure) || answers.values().some(({ result }) => result.isError);
+}
+
+function CallFacts({ of }: { readonly of: ViewMessage }): JSX.Element {
+  const { role, model, tokens, timeNs, durationMs, spend } = of;
   return (
     <span class="call-facts">
       {timeNs !== undefined && (role === "user" ? <Time ns={timeNs} /> : <TimeOfDay of={dateOf(timeNs)} />)}

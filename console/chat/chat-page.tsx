@@ -14,6 +14,7 @@ import { alarm } from "../proof/trusted-key.tsx";
 import { Badge, Heading, type Parent, Problem, Text } from "../shell/parts.tsx";
 import { ConversationView } from "./conversation-view.tsx";
 import { Facts, NextFailure } from "./facts.tsx";
+import { HeadLabels } from "./labels.tsx";
 import { MemberLinks } from "./member-links.tsx";
 import { Menus } from "./menus.tsx";
 import { Neighbours } from "./neighbours.tsx";
@@ -54,7 +55,7 @@ export function ChatPage({
   const id = known?.id ?? contextId;
   const { value: summary, problem: summaryProblem } = useSummary(id, known);
   const feedbacks = useFeedback(id, transcript);
-  const { isRunning, hasGrown } = useActivity(transcript?.messages);
+  const activity = useActivity(transcript?.messages);
   const waitsFor = summary?.waitsFor ?? "";
   const [copy, copied] = useCopy();
   const [isFinding, setFinding] = useState(false);
@@ -70,7 +71,9 @@ export function ChatPage({
           title={summary?.title || summary?.firstQuestion || firstQuestionOf(transcript) || "Conversation"}
         >
           <span class="chat-state">
-            <span role="status">{isRunning && waitsFor === "" && <Badge tone="good">running</Badge>}</span>
+            <span role="status">
+              {activity.isRunning && waitsFor === "" && <Badge tone="good">running</Badge>}
+            </span>
             {transcript && <NextFailure of={transcript} wanted={wanted} />}
           </span>
           <Neighbours id={id} />
@@ -90,6 +93,7 @@ export function ChatPage({
         <Problem text={alarm.value} />
       </div>
       <Facts summary={summary} users={transcript?.users ?? []} />
+      {known && <HeadLabels of={known.messages} />}
       <div class="chat-links remark">
         <span>
           <Text of={id} />{" "}
@@ -127,7 +131,7 @@ export function ChatPage({
           state={transcript}
           reading={reading}
           isReading={isReading}
-          isRunning={hasGrown || (isRunning && waitsFor === "")}
+          activity={activity}
           payload={payload}
           waitsFor={waitsFor}
           feedbacks={feedbacks}

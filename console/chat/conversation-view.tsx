@@ -25,6 +25,7 @@ import type { TranscriptState } from "../context/transcript.ts";
 import type { Wanted } from "../context/use-feed.ts";
 import { OfAgent } from "../conversation/messages.tsx";
 import { Fold } from "../payload/bounded.tsx";
+import { lazy } from "../shell/lazy.tsx";
 import { Problem, Text } from "../shell/parts.tsx";
 import { contextLink, parameter } from "../shell/router.ts";
 import { CausesLine, useCauses } from "./causes.tsx";
@@ -32,11 +33,17 @@ import { ChatMessage } from "./chat-message.tsx";
 import { FeedbackList } from "./feedback.tsx";
 import { asideNameOf, excerptOf, groupsOf } from "./groups.ts";
 import { highlightWords } from "./highlight-words.ts";
+import { hasInput } from "./input/answers.ts";
+import { useInput } from "./input/use-input.ts";
+import { LabelChanges } from "./labels.tsx";
 import { keyOfPlace, placeOfRow } from "./message-place.ts";
-import { EntrySource, MemberSource } from "./message-source.tsx";
+import { EntrySource, MemberSource, TraceLink } from "./message-source.tsx";
 import { OtherEntries } from "./other-entries.tsx";
 import { callStatesOf } from "./tools/call-states.ts";
+import { labelChangesOf, labelledTurnsOf } from "./turn-labels.ts";
+import type { Activity } from "./use-activity.ts";
 import type { Feedbacks } from "./use-feedback.ts";
+import { useSoughtRow } from "./use-sought-row.ts";
 import { useSourceProofs } from "./use-source-proofs.ts";
 import { useWindow } from "./use-window.ts";
 
@@ -46,7 +53,7 @@ interface Props {
   readonly reading: Reading;
   /** True if the reader is away from the end, or busy with a message. */
   readonly isReading: boolean;
-  readonly isRunning: boolean;
+  readonly activity: Activity;
   /** Of the entry that the address names. */
   readonly payload: Uint8Array | undefined;
   /** As in the summary. */
@@ -54,12 +61,18 @@ interface Props {
   readonly feedbacks: Feedbacks;
 }
 
+const InputPanel = lazy(async () => (await import("./input/input-panel.tsx")).InputPanel);
+
 export function ConversationView(props: Props): JSX.Element {
-  const { wanted, state, reading, isReading, isRunning, waitsFor, feedbacks } = props;
+  const { wanted, state, reading, isReading, activity, waitsFor, feedbacks } = props;
+  const isRunning = activity.hasGrown || (activity.isRunning && waitsFor === "");
   const { contextId, key, search } = wanted;
   const all = useMemo(() => rowsOf(state), [state]);
   const rows = useMemo(() => (key + search === "" ? all : all.filter(rowFilter(wanted, state))), [all]);
-  const [place] = useState(() => openingPlaceOf(rows, props));
+  const input = useInput(contextId, state, all);
+  const [place] = useState(() =>
+    input.row && rows.includes(input.row) ? { row: input.row, isExact: true } : openingPlaceOf(rows, props),
+  );
   const window = useWindow(rows, place?.row, reading, isRunning);
   const { shown, markedKey } = window;
   useEffect(
@@ -67,7 +80,10 @@ export function ConversationView(props: Props): JSX.Element {
     [],
   );
   const why = useCauses(contextId, state, all);
-  const callStates = useMemo(() => callStatesOf(state.messages, waitsFor), [state, waitsFor]);
+  const callStates = useMemo(
+    () => callStatesOf(state.messages, waitsFor, activity.isRunning),
+    [state, waitsFor, activity.isRunning],
+  );
 
   const keyOf = (row: Row): string => keyOfPlace(placeOfRow(row, contextId));
   const feedbackByPlace = useMemo(() => {
@@ -76,6 +92,16 @@ export function ConversationView(props: Props): JSX.Element {
       message && here.has(keyOfPlace(message)) ? keyOfPlace(message) : undefined,
     );
   }, [all, feedbacks.all]);
+  useSoughtRow(
+    rows,
+    place === undefined && feedbacks.isRead,
+    (row) => feedbackByPlace.get(keyOf(row)) ?? [],
+    window.reveal,
+  );
+  const labelChanges = useMemo(
+    () => labelChangesOf(labelledTurnsOf(all.flatMap(({ turn }) => turn?.message ?? []))),
+    [all],
+  );
 
   const proofOf = useSourceProofs(contextId, shown.flatMap(ownSequencesOf), state.others.entries);
   const traced = useMemo(
@@ -94,6 +120,7 @@ export function ConversationView(props: Props): JSX.Element {
     const isMarked = row.key === markedKey;
     const isCause = why.rows.has(row);
     const isAsked = row.key === why.asked?.key;
+    const showsInput = row === input.row;
     if (turn === undefined)
       return (
         <div
@@ -114,9 +141,19 @@ export function ConversationView(props: Props): JSX.Element {
         isCause={isCause}
         opensCalls={isMarked || search !== ""}
         callStates={callStates}
-        spend={(turn.message as ViewMessage).spend}
-        source={(message) => source(sequencesOf(message), traceOf(message))}
+        source={(message: ViewMessage) => (
+          <>
+            {message.tracedAt && <TraceLink {...message.tracedAt} />}
+            {source(sequencesOf(message), traceOf(message))}
+          </>
+        )}
         why={{ isAsked, toggle: () => why.ask(isAsked ? undefined : row) }}
+        input={
+          hasInput(row)
+            ? { isAsked: showsInput, toggle: () => input.ask(showsInput ? undefined : row) }
+            : undefined
+        }
+        isUnsent={input.unsent.has(keyOf(row))}
         feedback={{
           given: feedbackByPlace.get(keyOf(row)) ?? [],
           add: feedbacks.adderFor(placeOfRow(row, contextId)),
@@ -128,6 +165,7 @@ export function ConversationView(props: Props): JSX.Element {
   };
   const needsAttention = (row: Row): boolean =>
     row.key === markedKey ||
+    row === input.row ||
     why.rows.has(row) ||
     feedbackByPlace.has(keyOf(row)) ||
     partsOf(row).some(isFailure) ||
@@ -137,8 +175,10 @@ export function ConversationView(props: Props): JSX.Element {
     const [first] = group;
     const name = first && asideNameOf(first);
     const isNearest = place?.isExact === false && group.some((row) => row.key === place.row.key);
+    const changes = first?.turn && labelChanges.get(first.turn.message);
     return (
       <OfAgent key={first?.key} name={subagentOf(first)} previous={subagentOf(groups[index - 1]?.[0])}>
+        {changes && <LabelChanges of={changes} />}
         {isNearest && <NearestRemark wanted={wanted} state={state} />}
         {name === undefined ? (
           group.map(drawnRow)
@@ -182,6 +222,7 @@ export function ConversationView(props: Props): JSX.Element {
           {isRunning ? "Follow the end" : "Go to the end"}
         </button>
       )}
+      {input.name !== "" && <InputPanel of={input} />}
     </>
   );
 }

@@ -36,6 +36,17 @@ export function EntrySource({
   );
 }
 
+export function TraceLink(span: {
+  readonly contextId: string;
+  readonly sequence: bigint | undefined;
+}): JSX.Element {
+  return (
+    <a class="quiet" href={contextLink(span.contextId, span.sequence)}>
+      Trace
+    </a>
+  );
+}
+
 /** Checks its own proofs, because each member is signed as a context of its own. */
 export function MemberSource({
   contextId,
@@ -45,11 +56,7 @@ export function MemberSource({
   const proofOf = useSourceProofs(contextId, sequences);
   return (
     <>
-      {isTraced && (
-        <a class="quiet" href={contextLink(contextId, sequences[0])}>
-          Trace
-        </a>
-      )}
+      {isTraced && <TraceLink contextId={contextId} sequence={sequences[0]} />}
       <EntrySource contextId={contextId} sequences={sequences} proofOf={proofOf} />
     </>
   );

@@ -11,6 +11,8 @@ export interface Activity {
 
 /** No source stores that a run is under way, so silence ends it. */
 const silenceMs = 120_000;
+/** A build or a test run is silent for longer than a model. */
+const toolSilenceMs = 600_000;
 const momentMs = 10_000;
 
 export function useActivity(messages: readonly Message[] | undefined): Activity {
@@ -23,7 +25,8 @@ export function useActivity(messages: readonly Message[] | undefined): Activity 
     seen.extent = extent;
   }
   const lastMs = Math.max(seen.grownAtMs, dateOf(last?.timeNs ?? 0n).getTime());
-  const isRunning = last !== undefined && awaitsAnswer(last) && Math.abs(Date.now() - lastMs) < silenceMs;
+  const allowedMs = last?.parts.at(-1)?.kind === "call" ? toolSilenceMs : silenceMs;
+  const isRunning = last !== undefined && awaitsAnswer(last) && Math.abs(Date.now() - lastMs) < allowedMs;
   const hasGrown = Date.now() - seen.grownAtMs < momentMs;
 
   const [, redraw] = useState({});

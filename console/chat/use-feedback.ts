@@ -12,6 +12,8 @@ export type AddFeedback = (contents: FeedbackOptions) => Promise<void>;
 export interface Feedbacks {
   readonly all: readonly Feedback[];
   readonly problem: string | undefined;
+  /** False until the first call has ended. */
+  readonly isRead: boolean;
   /** Returns undefined if the token may not give feedback. */
   readonly adderFor: (message: MessagePlace) => AddFeedback | undefined;
 }
@@ -38,7 +40,12 @@ export function useFeedback(id: string, state: TranscriptState | undefined): Fee
       setAdditions((before) => before + 1);
     };
   };
-  return { all: all.current, problem: problem && `Feedback cannot be shown: ${problem}`, adderFor };
+  return {
+    all: all.current,
+    isRead: (value ?? problem) !== undefined,
+    problem: problem && `Feedback cannot be shown: ${problem}`,
+    adderFor,
+  };
 }
 
 function noneIfGone(error: unknown): Feedback[] {

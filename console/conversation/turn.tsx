@@ -8,6 +8,7 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { hasMarkdown, Markdown } from "../markdown/markdown.tsx";
 import { Fold, Paged, PlainText } from "../payload/bounded.tsx";
+import { finishExplanation, finishLabel } from "../../src/core/finish-text.ts";
 import { shortened } from "../../src/core/json-view.ts";
 import { Branch } from "../payload/tree.tsx";
 import { count } from "../shell/format.ts";
@@ -22,7 +23,7 @@ const partsStep = 30;
 const openSystemLengthMax = 600;
 
 export function TurnView({ of: { message, parts, answers } }: { readonly of: Turn }): JSX.Element {
-  const { role, model, tokens, timeNs, durationMs } = message;
+  const { role, model, tokens, timeNs, durationMs, finish } = message;
   const [isSource, setSource] = useState(false);
   const shown = (part: Part): JSX.Element => {
     if (part.kind === "result") return <Tool result={part} />;
@@ -35,6 +36,7 @@ export function TurnView({ of: { message, parts, answers } }: { readonly of: Tur
         <b>
           <Text of={shortened(role)} />
         </b>
+        <FinishMark of={finish} />
         {timeNs !== undefined && <Time ns={timeNs} />}
         {model && <Text of={shortened(model)} />}
         {tokens && <span>{tokensText(tokens.input, tokens.output)}</span>}
@@ -47,19 +49,31 @@ export function TurnView({ of: { message, parts, answers } }: { readonly of: Tur
           )}
         </span>
       </div>
-      <Parts of={parts} shown={shown} />
+      <Parts of={parts} finish={finish} shown={shown} />
     </div>
+  );
+}
+
+/** Marks an answer that is cut, filtered, refused or empty. */
+export function FinishMark({ of: finish }: { readonly of: string | undefined }): JSX.Element | null {
+  const label = finishLabel(finish);
+  return label === undefined ? null : (
+    <span class="badge warn" title={finishExplanation(finish)}>
+      {label}
+    </span>
   );
 }
 
 export function Parts({
   of: parts,
+  finish,
   shown,
 }: {
   readonly of: readonly Part[];
+  readonly finish: string | undefined;
   readonly shown: (part: Part) => JSX.Element;
 }): JSX.Element {
-  if (parts.length === 0) return <p class="remark">The message is empty.</p>;
+  if (parts.length === 0) return <p class="remark">{finishExplanation(finish) ?? "The message is empty."}</p>;
   return (
     <Paged
       of={shown}

@@ -12,6 +12,7 @@ import { Command, Snippet } from "../shell/copy.tsx";
 import { useLoaded } from "../shell/loading.ts";
 import type { Parent } from "../shell/parts.tsx";
 import { caller, may, serverUrl } from "../shell/server.ts";
+import { otelVariables } from "./otel-variables.ts";
 
 /** The name in the package registries is not ours, so the client is never installed by its name. */
 const installFromRelease = 'pip install "$(ls converge_ledger-*.whl)[langgraph]"';
@@ -97,20 +98,6 @@ function Way({
       <div class="page">{children}</div>
     </section>
   );
-}
-
-function otelVariables(needsToken: boolean): string {
-  const lines = Object.entries({
-    OTEL_SERVICE_NAME: "my-agent",
-    OTEL_EXPORTER_OTLP_ENDPOINT: serverUrl,
-    OTEL_EXPORTER_OTLP_PROTOCOL: "http/protobuf",
-    OTEL_METRICS_EXPORTER: "none",
-    OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT: "true",
-    OTEL_SPAN_ATTRIBUTE_COUNT_LIMIT: "10000",
-  }).map(([name, value]) => commandLine(["export", `${name}=${value}`]));
-  if (needsToken)
-    lines.push('export OTEL_EXPORTER_OTLP_HEADERS="Authorization=Bearer%20$CONVERGE_LEDGER_TOKEN"');
-  return lines.join("\n");
 }
 
 function firstMessage(needsToken: boolean): string {

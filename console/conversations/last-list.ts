@@ -6,7 +6,7 @@
 
 import { signal } from "@preact/signals";
 import type { ConversationSummary } from "../../src/client/conversations.ts";
-import { contextLink, conversationLink } from "../shell/router.ts";
+import { address, contextLink, conversationLink } from "../shell/router.ts";
 
 interface ShownList {
   readonly link: string;
@@ -23,10 +23,14 @@ export interface Neighbours {
 
 export const lastList = signal<ShownList | undefined>(undefined);
 
-/** Leads to a conversation; in a search, to the message that has the words. */
-export function rowLink({ id, match }: ConversationSummary, words: string): string {
-  if (match === undefined) return contextLink(id, undefined, { view: "conversation" });
-  return conversationLink(match.context, match.sequence, { words });
+/** The filters of a list that select answers within a conversation. Its page takes them too. */
+export const answerFilters = ["failed", "error", "finish", "feedback", "label", "tool", "model"];
+
+/** Leads to a conversation: in a search to the message that has the words, and otherwise to the answer that the `list` is filtered by. */
+export function rowLink({ id, match }: ConversationSummary, words: string, list = address.value): string {
+  if (match !== undefined) return conversationLink(match.context, match.sequence, { words });
+  const filters = Object.fromEntries(answerFilters.map((name) => [name, list.searchParams.getAll(name)]));
+  return contextLink(id, undefined, { view: "conversation", ...filters });
 }
 
 /** Returns undefined if the conversation is not in the last list. */
@@ -37,6 +41,8 @@ export function neighboursOf(conversationId: string): Neighbours | undefined {
     [id, ...twins, match?.context].includes(conversationId),
   );
   if (index < 0) return undefined;
-  const [previous, next] = [conversations[index - 1], conversations[index + 1]];
-  return { list: link, previous: previous && rowLink(previous, words), next: next && rowLink(next, words) };
+  const [previous, next] = [conversations[index - 1], conversations[index + 1]].map(
+    (summary) => summary && rowLink(summary, words, new URL(link)),
+  );
+  return { list: link, previous, next };
 }

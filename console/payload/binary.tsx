@@ -26,34 +26,52 @@ export function Hex({ of }: { readonly of: Uint8Array }): JSX.Element {
 interface PictureProps {
   readonly of: Uint8Array;
   readonly format: string;
+  /** A larger image waits for a click. */
   readonly pixelsMax: number;
   readonly name?: string;
 }
 
+/** Above the 50 megapixels of a phone's camera. */
+const requestedPixelsMax = 64e6;
+
 /** A few bytes can stand for gigabytes of pixels. Those are decoded for painting, so the image is hidden until its size is known. */
 export function Picture({ of, format, pixelsMax, name = "The payload" }: PictureProps): JSX.Element {
   const [url, setUrl] = useState<string>();
-  const [[caption, isShown], setLoaded] = useState<[string, boolean]>(["", false]);
+  const [loaded, setLoaded] = useState<{ readonly width: number; readonly height: number } | "failed">();
+  const [isRequested, setRequested] = useState(false);
   useEffect(() => {
     const made = URL.createObjectURL(new Blob([of as Uint8Array<ArrayBuffer>], { type: `image/${format}` }));
     setUrl(made);
     return () => URL.revokeObjectURL(made);
   }, [of]);
   const remedy = "The page of the entry has a download.";
+  const size = loaded === "failed" ? undefined : loaded;
+  const pixels = size ? size.width * size.height : Infinity;
+  const isTooLarge = pixels > requestedPixelsMax;
   return (
     <>
       <img
         src={url}
         alt={name}
-        hidden={!isShown}
-        onError={() => setLoaded([`The image cannot be read. ${remedy}`, false])}
-        onLoad={({ currentTarget: { naturalWidth, naturalHeight } }) => {
-          const fits = naturalWidth * naturalHeight <= pixelsMax;
-          const pixels = `${count(naturalWidth)} × ${count(naturalHeight)} pixels`;
-          setLoaded([fits ? pixels : `${pixels}: too large to show here. ${remedy}`, fits]);
-        }}
+        hidden={isTooLarge || (pixels > pixelsMax && !isRequested)}
+        onError={() => setLoaded("failed")}
+        onLoad={({ currentTarget: { naturalWidth: width, naturalHeight: height } }) =>
+          setLoaded({ width, height })
+        }
       />
-      <p class="muted">{caption}</p>
+      <p class="muted">
+        {loaded === "failed" && `The image cannot be read. ${remedy}`}
+        {size && `${count(size.width)} × ${count(size.height)} pixels`}
+        {size && isTooLarge && `: too large to show here. ${remedy}`}
+        {!isTooLarge && pixels > pixelsMax && (
+          <>
+            {" "}
+            <button type="button" onClick={() => setRequested(!isRequested)}>
+              {isRequested ? "Hide" : "Show"} the image
+            </button>
+          </>
+        )}
+      </p>
     </>
   );
 }

@@ -19,7 +19,10 @@ export function diffOf(before: string, after: string): DiffLine[] {
   const endAlike = [before, after].every((text) => text === "" || text.endsWith("\n"));
   const linesOf = (text: string): string[] =>
     text === "" ? [] : text.split("\n").slice(0, endAlike ? -1 : undefined);
-  const [old, now] = [linesOf(before), linesOf(after)];
+  return diffOfLines(linesOf(before), linesOf(after));
+}
+
+export function diffOfLines(old: readonly string[], now: readonly string[]): DiffLine[] {
   const shorter = Math.min(old.length, now.length);
   let head = 0;
   while (head < shorter && old[head] === now[head]) head += 1;

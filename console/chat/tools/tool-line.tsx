@@ -43,7 +43,9 @@ export function ToolLine({ call, result, state, durationMs, opens, source }: Pro
       {hasFailed && <Badge tone="bad">failed</Badge>}
       {result?.isRejected && <Badge tone="warn">rejected</Badge>}
       {isWaiting && <Badge tone="warn">waiting</Badge>}
-      {!result && !isWaiting && <span>{state === "answered" ? "result below" : "no result here"}</span>}
+      {state === "running" && <Badge tone="good">running</Badge>}
+      {!result && state === "answered" && <span>result below</span>}
+      {!result && state === undefined && <span>no result here</span>}
     </>
   );
   return (

@@ -51,6 +51,8 @@ export interface ViewRange {
 /** `contextId` is empty for a stored message of the page's own context. */
 export interface ViewMessage extends PlacedMessage {
   readonly spend?: TranscriptMessage["spend"];
+  /** Of a stored message that is traced too: its span. */
+  readonly tracedAt?: Pick<PlacedMessage, "contextId" | "sequence">;
 }
 
 export interface ViewItem {

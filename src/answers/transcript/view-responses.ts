@@ -6,6 +6,7 @@
 
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { quote } from "../../core/errors.ts";
+import { areSameLabels, type Labels } from "../../core/labels.ts";
 import { refused } from "../../core/reasons.ts";
 import {
   type ReadConversationResponse,
@@ -85,7 +86,7 @@ export async function viewResponses(
     [{ head: view.head }],
     view.members.map((member) => ({ member })),
     (await rangesOf(reader, contextId, view, request.key)).map((range) => ({ range })),
-    view.messages.map((message) => ({ message: shownMessage(message, ownId) })),
+    withoutRepeatedLabels(view.messages).map((message) => ({ message: shownMessage(message, ownId) })),
   ];
   const items = sections.flat();
   // Only the digests are kept, so that a large conversation is not in memory twice.
@@ -103,9 +104,20 @@ export async function viewResponses(
   return { responses, keptBytes: view.keptBytes };
 }
 
+/** The page joins the labels of a turn, so those of its question are sent once. */
+function withoutRepeatedLabels(messages: readonly ViewMessage[]): ViewMessage[] {
+  let ofQuestion: Labels | undefined;
+  return messages.map((message) => {
+    if (message.role === "user") ofQuestion = message.labels;
+    const isRepeated = message.role !== "user" && ofQuestion && areSameLabels(message.labels, ofQuestion);
+    return isRepeated ? { ...message, labels: undefined } : message;
+  });
+}
+
 function shownMessage(message: ViewMessage, ownId: string | undefined): ViewMessage {
-  const { tracedCopies: _copies, originId: _origin, contextId, ...shown } = message;
-  return { ...shown, contextId: contextId === ownId ? "" : contextId };
+  const { tracedCopies: [copy] = [], originId: _origin, contextId, ...shown } = message;
+  const tracedAt = copy && { contextId: copy.contextId, sequence: copy.sequence };
+  return { ...shown, contextId: contextId === ownId ? "" : contextId, ...(tracedAt && { tracedAt }) };
 }
 
 function* only(response: MessageInitShape<typeof ReadConversationResponseSchema>): Responses {
