@@ -32,10 +32,14 @@ export function flaggedAnswerOf(input, url) {
         finish: finish || null,
         labels: input.labels,
         feedback: feedback.map(({ thumb, name, score, label, note, author }) => Object.fromEntries(Object.entries({ thumb, name, score: score ?? "", label, note, author }).filter(([, value]) => value !== ""))),
-        link: linkOf(`${url}/console/in/${encodeURIComponent(context)}#${sequence}`),
+        link: linkOf(url, input),
     };
 }
-function linkOf(address) {
+function linkOf(url, { conversationId, answer }) {
+    const query = new URLSearchParams({ view: "conversation", input: `${answer?.context}@${answer?.sequence}` });
+    if (answer?.index)
+        query.set("index", String(answer.index));
+    const address = `${url}/console/c/${encodeURIComponent(conversationId)}?${query.toString()}`;
     const link = new URL(address, globalThis.location?.href);
     [link.username, link.password] = ["", ""];
     return link.href;
@@ -44,7 +48,8 @@ function chatMessagesOf({ role, parts }) {
     const results = parts
         .filter(({ kind }) => kind === "result")
         .map(({ callId, text }) => ({ role: "tool", tool_call_id: callId, content: text }));
-    const spoken = spokenMessageOf(role, parts);
+    // A summary, or an application's notice, is sent in the role of the user.
+    const spoken = spokenMessageOf(role === "system" || role === "assistant" ? role : "user", parts);
     if (results.length === 0)
         return [spoken];
     if (spoken.content === "")

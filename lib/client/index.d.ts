@@ -10,6 +10,8 @@ export type { LinkedEntry, LinkState, WhyOptions, WhyResult } from "./why.js";
 export type { EntryCause, LedgerEntry, Payload, ReadableEntry } from "./entry.js";
 export { type Failure, readFailure } from "./failure.js";
 export type { Feedback, FeedbackOptions, MessagePlace } from "./feedback.js";
+export { type ChatRequest, chatRequestOf, type FlaggedAnswer } from "./chat-request.js";
+export type { FlaggedAnswersOptions, InputOptions, ModelInput } from "./inputs.js";
 export type { Token } from "./token.js";
 export type { WatchItem, WatchOptions } from "./watch.js";
 export type { ErasedNotice, WatchAllItem, WatchAllOptions } from "./watch-all.js";

@@ -16,7 +16,10 @@ export function selectionMessage(options) {
         contextId: context,
         prefix,
         text,
-        filters: [...fields.flatMap(([field, given]) => filterMessages(field, given)), ...withRangeErrors(() => labelFieldFilters([label].flat()))],
+        filters: [
+            ...fields.flatMap(([field, given]) => filterMessages(field, given)),
+            ...withRangeErrors(() => labelFieldFilters([label].flat())),
+        ],
         sinceNs: boundOf("since", since),
         untilNs: boundOf("until", until),
         timeField,

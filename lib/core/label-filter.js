@@ -32,7 +32,9 @@ export function checkLabelFilter(labels) {
 }
 export function labelFieldFilters(labels) {
     checkLabelFilter(labels);
-    return labels.map(splitLabel).map(({ name, value }) => ({ field: labelFieldPrefix + name, values: [value] }));
+    return labels
+        .map(splitLabel)
+        .map(({ name, value }) => ({ field: labelFieldPrefix + name, values: [value] }));
 }
 export function labelNameOfField(field) {
     return field.startsWith(labelFieldPrefix) ? field.slice(labelFieldPrefix.length) || undefined : undefined;

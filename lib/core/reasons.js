@@ -48,6 +48,7 @@ export const reasons = {
         OPTIONS_MISSING: "send options, with context_id, in the first message",
         OPTIONS_REPEATED: "send options in the first message only",
         PAGE_TOKEN_INVALID: "send next_page_token of the page before, or none for the first page",
+        NOT_AN_ANSWER: 'name a message of the assistant, as "converge-ledger show" lists them',
         PARAMETER_INVALID: null,
         PARAMETER_UNKNOWN: null,
         PAYLOAD_MALFORMED: "send JSON, which has no NaN and no Infinity, or the content-type text/plain",

@@ -103,12 +103,18 @@ export function flaggedAnswerOf(input: ModelInput, url: string): FlaggedAnswer {
         ),
       ),
     ),
-    link: linkOf(`${url}/console/in/${encodeURIComponent(context)}#${sequence}`),
+    link: linkOf(url, input),
   };
 }
 
 /** In a web page the server's address may be a path. A password in it must not reach a file. */
-function linkOf(address: string): string {
+function linkOf(url: string, { conversationId, answer }: ModelInput): string {
+  const query = new URLSearchParams({
+    view: "conversation",
+    input: `${answer?.context}@${answer?.sequence}`,
+  });
+  if (answer?.index) query.set("index", String(answer.index));
+  const address = `${url}/console/c/${encodeURIComponent(conversationId)}?${query.toString()}`;
   const link = new URL(address, (globalThis as { location?: { href: string } }).location?.href);
   [link.username, link.password] = ["", ""];
   return link.href;
@@ -118,7 +124,8 @@ function chatMessagesOf({ role, parts }: ModelInput["messages"][number]): ChatMe
   const results = parts
     .filter(({ kind }) => kind === "result")
     .map(({ callId, text }) => ({ role: "tool", tool_call_id: callId, content: text }));
-  const spoken = spokenMessageOf(role, parts);
+  // A summary, or an application's notice, is sent in the role of the user.
+  const spoken = spokenMessageOf(role === "system" || role === "assistant" ? role : "user", parts);
   if (results.length === 0) return [spoken];
   if (spoken.content === "") return results;
   // A result follows its call, and precedes the user's next words.

@@ -38,6 +38,8 @@ export type { LinkedEntry, LinkState, WhyOptions, WhyResult } from "./why.ts";
 export type { EntryCause, LedgerEntry, Payload, ReadableEntry } from "./entry.ts";
 export { type Failure, readFailure } from "./failure.ts";
 export type { Feedback, FeedbackOptions, MessagePlace } from "./feedback.ts";
+export { type ChatRequest, chatRequestOf, type FlaggedAnswer } from "./chat-request.ts";
+export type { FlaggedAnswersOptions, InputOptions, ModelInput } from "./inputs.ts";
 export type { Token } from "./token.ts";
 export type { WatchItem, WatchOptions } from "./watch.ts";
 export type { ErasedNotice, WatchAllItem, WatchAllOptions } from "./watch-all.ts";

@@ -4,15 +4,12 @@
  * @module
  */
 
+import { finishLabel } from "../core/finish-text.ts";
 import type { ModelInput } from "./inputs.ts";
 
 const endings: ReadonlyMap<string, string> = new Map([
   ["stop", "ended normally"],
   ["tool_calls", "ended with a call of a tool"],
-  ["length", "cut at the token limit"],
-  ["filtered", "filtered"],
-  ["refused", "refused"],
-  ["empty", "empty"],
   ["error", "failed"],
 ]);
 
@@ -25,7 +22,7 @@ export function headlineOf({ model, parameters, answer }: ModelInput): string {
     model || "unknown model",
     temperature && `temperature ${temperature}`,
     tokensMax && `at most ${tokensMax} tokens`,
-    endings.get(answer?.finish ?? ""),
+    finishLabel(answer?.finish) ?? endings.get(answer?.finish ?? ""),
   ]
     .filter(Boolean)
     .join(" · ");

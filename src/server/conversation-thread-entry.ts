@@ -8,6 +8,7 @@ import { linksDerivation } from "../answers/causes/linked-conversation.ts";
 import { ownerTask } from "../answers/chat-reader.ts";
 import { extractTask } from "../answers/evidence/extract/serve.ts";
 import { feedbackListTask, feedbackPlaceTask } from "../answers/feedback/feedback-tasks.ts";
+import { inputsTask } from "../answers/inputs/inputs-task.ts";
 import { stepsDerivation } from "../answers/steps/steps-derivation.ts";
 import { transcriptTask } from "../answers/transcript/transcript-task.ts";
 import { namesTask } from "../indexes/catalog/context-names.ts";
@@ -28,6 +29,7 @@ const tasks = [
   namesTask,
   ownerTask,
   transcriptTask,
+  inputsTask,
   feedbackListTask,
   feedbackPlaceTask,
   linksDerivation,

@@ -779,7 +779,7 @@ export type ReadInputsRequest = Message<"converge.ledger.v1.ReadInputsRequest"> 
 
   /**
    * Asks for the answers that are flagged in this list: those with its feedback, by default a thumb down or a note, and those that
-   * its failed, error or finish ask for. Its labels, during, user and model narrow them. These inputs have no changes.
+   * its failed, error or finish ask for. Its labels and user narrow them. These inputs have no changes and no history.
    *
    * @generated from field: converge.ledger.v1.ListConversationsRequest flagged_in = 3;
    */
@@ -909,7 +909,7 @@ export type ModelInput = Message<"converge.ledger.v1.ModelInput"> & {
   changes?: InputChanges | undefined;
 
   /**
-   * Missing with missing, and for a side call.
+   * Missing if the request is, and for a subagent or a side call.
    *
    * @generated from field: converge.ledger.v1.InputHistory history = 15;
    */
