@@ -27,7 +27,15 @@ export const tokenWanted = signal<string | undefined>(undefined);
 /** What src/api/console/smaller-client.ts leaves in the page. */
 type Client = Omit<
   LedgerClient,
-  "consume" | "groups" | "erase" | "compact" | "eraseValue" | "exportUser" | "watchAll" | "membership"
+  | "consume"
+  | "groups"
+  | "erase"
+  | "compact"
+  | "eraseValue"
+  | "exportUser"
+  | "watchAll"
+  | "membership"
+  | "prices"
 > & {
   readonly membership: Pick<LedgerClient["membership"], "members">;
 };

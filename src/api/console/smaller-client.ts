@@ -12,18 +12,32 @@ const unused = [
   // The client speaks binary protobuf.
   /protobuf[\\/]dist[\\/]esm[\\/](?:from|to)-json\.js$/,
   /src[\\/]client[\\/]node-transport\.ts$/,
-  /src[\\/]client[\\/](?:consume|group-calls|erasure-calls|export-user|watch-all|member-watch|tell-waits)\.ts$/,
+  /src[\\/]client[\\/](?:consume|group-calls|erasure-calls|export-user|watch-all|member-watch|price-calls|tell-waits)\.ts$/,
 ];
 
 /** Messages of the calls that only those files make, or that the client never makes. */
-const unusedMessages =
-  /^(?:WatchContexts|Follow|AppendMany|AppendResult$|AppendStream|LoadStream|LoadOptions$|Export|FilePiece$)/;
+const unusedMessages = [
+  /^(?:WatchContexts|Follow|AppendMany|AppendResult$|AppendStream|LoadStream|LoadOptions$|Export|FilePiece$)/,
+  /^(?:ListPrices|SetPrice|RemovePrices|LoadPriceList|UnloadPriceList)Re/,
+  /^(?:Join|WatchMembers|ForgetMember|MemberChange$|Compact)|GossipKey/,
+];
+
+/** In the tables of filters. Only commands, HTTP and MCP show them. */
+const helpTexts = /\bhelp:\s+"(?:[^"\\]|\\.)*"/g;
 
 export const smallerClient: Bun.BunPlugin = {
   name: "smaller client",
   setup(build) {
     for (const filter of unused) build.onLoad({ filter }, ({ path }) => exporting(path, "() => {}"));
+    // Types check the console's options. Of these functions only `withOptionWarnings` has a result: the calls that it is given.
+    build.onLoad({ filter: /client[\\/](?:unknown-options|option-names)\.ts$/ }, ({ path }) =>
+      exporting(path, "(calls) => calls"),
+    );
     build.onLoad({ filter: /discovery_pb\.ts$/ }, ({ path }) => exporting(path, "{ methods: [] }"));
+    build.onLoad({ filter: /src[\\/]core[\\/]filters[\\/]tables\.ts$/ }, async ({ path }) => ({
+      loader: "ts",
+      contents: (await Bun.file(path).text()).replaceAll(helpTexts, 'help: ""'),
+    }));
     // Descriptors compress to half the size when they are not in base64.
     build.onLoad({ filter: /_pb\.ts$/ }, async ({ path }) => ({
       loader: "ts",
@@ -38,7 +52,9 @@ export const smallerClient: Bun.BunPlugin = {
 /** Returns the bytes of a descriptor as text. Unused messages stay without their fields, because code finds messages by position. */
 function withoutUnusedFields(base64: string): string {
   const file = fromBinary(FileDescriptorProtoSchema, Buffer.from(base64, "base64"));
-  for (const message of file.messageType.filter(({ name }) => unusedMessages.test(name))) {
+  for (const message of file.messageType.filter(({ name }) =>
+    unusedMessages.some((names) => names.test(name)),
+  )) {
     message.field = [];
     message.oneofDecl = [];
   }
