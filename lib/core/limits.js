@@ -65,6 +65,8 @@ export const limits = {
     usageDayRowsMax: 2000,
     usageFailuresMax: 100,
     usageSpendersMax: 10,
+    usageLabelNamesMax: 100,
+    usageNewFailuresMax: 5,
     usageUsersBytesMax: 6 * MiB,
     usageFailuresBytesMax: 2 * MiB,
     latestEntriesMax: 1000,

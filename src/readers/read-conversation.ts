@@ -29,6 +29,7 @@ import { usersOfSpans } from "./formats/otel/trace.ts";
 import { tellChats } from "./formats/otel/users/tell-chats.ts";
 import { type Format, readerOf } from "./formats/recognise.ts";
 import { withTrueSpeaker } from "./formats/speakers.ts";
+import { withTurnLabels } from "./labels/stored-turns.ts";
 import { identify, type MemberOptions, membersOfKnown, standsAlone } from "./members.ts";
 import type { Message } from "./message.ts";
 import { type ContextReadOptions, ContextReads, type ReadTrace } from "./read-context.ts";
@@ -89,7 +90,7 @@ function toldByStore(id: string, format: Format, read: readonly MemberContents[]
   return {
     users: named.length > 0 || owner === undefined ? named : [owner],
     messages: withTurnUsers(
-      withToolDurations(merged(read), read),
+      withTurnLabels(withToolDurations(merged(read), read)),
       read,
       frameworkFormatOf(format)?.namesUserAtEachStep === true,
     ),

@@ -4,9 +4,15 @@ import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { splitLabel, valuesOfLabel } from "../../src/core/labels.ts";
 import { limits } from "../../src/core/limits.ts";
-import { joinedLabels } from "../../src/readers/labels/label-list.ts";
-import { labelsOfMetadata } from "../../src/readers/labels/metadata.ts";
+import { joinedLabels } from "../../src/core/label-list.ts";
+import { MetadataLabels } from "../../src/core/metadata-labels.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";
+
+function labelsOfMetadata(metadata: Record<string, unknown>): readonly string[] | undefined {
+  const labels = new MetadataLabels();
+  labels.addMembers(metadata);
+  return labels.labels();
+}
 
 const numbered = (count: number, keyOf: (nth: number) => string) =>
   Object.fromEntries(Array.from({ length: count }, (_, nth) => [keyOf(nth), nth]));

@@ -4,6 +4,7 @@
  * @module
  */
 import { type AdapterOptions } from "../connect.js";
+import { type LabelsOption } from "../labels.js";
 import { type UserId, type UserOption } from "../user.js";
 import type { Chunk } from "./chunks.js";
 import { type Message } from "./message.js";
@@ -18,12 +19,16 @@ export type ResumableStreamOptions = AdapterOptions & {
     readonly onError?: (error: unknown) => void;
     /** The user of all streams, or a function that returns the user of an id. */
     readonly userId?: UserOption<string>;
+    /** Of all answers, such as `{ environment: "staging", release: "1.5" }`. */
+    readonly labels?: LabelsOption;
 };
 export interface RecordOptions {
     /** The messages of the request. If the answer continues the last one, a replay has that message with its tool outputs and approvals. */
     readonly messages?: readonly Message[] | undefined;
     /** The user of this chat, in place of the adapter's `userId`. */
     readonly userId?: UserId;
+    /** Of this answer. They replace those of the adapter that have the same name. */
+    readonly labels?: LabelsOption;
 }
 export interface ResumeOptions {
     /** The id of the last message that the page has whole. */

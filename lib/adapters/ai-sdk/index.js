@@ -2,8 +2,9 @@ import { warnOfUnknownOptions } from "../../client/unknown-options.js";
 import { adapterNames, connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
 import { KeyedSerialQueue } from "../../system/tasks/serial.js";
+import { givenLabels, labelsMetadata } from "../labels.js";
 import { requiredNameOf } from "../names.js";
-import { givenUser, userResolver } from "../user.js";
+import { givenUser, userMetadata, userResolver } from "../user.js";
 import { follow } from "./follow.js";
 import { requestOf } from "./message.js";
 import { produce } from "./produce.js";
@@ -16,8 +17,9 @@ const contextNames = {
     silenceMs: true,
     onError: true,
     userId: true,
+    labels: true,
 };
-const recordNames = { messages: true, userId: true };
+const recordNames = { messages: true, userId: true, labels: true };
 const resumeNames = { lastMessageId: true, lastPartCount: true };
 const headers = {
     "content-type": "text/event-stream",
@@ -34,6 +36,11 @@ export function createResumableStreamContext(options) {
         throw new TypeError('keyPrefix is not an option: give prefix, such as "streams/"');
     warnOfUnknownOptions("createResumableStreamContext", options, contextNames);
     const userOf = userResolver(options.userId);
+    const commonLabels = givenLabels(options.labels);
+    const metadataOf = (id, { userId, labels } = {}) => ({
+        ...userMetadata(givenUser(userId) ?? userOf(id)),
+        ...labelsMetadata(labels === undefined ? commonLabels : givenLabels(labels, options.labels)),
+    });
     const contextOf = async (id) => prefix + (await requiredNameOf("id", id));
     const open = async (id, skipCharacters = 0) => {
         checkWhole("skipCharacters", skipCharacters, 0, Number.MAX_SAFE_INTEGER);
@@ -51,7 +58,7 @@ export function createResumableStreamContext(options) {
         waitUntil?.(stored);
         return replay(log, stream, { skipCharacters });
     };
-    const record = async (id, source, generation, request, user) => {
+    const record = async (id, source, generation, request, metadata) => {
         const makeStream = (signal) => {
             signal.addEventListener("abort", () => generation?.abort());
             return source;
@@ -59,7 +66,7 @@ export function createResumableStreamContext(options) {
         try {
             const started = await inOrder(id, async (log) => ({
                 log,
-                stream: await log.start(silenceMs, request, user),
+                stream: await log.start(silenceMs, request, metadata),
             }));
             await produce(started.log, started.stream, makeStream, onError);
         }
@@ -72,11 +79,11 @@ export function createResumableStreamContext(options) {
         contextOf,
         record(id, generation, given = {}) {
             warnOfUnknownOptions("record", given, recordNames);
-            const { messages, userId } = given;
-            const user = givenUser(userId) ?? userOf(id);
+            const { messages } = given;
+            const metadata = metadataOf(id, given);
             const request = messages === undefined ? undefined : requestOf(messages);
             return ({ stream }) => {
-                const stored = record(id, stream, generation, request, user);
+                const stored = record(id, stream, generation, request, metadata);
                 waitUntil?.(stored);
                 return stored;
             };
@@ -99,10 +106,10 @@ export function createResumableStreamContext(options) {
             return continued !== undefined;
         }),
         deleteStreams: (id) => inOrder(id, erase),
-        createNewResumableStream: (id, makeStream, skipCharacters) => inOrder(id, async (log) => run(log, await log.start(silenceMs, undefined, userOf(id)), makeStream, skipCharacters), skipCharacters),
+        createNewResumableStream: (id, makeStream, skipCharacters) => inOrder(id, async (log) => run(log, await log.start(silenceMs, undefined, metadataOf(id)), makeStream, skipCharacters), skipCharacters),
         resumeExistingStream: async (id, skipCharacters) => await resume(await openSettled(id, skipCharacters), skipCharacters),
         resumableStream: (id, makeStream, skipCharacters) => inOrder(id, async (log) => {
-            const stream = await log.startFirst(silenceMs, userOf(id));
+            const stream = await log.startFirst(silenceMs, metadataOf(id));
             if (stream !== undefined)
                 return run(log, stream, makeStream, skipCharacters);
             return (await resume(log, skipCharacters)) ?? null;

@@ -40,10 +40,10 @@ export declare class StreamLog {
     before({ start }: Stream): AsyncGenerator<Stream, void>;
     /** Returns undefined if the message is erased. */
     message({ sequence }: ContinuedMessage): Promise<Message | undefined>;
-    /** Starts a stream that replaces the current one. */
-    start(silenceMs: number, request?: ChatRequest, user?: string): Promise<Stream>;
+    /** Starts a stream that replaces the current one. The metadata has its user and labels. */
+    start(silenceMs: number, request?: ChatRequest, metadata?: Record<string, string>): Promise<Stream>;
     /** Starts a stream unless there is one. */
-    startFirst(silenceMs: number, user?: string): Promise<Stream | undefined>;
+    startFirst(silenceMs: number, metadata?: Record<string, string>): Promise<Stream | undefined>;
     /** Returns undefined if another change came first. */
     change(stream: Stream, state: State): Promise<Stream | undefined>;
 }

@@ -1,6 +1,5 @@
 import { readFailure } from "../../client/index.js";
 import { erasedRangeOf, isErasureRecord } from "../erase.js";
-import { userMetadata } from "../user.js";
 const startKey = "start";
 const messageKey = "message";
 export const chunksKey = "chunks";
@@ -53,9 +52,8 @@ export class StreamLog {
             return stream;
         return { ...stream, state: changed.json().state, since: changed.sequence };
     }
-    async start(silenceMs, request, user) {
+    async start(silenceMs, request, metadata = {}) {
         const { continued, ...questions } = request ?? {};
-        const metadata = userMetadata(user);
         const continues = continued && (await this.#storeMessage(continued, metadata));
         const start = continues === undefined ? { silenceMs } : { silenceMs, continues };
         const { entry } = await this.ledger.append(this.contextId, startKey, { ...start, ...questions }, { metadata });
@@ -67,21 +65,21 @@ export class StreamLog {
         });
         return { sequence: Number(sequence), partCount: message.parts.length };
     }
-    async startFirst(silenceMs, user) {
+    async startFirst(silenceMs, metadata) {
         const latest = await this.latestSequence();
         if ((await this.newest(startKey)) !== undefined)
             return undefined;
-        const start = await this.#claim(latest, startKey, { silenceMs }, user);
+        const start = await this.#claim(latest, startKey, { silenceMs }, metadata);
         return start === undefined ? undefined : started(start, { silenceMs });
     }
     async change(stream, state) {
         const since = await this.#claim(stream.since, stateKeyOf(stream.start), { state });
         return since === undefined ? undefined : { ...stream, state, since };
     }
-    async #claim(after, key, payload, user) {
+    async #claim(after, key, payload, ofStream) {
         const idempotencyKey = `${key}:after:${after}`;
         // Tells a retry of this call from the call of another process.
-        const metadata = { claim: crypto.randomUUID(), ...userMetadata(user) };
+        const metadata = { claim: crypto.randomUUID(), ...ofStream };
         try {
             const { entry } = await this.ledger.append(this.contextId, key, payload, { idempotencyKey, metadata });
             return entry.metadata["claim"] === metadata.claim ? entry.sequence : undefined;

@@ -4,6 +4,7 @@
  * @module
  */
 import { type AdapterOptions } from "../connect.js";
+import { type LabelsOption } from "../labels.js";
 import { type UserOption } from "../user.js";
 import type { FoldSummary, ListedSession, SessionEntry, SessionKey, SessionSummary } from "./contract.js";
 export type LedgerSessionStoreOptions = AdapterOptions & {
@@ -13,6 +14,8 @@ export type LedgerSessionStoreOptions = AdapterOptions & {
     readonly onErased?: (error: Error) => void;
     /** The user of all sessions, or a function that returns the user of one. */
     readonly userId?: UserOption<SessionKey>;
+    /** Of the turns that this object stores, such as `{ environment: "staging", release: "1.5" }`. */
+    readonly labels?: LabelsOption;
 };
 export declare class LedgerSessionStore {
     #private;

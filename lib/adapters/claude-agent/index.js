@@ -3,6 +3,7 @@ import { concurrently } from "../concurrently.js";
 import { adapterNames, connect } from "../connect.js";
 import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.js";
 import { KeyedSerialQueue } from "../../system/tasks/serial.js";
+import { givenLabels, labelsMetadata } from "../labels.js";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.js";
 import { userMetadata, userResolver } from "../user.js";
 import { staleSummaryReason, Summaries } from "./summaries.js";
@@ -12,6 +13,7 @@ const optionNames = {
     foldSessionSummary: true,
     onErased: true,
     userId: true,
+    labels: true,
 };
 export class LedgerSessionStore {
     listSessionSummaries;
@@ -20,12 +22,14 @@ export class LedgerSessionStore {
     #summaries;
     #onErased;
     #userOf;
+    #labels;
     #writes = new KeyedSerialQueue();
     constructor(options) {
         warnOfUnknownOptions("LedgerSessionStore", options, optionNames);
         this.#ledger = connect(options);
         this.#prefix = options.prefix ?? "claude/";
         this.#userOf = userResolver(options.userId);
+        this.#labels = labelsMetadata(givenLabels(options.labels));
         // oxlint-disable-next-line no-console -- the SDK has no way to report an incomplete transcript
         this.#onErased = options.onErased ?? console.warn;
         if (options.foldSessionSummary === undefined)
@@ -47,7 +51,11 @@ export class LedgerSessionStore {
             const contextId = await this.contextOf(key);
             const id = key.subpath ?? key.sessionId;
             const name = encodeName(id);
-            const metadata = { ...(name !== (await nameOf(id)) && { name }), ...userMetadata(user) };
+            const metadata = {
+                ...(name !== (await nameOf(id)) && { name }),
+                ...userMetadata(user),
+                ...this.#labels,
+            };
             const receipts = await appendLines(this.#ledger, contextId, lines, metadata);
             // The lines are stored. Without this summary a list only reads more of them.
             if (key.subpath === undefined)

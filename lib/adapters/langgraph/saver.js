@@ -15,6 +15,7 @@ import { OwnEntries } from "./own-entries.js";
 import { pruneThreads } from "./prune.js";
 import { snapshotChannels } from "./serialize.js";
 import { shareListsOf } from "./share-option.js";
+import { labelsOfRun } from "./labels.js";
 import { threadContexts } from "./threads.js";
 import { userOfCheckpoint } from "./user.js";
 import { nextVersion } from "./versions.js";
@@ -119,7 +120,9 @@ export class LedgerSaver extends BaseCheckpointSaver {
         const thread_id = String(config.configurable?.["thread_id"]);
         const whole = { thread_id, checkpoint_ns: namespaceOfConfig(config) ?? "", checkpoint, metadata };
         const parentId = getCheckpointId(config);
-        await this.#writer.put(namespace, { whole, channels, parentId, newVersions, user });
+        // Another serializer may encrypt, which the metadata of an entry would bypass.
+        const labels = whole.checkpoint_ns === "" && !this.#hasOwnSerde ? labelsOfRun(config) : undefined;
+        await this.#writer.put(namespace, { whole, channels, parentId, newVersions, user, labels });
         return configOf(whole, checkpoint.id);
     }
     async putWrites(config, writes, task, path = "") {

@@ -1,6 +1,7 @@
 import { erasedRangeOf, erasureKey, isErasureRecord } from "../erase.js";
 import { isObject } from "../json.js";
 import { KeyedSerialQueue } from "../../system/tasks/serial.js";
+import { labelsMetadata } from "../labels.js";
 import { idEntry, idOfEntry, newestCheckpoint } from "./checkpoints.js";
 import { ClearRanges } from "./clear-ranges.js";
 import { checkpointKey, entryOf, valueOf } from "./layout.js";
@@ -128,6 +129,7 @@ export class CheckpointWriter {
             id,
             ...(added.parentId === "" ? {} : { parent: added.parentId }),
             ...(newest > id ? { newest } : {}),
+            ...labelsMetadata(added.labels),
         };
         const serialized = await serialize(namespace.serde, "the metadata of the checkpoint", stored);
         const entry = entryOf(checkpointKey(namespace), serialized, facts);

@@ -1,4 +1,5 @@
 import { type AdapterOptions } from "../connect.js";
+import { type LabelsOption } from "../labels.js";
 import { type UserId } from "../user.js";
 import type { HistoryMutation, HistoryTransactionArgs, RunContext } from "./contract.js";
 export type LedgerSessionOptions = AdapterOptions & {
@@ -6,6 +7,8 @@ export type LedgerSessionOptions = AdapterOptions & {
     readonly sessionId?: string;
     /** The `userId` or `user_id` of the run's context unless given. */
     readonly userId?: UserId;
+    /** Of the turns that this object stores, such as `{ environment: "staging", release: "1.5" }`. */
+    readonly labels?: LabelsOption;
 };
 /** A `Session` of the OpenAI Agents SDK. `Item` is the SDK's `AgentInputItem`. */
 export declare class LedgerSession<Item = any> {

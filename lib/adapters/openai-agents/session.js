@@ -2,13 +2,19 @@ import { warnOfUnknownOptions } from "../../client/unknown-options.js";
 import { SerialQueue } from "../../system/tasks/serial.js";
 import { adapterNames, connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
+import { givenLabels, labelsMetadata } from "../labels.js";
 import { nameOf, requiredId } from "../names.js";
-import { givenUser, userOfRunContext } from "../user.js";
+import { givenUser, userMetadata, userOfRunContext } from "../user.js";
 import { History } from "./history.js";
 import { encodeItems } from "./layout.js";
 import { planMutations, planTransaction } from "./rewrites.js";
 import { addItems, changeAtEnd, changeHistory } from "./writer.js";
-const optionNames = { ...adapterNames, sessionId: true, userId: true };
+const optionNames = {
+    ...adapterNames,
+    sessionId: true,
+    userId: true,
+    labels: true,
+};
 // oxlint-disable-next-line typescript/no-explicit-any -- fits the SDK's item type without an import of the SDK
 export class LedgerSession {
     acceptsRunContext = true;
@@ -16,6 +22,7 @@ export class LedgerSession {
     #prefix;
     #sessionId;
     #user;
+    #labels;
     #calls = new SerialQueue();
     constructor(options) {
         warnOfUnknownOptions("LedgerSession", options, optionNames);
@@ -24,6 +31,7 @@ export class LedgerSession {
         this.#prefix = prefix;
         this.#sessionId = requiredId("sessionId", sessionId);
         this.#user = givenUser(options.userId);
+        this.#labels = labelsMetadata(givenLabels(options.labels));
     }
     getSessionId() {
         return Promise.resolve(this.#sessionId);
@@ -43,7 +51,7 @@ export class LedgerSession {
     }
     async addItems(items, run) {
         const encoded = encodeItems("items", items);
-        await this.#inOrder((history) => addItems(history, encoded, this.#userOf(run)));
+        await this.#inOrder((history) => addItems(history, encoded, this.#metadataOf(run)));
     }
     async popItem() {
         let item;
@@ -64,7 +72,7 @@ export class LedgerSession {
     }
     async replaceHistoryWithCompaction(items, run) {
         const adds = encodeItems("items", items);
-        await this.#inOrder((history) => changeAtEnd(history, { kind: "replace", removes: "all", adds }, this.#userOf(run)));
+        await this.#inOrder((history) => changeAtEnd(history, { kind: "replace", removes: "all", adds }, this.#metadataOf(run)));
     }
     async applyHistoryTransaction(args, run) {
         await this.#change(planTransaction(args), run);
@@ -75,11 +83,11 @@ export class LedgerSession {
     async erase() {
         await this.#inOrder(({ ledger, contextId }) => eraseContexts(ledger, [contextId], "session erased"));
     }
-    #userOf(run) {
-        return this.#user ?? userOfRunContext(run?.context);
+    #metadataOf(run) {
+        return { ...userMetadata(this.#user ?? userOfRunContext(run?.context)), ...this.#labels };
     }
     #change(plan, run) {
-        return this.#inOrder((history) => changeHistory(history, plan, this.#userOf(run)));
+        return this.#inOrder((history) => changeHistory(history, plan, this.#metadataOf(run)));
     }
     #inOrder(call) {
         return this.#calls.run(async () => await call(new History(this.#ledger, await this.getContextId())));

@@ -2,25 +2,24 @@ import { readFailure } from "../../client/index.js";
 import { utf8Length } from "../../core/utf8.js";
 import { pause } from "../../client/pause.js";
 import { limits } from "../../core/limits.js";
-import { userMetadata } from "../user.js";
 import { markerKey, ownSdk } from "./layout.js";
 const waitMsMax = 16_384;
-export async function addItems(history, items, user) {
+export async function addItems(history, items, metadata) {
     const bytes = items.reduce((sum, { payload }) => sum + utf8Length(payload), 0);
     // Within these limits no item is split, and all fit in one batch.
     if (items.length <= limits.batchEntriesMax && bytes <= limits.payloadBytesMax)
-        await put(history, items, { sdk: ownSdk, ...userMetadata(user) });
+        await put(history, items, { sdk: ownSdk, ...metadata });
     else
-        await changeAtEnd(history, { kind: "add", adds: items }, user);
+        await changeAtEnd(history, { kind: "add", adds: items }, metadata);
 }
-export async function changeAtEnd(history, change, user) {
+export async function changeAtEnd(history, change, metadata) {
     const plan = async (_, head) => ({
         ...change,
         through: (await history.tail(head, 0)).through,
     });
-    await changeHistory(history, plan, user);
+    await changeHistory(history, plan, metadata);
 }
-export async function changeHistory(history, plan, user) {
+export async function changeHistory(history, plan, metadata) {
     let staged = [];
     let ranges = [];
     for (;;) {
@@ -31,7 +30,7 @@ export async function changeHistory(history, plan, user) {
         const { adds = [], removes = [], ...fields } = change;
         if (adds.length !== staged.length || adds.some(({ payload }, at) => payload !== staged[at]?.payload)) {
             staged = adds;
-            ranges = await put(history, adds, { sdk: ownSdk, staged: "true", ...userMetadata(user) });
+            ranges = await put(history, adds, { sdk: ownSdk, staged: "true", ...metadata });
             continue;
         }
         const marker = {

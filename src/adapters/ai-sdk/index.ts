@@ -8,8 +8,9 @@ import { type OptionNames, warnOfUnknownOptions } from "../../client/unknown-opt
 import { adapterNames, type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
 import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
+import { givenLabels, labelsMetadata, type LabelsOption } from "../labels.ts";
 import { requiredNameOf } from "../names.ts";
-import { givenUser, type UserId, type UserOption, userResolver } from "../user.ts";
+import { givenUser, type UserId, userMetadata, type UserOption, userResolver } from "../user.ts";
 import type { Chunk } from "./chunks.ts";
 import { follow } from "./follow.ts";
 import { type ChatRequest, type Message, requestOf } from "./message.ts";
@@ -29,6 +30,8 @@ export type ResumableStreamOptions = AdapterOptions & {
   readonly onError?: (error: unknown) => void;
   /** The user of all streams, or a function that returns the user of an id. */
   readonly userId?: UserOption<string>;
+  /** Of all answers, such as `{ environment: "staging", release: "1.5" }`. */
+  readonly labels?: LabelsOption;
 };
 
 export interface RecordOptions {
@@ -36,6 +39,8 @@ export interface RecordOptions {
   readonly messages?: readonly Message[] | undefined;
   /** The user of this chat, in place of the adapter's `userId`. */
   readonly userId?: UserId;
+  /** Of this answer. They replace those of the adapter that have the same name. */
+  readonly labels?: LabelsOption;
 }
 
 export interface ResumeOptions {
@@ -83,8 +88,9 @@ const contextNames: OptionNames<ResumableStreamOptions> = {
   silenceMs: true,
   onError: true,
   userId: true,
+  labels: true,
 };
-const recordNames: OptionNames<RecordOptions> = { messages: true, userId: true };
+const recordNames: OptionNames<RecordOptions> = { messages: true, userId: true, labels: true };
 const resumeNames: OptionNames<ResumeOptions> = { lastMessageId: true, lastPartCount: true };
 
 const headers = {
@@ -103,6 +109,11 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
     throw new TypeError('keyPrefix is not an option: give prefix, such as "streams/"');
   warnOfUnknownOptions("createResumableStreamContext", options, contextNames);
   const userOf = userResolver(options.userId);
+  const commonLabels = givenLabels(options.labels);
+  const metadataOf = (id: string, { userId, labels }: RecordOptions = {}): Record<string, string> => ({
+    ...userMetadata(givenUser(userId) ?? userOf(id)),
+    ...labelsMetadata(labels === undefined ? commonLabels : givenLabels(labels, options.labels)),
+  });
   const contextOf = async (id: string): Promise<string> => prefix + (await requiredNameOf("id", id));
   const open = async (id: string, skipCharacters = 0): Promise<StreamLog> => {
     checkWhole("skipCharacters", skipCharacters, 0, Number.MAX_SAFE_INTEGER);
@@ -129,7 +140,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
     source: Text,
     generation: AbortController | undefined,
     request: ChatRequest | undefined,
-    user: string | undefined,
+    metadata: Record<string, string>,
   ): Promise<void> => {
     const makeStream: MakeStream = (signal) => {
       signal.addEventListener("abort", () => generation?.abort());
@@ -138,7 +149,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
     try {
       const started = await inOrder(id, async (log) => ({
         log,
-        stream: await log.start(silenceMs, request, user),
+        stream: await log.start(silenceMs, request, metadata),
       }));
       await produce(started.log, started.stream, makeStream, onError);
     } catch (error) {
@@ -150,11 +161,11 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
     contextOf,
     record(id, generation, given = {}) {
       warnOfUnknownOptions("record", given, recordNames);
-      const { messages, userId } = given;
-      const user = givenUser(userId) ?? userOf(id);
+      const { messages } = given;
+      const metadata = metadataOf(id, given);
       const request = messages === undefined ? undefined : requestOf(messages);
       return ({ stream }) => {
-        const stored = record(id, stream, generation, request, user);
+        const stored = record(id, stream, generation, request, metadata);
         waitUntil?.(stored);
         return stored;
       };
@@ -179,7 +190,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
       inOrder(
         id,
         async (log) =>
-          run(log, await log.start(silenceMs, undefined, userOf(id)), makeStream, skipCharacters),
+          run(log, await log.start(silenceMs, undefined, metadataOf(id)), makeStream, skipCharacters),
         skipCharacters,
       ),
     resumeExistingStream: async (id, skipCharacters) =>
@@ -188,7 +199,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
       inOrder(
         id,
         async (log) => {
-          const stream = await log.startFirst(silenceMs, userOf(id));
+          const stream = await log.startFirst(silenceMs, metadataOf(id));
           if (stream !== undefined) return run(log, stream, makeStream, skipCharacters);
           return (await resume(log, skipCharacters)) ?? null;
         },

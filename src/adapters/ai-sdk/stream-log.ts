@@ -7,7 +7,6 @@
 
 import { type LedgerClient, type LedgerEntry, readFailure } from "../../client/index.ts";
 import { erasedRangeOf, isErasureRecord } from "../erase.ts";
-import { userMetadata } from "../user.ts";
 import type { ChatRequest, Message } from "./message.ts";
 
 export type State = "running" | "finished" | "stopped" | "failed" | "interrupted";
@@ -97,10 +96,13 @@ export class StreamLog {
     return { ...stream, state: changed.json<Pick<Stream, "state">>().state, since: changed.sequence };
   }
 
-  /** Starts a stream that replaces the current one. */
-  async start(silenceMs: number, request?: ChatRequest, user?: string): Promise<Stream> {
+  /** Starts a stream that replaces the current one. The metadata has its user and labels. */
+  async start(
+    silenceMs: number,
+    request?: ChatRequest,
+    metadata: Record<string, string> = {},
+  ): Promise<Stream> {
     const { continued, ...questions } = request ?? {};
-    const metadata = userMetadata(user);
     const continues = continued && (await this.#storeMessage(continued, metadata));
     const start = continues === undefined ? { silenceMs } : { silenceMs, continues };
     const { entry } = await this.ledger.append(
@@ -120,10 +122,10 @@ export class StreamLog {
   }
 
   /** Starts a stream unless there is one. */
-  async startFirst(silenceMs: number, user?: string): Promise<Stream | undefined> {
+  async startFirst(silenceMs: number, metadata?: Record<string, string>): Promise<Stream | undefined> {
     const latest = await this.latestSequence();
     if ((await this.newest(startKey)) !== undefined) return undefined;
-    const start = await this.#claim(latest, startKey, { silenceMs }, user);
+    const start = await this.#claim(latest, startKey, { silenceMs }, metadata);
     return start === undefined ? undefined : started(start, { silenceMs });
   }
 
@@ -137,11 +139,11 @@ export class StreamLog {
     after: bigint,
     key: string,
     payload: Record<string, string | number>,
-    user?: string,
+    ofStream?: Record<string, string>,
   ): Promise<bigint | undefined> {
     const idempotencyKey = `${key}:after:${after}`;
     // Tells a retry of this call from the call of another process.
-    const metadata = { claim: crypto.randomUUID(), ...userMetadata(user) };
+    const metadata = { claim: crypto.randomUUID(), ...ofStream };
     try {
       const { entry } = await this.ledger.append(this.contextId, key, payload, { idempotencyKey, metadata });
       return entry.metadata["claim"] === metadata.claim ? entry.sequence : undefined;

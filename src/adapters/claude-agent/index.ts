@@ -10,6 +10,7 @@ import { concurrently } from "../concurrently.ts";
 import { adapterNames, type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.ts";
 import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
+import { givenLabels, labelsMetadata, type LabelsOption } from "../labels.ts";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.ts";
 import { userMetadata, type UserOption, userResolver } from "../user.ts";
 import type { FoldSummary, ListedSession, SessionEntry, SessionKey, SessionSummary } from "./contract.ts";
@@ -23,6 +24,8 @@ export type LedgerSessionStoreOptions = AdapterOptions & {
   readonly onErased?: (error: Error) => void;
   /** The user of all sessions, or a function that returns the user of one. */
   readonly userId?: UserOption<SessionKey>;
+  /** Of the turns that this object stores, such as `{ environment: "staging", release: "1.5" }`. */
+  readonly labels?: LabelsOption;
 };
 
 const optionNames: OptionNames<LedgerSessionStoreOptions> = {
@@ -30,6 +33,7 @@ const optionNames: OptionNames<LedgerSessionStoreOptions> = {
   foldSessionSummary: true,
   onErased: true,
   userId: true,
+  labels: true,
 };
 
 export class LedgerSessionStore {
@@ -40,6 +44,7 @@ export class LedgerSessionStore {
   readonly #summaries: Summaries | undefined;
   readonly #onErased: (error: Error) => void;
   readonly #userOf: (key: SessionKey) => string | undefined;
+  readonly #labels: Readonly<Record<string, string>>;
   readonly #writes = new KeyedSerialQueue();
 
   constructor(options: LedgerSessionStoreOptions) {
@@ -47,6 +52,7 @@ export class LedgerSessionStore {
     this.#ledger = connect(options);
     this.#prefix = options.prefix ?? "claude/";
     this.#userOf = userResolver(options.userId);
+    this.#labels = labelsMetadata(givenLabels(options.labels));
     // oxlint-disable-next-line no-console -- the SDK has no way to report an incomplete transcript
     this.#onErased = options.onErased ?? console.warn;
     if (options.foldSessionSummary === undefined) return;
@@ -69,7 +75,11 @@ export class LedgerSessionStore {
       const contextId = await this.contextOf(key);
       const id = key.subpath ?? key.sessionId;
       const name = encodeName(id);
-      const metadata = { ...(name !== (await nameOf(id)) && { name }), ...userMetadata(user) };
+      const metadata = {
+        ...(name !== (await nameOf(id)) && { name }),
+        ...userMetadata(user),
+        ...this.#labels,
+      };
       const receipts = await appendLines(this.#ledger, contextId, lines, metadata);
       // The lines are stored. Without this summary a list only reads more of them.
       if (key.subpath === undefined) await this.#summaries?.update(contextId, key, receipts).catch(() => {});

@@ -37,6 +37,7 @@ import { OwnEntries } from "./own-entries.ts";
 import { pruneThreads } from "./prune.ts";
 import { snapshotChannels } from "./serialize.ts";
 import { shareListsOf } from "./share-option.ts";
+import { labelsOfRun } from "./labels.ts";
 import { threadContexts } from "./threads.ts";
 import { userOfCheckpoint } from "./user.ts";
 import { nextVersion } from "./versions.ts";
@@ -181,7 +182,9 @@ export class LedgerSaver extends BaseCheckpointSaver {
     const thread_id = String(config.configurable?.["thread_id"]);
     const whole = { thread_id, checkpoint_ns: namespaceOfConfig(config) ?? "", checkpoint, metadata };
     const parentId = getCheckpointId(config);
-    await this.#writer.put(namespace, { whole, channels, parentId, newVersions, user });
+    // Another serializer may encrypt, which the metadata of an entry would bypass.
+    const labels = whole.checkpoint_ns === "" && !this.#hasOwnSerde ? labelsOfRun(config) : undefined;
+    await this.#writer.put(namespace, { whole, channels, parentId, newVersions, user, labels });
     return configOf(whole, checkpoint.id);
   }
 

@@ -9,6 +9,8 @@ import type { LedgerEntry, NewValue } from "../../client/index.ts";
 import { erasedRangeOf, erasureKey, isErasureRecord } from "../erase.ts";
 import { isObject } from "../json.ts";
 import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
+import type { Labels } from "../../core/labels.ts";
+import { labelsMetadata } from "../labels.ts";
 import type { ChannelValues, ValueKeys } from "./channel-values.ts";
 import { idEntry, idOfEntry, newestCheckpoint } from "./checkpoints.ts";
 import { ClearRanges } from "./clear-ranges.ts";
@@ -79,6 +81,7 @@ export interface NewCheckpoint {
   readonly parentId: string;
   readonly newVersions: ChannelVersions;
   readonly user?: string | undefined;
+  readonly labels?: Labels | undefined;
 }
 
 /** What a child is built on. */
@@ -200,6 +203,7 @@ export class CheckpointWriter {
       id,
       ...(added.parentId === "" ? {} : { parent: added.parentId }),
       ...(newest > id ? { newest } : {}),
+      ...labelsMetadata(added.labels),
     };
     const serialized = await serialize(namespace.serde, "the metadata of the checkpoint", stored);
     const entry = entryOf(checkpointKey(namespace), serialized, facts);

@@ -3,22 +3,30 @@ import { type OptionNames, warnOfUnknownOptions } from "../../client/unknown-opt
 import { SerialQueue } from "../../system/tasks/serial.ts";
 import { adapterNames, type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
+import { givenLabels, labelsMetadata, type LabelsOption } from "../labels.ts";
 import { nameOf, requiredId } from "../names.ts";
-import { givenUser, type UserId, userOfRunContext } from "../user.ts";
+import { givenUser, type UserId, userMetadata, userOfRunContext } from "../user.ts";
 import type { HistoryMutation, HistoryTransactionArgs, RunContext } from "./contract.ts";
 import { History } from "./history.ts";
 import { encodeItems } from "./layout.ts";
 import { planMutations, planTransaction } from "./rewrites.ts";
-import { addItems, changeAtEnd, changeHistory, type Plan } from "./writer.ts";
+import { addItems, changeAtEnd, changeHistory, type Plan, type RunMetadata } from "./writer.ts";
 
 export type LedgerSessionOptions = AdapterOptions & {
   /** A random UUID unless given. */
   readonly sessionId?: string;
   /** The `userId` or `user_id` of the run's context unless given. */
   readonly userId?: UserId;
+  /** Of the turns that this object stores, such as `{ environment: "staging", release: "1.5" }`. */
+  readonly labels?: LabelsOption;
 };
 
-const optionNames: OptionNames<LedgerSessionOptions> = { ...adapterNames, sessionId: true, userId: true };
+const optionNames: OptionNames<LedgerSessionOptions> = {
+  ...adapterNames,
+  sessionId: true,
+  userId: true,
+  labels: true,
+};
 
 /** A `Session` of the OpenAI Agents SDK. `Item` is the SDK's `AgentInputItem`. */
 // oxlint-disable-next-line typescript/no-explicit-any -- fits the SDK's item type without an import of the SDK
@@ -29,6 +37,7 @@ export class LedgerSession<Item = any> {
   readonly #prefix: string;
   readonly #sessionId: string;
   readonly #user: string | undefined;
+  readonly #labels: RunMetadata;
   readonly #calls = new SerialQueue();
 
   constructor(options: LedgerSessionOptions) {
@@ -38,6 +47,7 @@ export class LedgerSession<Item = any> {
     this.#prefix = prefix;
     this.#sessionId = requiredId("sessionId", sessionId);
     this.#user = givenUser(options.userId);
+    this.#labels = labelsMetadata(givenLabels(options.labels));
   }
 
   getSessionId(): Promise<string> {
@@ -63,7 +73,7 @@ export class LedgerSession<Item = any> {
   /** Adds all of the items or none. */
   async addItems(items: readonly Item[], run?: RunContext): Promise<void> {
     const encoded = encodeItems("items", items);
-    await this.#inOrder((history) => addItems(history, encoded, this.#userOf(run)));
+    await this.#inOrder((history) => addItems(history, encoded, this.#metadataOf(run)));
   }
 
   /** Removes the last item from the history and returns it. Its entry stays in the ledger. */
@@ -91,7 +101,7 @@ export class LedgerSession<Item = any> {
   async replaceHistoryWithCompaction(items: readonly Item[], run?: RunContext): Promise<void> {
     const adds = encodeItems("items", items);
     await this.#inOrder((history) =>
-      changeAtEnd(history, { kind: "replace", removes: "all", adds }, this.#userOf(run)),
+      changeAtEnd(history, { kind: "replace", removes: "all", adds }, this.#metadataOf(run)),
     );
   }
 
@@ -109,12 +119,12 @@ export class LedgerSession<Item = any> {
     await this.#inOrder(({ ledger, contextId }) => eraseContexts(ledger, [contextId], "session erased"));
   }
 
-  #userOf(run: RunContext | undefined): string | undefined {
-    return this.#user ?? userOfRunContext(run?.context);
+  #metadataOf(run: RunContext | undefined): RunMetadata {
+    return { ...userMetadata(this.#user ?? userOfRunContext(run?.context)), ...this.#labels };
   }
 
   #change(plan: Plan, run?: RunContext): Promise<void> {
-    return this.#inOrder((history) => changeHistory(history, plan, this.#userOf(run)));
+    return this.#inOrder((history) => changeHistory(history, plan, this.#metadataOf(run)));
   }
 
   /** Calls take effect in their order, also if the caller does not await each. */

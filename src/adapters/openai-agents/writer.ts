@@ -11,7 +11,6 @@ import { type LedgerEntry, readFailure } from "../../client/index.ts";
 import { utf8Length } from "../../core/utf8.ts";
 import { pause } from "../../client/pause.ts";
 import { limits } from "../../core/limits.ts";
-import { userMetadata } from "../user.ts";
 import type { Head, History } from "./history.ts";
 import { type EncodedItem, type Marker, markerKey, type Operation, ownSdk, type Range } from "./layout.ts";
 
@@ -27,36 +26,39 @@ export interface Change {
   readonly operation?: Operation;
 }
 
+/** The user and the labels of new items. */
+export type RunMetadata = Readonly<Record<string, string>>;
+
 /** Returns the change to make to a history with this head, if any. */
 export type Plan = (history: History, head: Head) => Promise<Change | undefined>;
 
 export async function addItems(
   history: History,
   items: readonly EncodedItem[],
-  user: string | undefined,
+  metadata: RunMetadata,
 ): Promise<void> {
   const bytes = items.reduce((sum, { payload }) => sum + utf8Length(payload), 0);
   // Within these limits no item is split, and all fit in one batch.
   if (items.length <= limits.batchEntriesMax && bytes <= limits.payloadBytesMax)
-    await put(history, items, { sdk: ownSdk, ...userMetadata(user) });
-  else await changeAtEnd(history, { kind: "add", adds: items }, user);
+    await put(history, items, { sdk: ownSdk, ...metadata });
+  else await changeAtEnd(history, { kind: "add", adds: items }, metadata);
 }
 
 /** Makes a change that does not depend on the items of the history. */
 export async function changeAtEnd(
   history: History,
   change: Omit<Change, "through">,
-  user: string | undefined,
+  metadata: RunMetadata,
 ): Promise<void> {
   const plan: Plan = async (_, head) => ({
     ...change,
     through: (await history.tail(head, 0)).through,
   });
-  await changeHistory(history, plan, user);
+  await changeHistory(history, plan, metadata);
 }
 
 /** Makes the change that `plan` returns, if any. Calls `plan` again whenever the history may have changed. */
-export async function changeHistory(history: History, plan: Plan, user: string | undefined): Promise<void> {
+export async function changeHistory(history: History, plan: Plan, metadata: RunMetadata): Promise<void> {
   let staged: readonly EncodedItem[] = [];
   let ranges: Range[] = [];
   for (;;) {
@@ -66,7 +68,7 @@ export async function changeHistory(history: History, plan: Plan, user: string |
     const { adds = [], removes = [], ...fields } = change;
     if (adds.length !== staged.length || adds.some(({ payload }, at) => payload !== staged[at]?.payload)) {
       staged = adds;
-      ranges = await put(history, adds, { sdk: ownSdk, staged: "true", ...userMetadata(user) });
+      ranges = await put(history, adds, { sdk: ownSdk, staged: "true", ...metadata });
       continue;
     }
     const marker: Marker = {

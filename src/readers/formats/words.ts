@@ -4,6 +4,7 @@
  * @module
  */
 
+import { labelsMetadataName } from "../../adapters/labels.ts";
 import { userMetadataName } from "../../adapters/user.ts";
 import { type Entry, reservedMetadataPrefix } from "../../core/entry.ts";
 import { typeName } from "../../core/readable-payload.ts";
@@ -95,7 +96,7 @@ export function metadataValue({ metadata }: Entry, wanted: string): string | und
 
 /** Tells if any adapter may add metadata of this name to its entries. */
 export function isAdapterMetadata(name: string): boolean {
-  return name === userMetadataName;
+  return name === userMetadataName || name === labelsMetadataName;
 }
 
 /** An entry with further metadata is not the adapter's, whatever its key is. */

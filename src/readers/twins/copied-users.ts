@@ -4,11 +4,16 @@
  * @module
  */
 
+import type { Labels } from "../../core/labels.ts";
 import { joinedStepFeedback, type StepFeedback } from "../feedback/of-steps.ts";
 import { noUser } from "../message.ts";
+import type { Step as WholeStep } from "../steps.ts";
 import { changed, type CostedStep, withCopiedUsage } from "./counted-usage.ts";
+import { labelsOfBothHalves } from "./joined-labels.ts";
 
 export interface UsersStep extends CostedStep {
+  readonly kind: WholeStep["kind"];
+  readonly labels?: Labels | undefined;
   /** As in `Message`. */
   readonly user?: string | undefined;
   readonly contextId?: string | undefined;
@@ -21,7 +26,7 @@ interface UsersHalf<Step> {
   readonly steps: readonly Step[];
 }
 
-/** Takes the result of `standIns`. Returns for each step that lacks a cost, tokens, feedback or a user which the chat has the same step with them. */
+/** Takes the result of `standIns`. Returns for each step that lacks a cost, tokens, feedback, labels or a user which the chat has the same step with them. */
 export function completedSteps<Step extends UsersStep>(
   halves: readonly UsersHalf<Step>[],
   standIns: ReadonlyMap<Step, Step>,
@@ -32,6 +37,9 @@ export function completedSteps<Step extends UsersStep>(
     const step = completed.get(standIn) ?? standIn;
     completed.set(standIn, changed(step, { feedback: joinedStepFeedback(step.feedback, feedback) }));
   }
+  const labelled = halves.map(({ source, steps }) => ({ isTraced: source === "otel", items: steps }));
+  for (const [step, labels] of labelsOfBothHalves(labelled, standIns, ({ kind }) => kind === "user"))
+    completed.set(step, changed(completed.get(step) ?? step, { labels }));
   if (halves.every(({ steps }) => steps[0]?.user === undefined)) return completed;
   for (const [step, user] of usersOfSteps(halves, standIns))
     if (step.user !== user) completed.set(step, changed(completed.get(step) ?? step, { user }));

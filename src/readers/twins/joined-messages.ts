@@ -10,6 +10,7 @@ import { notRecorded } from "../formats/otel/turns/wording.ts";
 import type { Message, Part } from "../message.ts";
 import { type Step, stepsOf } from "../steps.ts";
 import { type CostedStep, withCopiedUsage } from "./counted-usage.ts";
+import { labelsOfBothHalves } from "./joined-labels.ts";
 import { marksOf } from "./step-marks.ts";
 import { type MarkedStep, repeatedQuestions, standIns, tracedCopies } from "./step-pairs.ts";
 
@@ -134,19 +135,39 @@ class MessageJoin {
   messages(): PlacedMessage[] {
     const joined: PlacedMessage[] = [];
     const ends = this.#nextAnchors();
+    const joinedLabels = this.#joinedLabels();
+    const labelsOf = (message: PlacedMessage): Message["labels"] =>
+      joinedLabels.get(message) ?? message.labels;
     let next = 0;
     for (const [at, message] of this.#traced.entries()) {
       const anchor = this.#anchors.get(message) ?? -1;
       for (let stored; (stored = this.#stored[next]) !== undefined; next += 1) {
         const isEarlier = next < (ends[at] ?? 0) && (stored.timeNs ?? 0n) <= (message.timeNs ?? 0n);
         if (next > anchor && !isEarlier) break;
-        joined.push(...this.#storedForms(stored));
+        joined.push(...this.#storedForms(stored, labelsOf(stored)));
       }
       const rest = this.#changed(message);
       if (rest === message || rest.parts.length > 0 || rest.tokens !== undefined)
-        joined.push({ ...rest, agent: this.#agents.get(rest.agent) ?? rest.agent });
+        joined.push({
+          ...rest,
+          labels: labelsOf(message),
+          agent: this.#agents.get(rest.agent) ?? rest.agent,
+        });
     }
-    return joined.concat(this.#stored.slice(next).flatMap((stored) => this.#storedForms(stored)));
+    return joined.concat(
+      this.#stored.slice(next).flatMap((stored) => this.#storedForms(stored, labelsOf(stored))),
+    );
+  }
+
+  #joinedLabels(): Map<PlacedMessage, Message["labels"]> {
+    const halves = [
+      { isTraced: false, items: this.#stored },
+      { isTraced: true, items: this.#traced },
+    ];
+    const pairs = [...this.#tracedCopies].flatMap(([stored, copies]) =>
+      copies.map((copy) => [stored, copy] as const),
+    );
+    return labelsOfBothHalves(halves, pairs, ({ role }) => role === "user");
   }
 
   /** Returns for each traced message the first stored position that it or a later one repeats. */
@@ -159,8 +180,8 @@ class MessageJoin {
   }
 
   /** A message has one duration, so one with several timed results is divided. */
-  #storedForms(stored: PlacedMessage): PlacedMessage[] {
-    const message = { ...this.#changed(stored), tracedCopies: this.#tracedCopies.get(stored) ?? [] };
+  #storedForms(stored: PlacedMessage, labels: Message["labels"]): PlacedMessage[] {
+    const message = { ...this.#changed(stored), labels, tracedCopies: this.#tracedCopies.get(stored) ?? [] };
     const { role, parts, earlier } = message;
     if (role !== "tool" || !parts.some((part) => this.#durationsMs.has(part))) return [message];
     return parts.map((part, at) => ({

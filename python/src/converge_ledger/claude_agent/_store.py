@@ -22,6 +22,7 @@ from converge_ledger._adapters.backwards import read_backwards
 from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._adapters.connect import Target, connect
 from converge_ledger._adapters.erase import erase_contexts, erased_range_of, erasure_pending, is_erasure_record
+from converge_ledger._adapters.labels import Labels, given_labels
 from converge_ledger._adapters.names import encode_name, id_of, name_of, required_name_of
 from converge_ledger._adapters.user import UserId, UserOption, user_metadata
 
@@ -42,6 +43,8 @@ class LedgerSessionStore(SessionStore):
     If `on_erased` raises, the load fails.
 
     `user_id` is the user of all sessions, or a function that returns the user of one.
+
+    `labels` are those of the turns that this object stores, such as `{"environment": "staging", "release": "1.5"}`.
     """
 
     def __init__(
@@ -52,10 +55,12 @@ class LedgerSessionStore(SessionStore):
         prefix: str = "claude/",
         on_erased: Callable[[IncompleteTranscriptError], object] = _logger.warning,
         user_id: UserId | Callable[[SessionKey], UserId] = None,
+        labels: Labels | None = None,
     ) -> None:
         self._ledger = connect(url, token=token)
         self._prefix = prefix
         self._user = UserOption(user_id)
+        self._labels = given_labels(labels)
         self._on_erased = on_erased
         self._lines = LineWriter(self._ledger)
         self._write_locks: WeakValueDictionary[tuple[object, str], asyncio.Lock] = WeakValueDictionary()
@@ -72,7 +77,7 @@ class LedgerSessionStore(SessionStore):
         context, subpath = self.context_of(key), key.get("subpath")
         own_id = subpath or key["session_id"]
         name = encode_name(own_id)
-        metadata = user_metadata(self._user.of(key))
+        metadata = user_metadata(self._user.of(key)) | self._labels
         if name != name_of(own_id):
             metadata["name"] = name
         async with self._write_lock(key):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from langgraph.checkpoint.base import ChannelVersions
@@ -92,8 +92,10 @@ def plan_checkpoint(
     return CheckpointPlan({**whole, "checkpoint": checkpoint, "values": large}, entries, sequences)
 
 
-def checkpoint_entry(namespace: Namespace, stored: Stored, parent_id: str) -> NewEntry:
+def checkpoint_entry(
+    namespace: Namespace, stored: Stored, parent_id: str, labels: Mapping[str, str] | None = None
+) -> NewEntry:
     checkpoint_id = stored["checkpoint"]["id"]
     facts = {"id": checkpoint_id, "parent": parent_id} if parent_id else {"id": checkpoint_id}
     serialized = serialize(namespace.serde, "the metadata of the checkpoint", stored)
-    return entry_of(checkpoint_key(namespace), serialized, facts)
+    return entry_of(checkpoint_key(namespace), serialized, {**facts, **(labels or {})})

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from converge_ledger import Entry, NewEntry
+from converge_ledger._adapters.labels import LABELS
 from converge_ledger._adapters.user import USER
 
 from ._channel_values import ChannelValues
@@ -11,7 +12,7 @@ from ._histories import Histories
 from ._layout import CHECKPOINT_KEY_PREFIX, Thread, entry_of, read_serialized, read_stored, serialize
 
 _KEY_PREFIXES = (CHECKPOINT_KEY_PREFIX, "id:", "value:", "write:")
-_METADATA_NAMES = ("id", "parent", "newest", "task", "idx", "channel", "path", "call", USER)
+_METADATA_NAMES = ("id", "parent", "newest", "task", "idx", "channel", "path", "call", USER, LABELS)
 _BATCH_BYTES_MAX = 4 * 1024 * 1024
 
 

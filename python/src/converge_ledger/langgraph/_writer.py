@@ -36,9 +36,15 @@ class Writer:
         self._parents = Recent[Parent](10_000)
 
     async def put(
-        self, namespace: Namespace, whole: Stored, parent_id: str, new_versions: ChannelVersions, user: str | None
+        self,
+        namespace: Namespace,
+        whole: Stored,
+        parent_id: str,
+        new_versions: ChannelVersions,
+        user: str | None,
+        labels: dict[str, str],
     ) -> None:
-        """`whole` has all values in its checkpoint."""
+        """`whole` has all values in its checkpoint. `labels` is metadata for its entry."""
         parent = self._parents.get((namespace.context, namespace.name, parent_id))
         if parent and parent.joins:
             whole = with_unchanged_joins(whole, parent.joins, parent.versions)
@@ -46,13 +52,13 @@ class Writer:
         chains = self._values.chains.of(namespace.context)
         plan = plan_checkpoint(self._values, namespace, whole, new_versions, parent, chains)
         sources: list[Chain | Parent] = [*chains, parent] if parent else [*chains]
-        call = self._append(namespace, plan, parent_id, user)
+        call = self._append(namespace, plan, parent_id, user, labels)
         own, outcome = await self._checked(namespace, call, plan.sequences, sources)
         if outcome == "deleted":
             return
         if outcome == "lacks pieces":
             plan = plan_checkpoint(self._values, namespace, whole, new_versions, None, ())
-            own = await self._append(namespace, plan, parent_id, user)
+            own = await self._append(namespace, plan, parent_id, user, labels)
         self.remember(namespace, own.last, plan.stored, joins)
 
     async def put_writes(self, namespace: Namespace, checkpoint_id: str, writes: Sequence[Write]) -> None:
@@ -112,9 +118,11 @@ class Writer:
         self._own.forget(namespace.context)
         return None
 
-    async def _append(self, namespace: Namespace, plan: CheckpointPlan, parent_id: str, user: str | None) -> OwnRange:
+    async def _append(
+        self, namespace: Namespace, plan: CheckpointPlan, parent_id: str, user: str | None, labels: dict[str, str]
+    ) -> OwnRange:
         checkpoint_id = plan.stored["checkpoint"]["id"]
-        entry = checkpoint_entry(namespace, plan.stored, parent_id)
+        entry = checkpoint_entry(namespace, plan.stored, parent_id, labels)
         if self.newest_id(namespace) is None:
             await self.read_newest(namespace)
         entries = [*plan.entries, id_entry(namespace, checkpoint_id, user), entry]

@@ -23,6 +23,7 @@ from langgraph.checkpoint.serde.base import SerializerProtocol
 from converge_ledger import Token
 from converge_ledger._adapters.connect import Target, connect
 from converge_ledger._adapters.erase import erase_contexts
+from converge_ledger._adapters.labels import tags_metadata
 from converge_ledger._adapters.names import name_of, required_name_of
 from converge_ledger._adapters.user import UserId, UserOption
 from converge_ledger._runtime import iterate_blocking, run_blocking
@@ -139,7 +140,11 @@ class LedgerSaver(BaseCheckpointSaver[Any]):
             values={},
         )
         user = self._user.of(config) or user_of_checkpoint(config, checkpoint, metadata)
-        await self._writer.put(namespace, with_stored_versions(whole), _checkpoint_id(config), new_versions, user)
+        # Another serializer may encrypt, which the metadata of an entry would bypass.
+        records_tags = not namespace.name and isinstance(self.serde, LedgerSerializer)
+        labels = tags_metadata(config.get("tags") or ()) if records_tags else {}
+        stored = with_stored_versions(whole)
+        await self._writer.put(namespace, stored, _checkpoint_id(config), new_versions, user, labels)
         return config_of(whole, checkpoint["id"])
 
     async def aput_writes(

@@ -19,6 +19,7 @@ from agents.memory import session as sdk_session
 from converge_ledger import Token
 from converge_ledger._adapters.connect import Target, connect
 from converge_ledger._adapters.erase import erase_contexts
+from converge_ledger._adapters.labels import Labels, given_labels
 from converge_ledger._adapters.names import required_name_of
 from converge_ledger._adapters.user import UserId, given_user, user_of_run_context
 from converge_ledger.openai_agents._history import Head, History
@@ -33,6 +34,8 @@ class LedgerSession(SessionABC):
 
     `user_id` is that of the run's context unless given. The SDK passes the context only if all four methods of the
     protocol take `wrapper`.
+
+    `labels` are those of the turns that this object stores, such as `{"environment": "staging", "release": "1.5"}`.
     """
 
     def __init__(
@@ -44,15 +47,17 @@ class LedgerSession(SessionABC):
         prefix: str = "openai/",
         session_settings: SessionSettings | dict[str, Any] | None = None,
         user_id: UserId = None,
+        labels: Labels | None = None,
     ) -> None:
         self.session_id = session_id
         self.session_settings = coerce_session_settings({} if session_settings is None else session_settings)
         self.context = prefix + required_name_of("session_id", session_id)
         """The id of the session's context, to watch, search or prove it."""
         self._user = given_user(user_id)
+        label_metadata = given_labels(labels)
         self._ledger = connect(url, token=token)
         self._history = History(self._ledger, self.context)
-        self._writer = Writer(self._ledger, self.context, self._history)
+        self._writer = Writer(self._ledger, self.context, self._history, item_metadata=label_metadata)
 
     async def get_items(
         self, limit: int | None = None, *, wrapper: RunContextWrapper[Any] | None = None

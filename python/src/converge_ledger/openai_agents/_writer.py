@@ -32,12 +32,19 @@ class Change:
 
 class Writer:
     def __init__(
-        self, ledger: AsyncLedger, context: str, history: History, marker_metadata: dict[str, str] | None = None
+        self,
+        ledger: AsyncLedger,
+        context: str,
+        history: History,
+        marker_metadata: dict[str, str] | None = None,
+        *,
+        item_metadata: dict[str, str] | None = None,
     ) -> None:
         self._ledger = ledger
         self._context = context
         self._history = history
         self._marker_metadata = marker_metadata
+        self._item_metadata = item_metadata or {}
 
     async def add(self, items: Sequence[EncodedItem], user: str | None) -> None:
         if len(items) <= _PLAIN_ITEMS_MAX and sum(len(item.payload) for item in items) <= _PLAIN_BYTES_MAX:
@@ -82,7 +89,7 @@ class Writer:
                 return True
 
     async def _put(self, items: Sequence[EncodedItem], metadata: dict[str, str]) -> list[list[int]]:
-        entries = [NewEntry(item.key, item.payload, metadata=metadata) for item in items]
+        entries = [NewEntry(item.key, item.payload, metadata={**metadata, **self._item_metadata}) for item in items]
         runs: list[list[int]] = []
         for receipt in await self._ledger.put_batch(self._context, entries):
             if runs and runs[-1][1] == receipt.sequence - 1:

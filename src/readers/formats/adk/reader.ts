@@ -7,6 +7,7 @@
 import { idOf } from "../../../adapters/names.ts";
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { type Part, type StoredMessage, storedMessage } from "../../message.ts";
+import { StoredLabels } from "../../labels/stored-labels.ts";
 import { abridged, type Abridger } from "../abridger.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
@@ -36,6 +37,7 @@ class AdkReader implements FormatReader {
   /** The first agent that has spoken. */
   #mainAgent: string | undefined;
   #user: string | undefined;
+  readonly #labels = new StoredLabels();
   readonly #abridger: Abridger | undefined;
   #abridgedBytes = 0;
 
@@ -49,7 +51,10 @@ class AdkReader implements FormatReader {
 
   get keptBytes(): number | undefined {
     if (this.#abridger === undefined) return undefined;
-    return [...this.#large.values()].reduce((sum, { payload }) => sum + payload.length, this.#abridgedBytes);
+    return [...this.#large.values()].reduce(
+      (sum, { payload }) => sum + payload.length,
+      this.#abridgedBytes + this.#labels.keptBytes,
+    );
   }
 
   add(value: StoredValue): Outcome {
@@ -100,7 +105,8 @@ class AdkReader implements FormatReader {
     this.#replaceResults(told.parts);
     const kept = abridged(told, this.#abridger);
     this.#abridgedBytes += bytesOf(kept);
-    this.#live.push(this.#messages.push(storedMessage({ ...kept, agent }, value)) - 1);
+    const labels = this.#labels.of(value, event["custom_metadata"]);
+    this.#live.push(this.#messages.push(storedMessage({ ...kept, agent, labels }, value)) - 1);
   }
 
   /** The application may report the progress of a call in several results. The last one is its outcome. */

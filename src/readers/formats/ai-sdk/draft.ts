@@ -5,6 +5,7 @@
  */
 
 import { defined } from "../../../core/defined.ts";
+import type { Labels } from "../../../core/labels.ts";
 import type { Finish, Message, Part, Source, StoredMessage } from "../../message.ts";
 import type { Abridger } from "../abridger.ts";
 import { marked } from "../history-order.ts";
@@ -13,9 +14,15 @@ import type { Reply } from "./questions.ts";
 
 type Facts = Pick<Message, "tokens" | "cost" | "finish" | "costSinceNs" | "model" | "responseId">;
 
+/** The stream that a message is a part of. Its labels may come with its last entry. */
+interface Origin {
+  readonly reply: Reply | undefined;
+  readonly labels?: Labels | undefined;
+}
+
 export class Draft {
   readonly #role: string;
-  readonly #reply: Reply | undefined;
+  readonly #origin: Origin | undefined;
   /** By the kind and id of the part. */
   readonly #parts = new Map<string, readonly Part[]>();
   readonly #alsoIn = new Set<bigint>();
@@ -28,9 +35,9 @@ export class Draft {
   /** Undefined after a change. */
   #message: StoredMessage | undefined;
 
-  constructor(role: string, reply: Reply | undefined, { sequence, timeNs }: Source) {
+  constructor(role: string, origin: Origin | undefined, { sequence, timeNs }: Source) {
     this.#role = role;
-    this.#reply = reply;
+    this.#origin = origin;
     this.#sequence = sequence;
     this.#timeNs = timeNs;
   }
@@ -86,6 +93,8 @@ export class Draft {
   }
 
   message(): StoredMessage {
+    const labels = this.#origin?.labels;
+    if (this.#message?.labels !== labels) this.#message = undefined;
     this.#message ??= {
       role: this.#role,
       parts: [...this.#parts.values()].flat(),
@@ -93,8 +102,9 @@ export class Draft {
       alsoIn: [...this.#alsoIn],
       timeNs: this.#timeNs,
       ...this.#facts,
+      ...(labels && { labels }),
     };
-    return marked(this.#message, this.#reply?.isDiscarded === true ? "branch" : undefined);
+    return marked(this.#message, this.#origin?.reply?.isDiscarded === true ? "branch" : undefined);
   }
 
   #change({ sequence, alsoIn = [] }: Source): void {

@@ -6,7 +6,9 @@
  */
 
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
+import type { Labels } from "../../../core/labels.ts";
 import { dataPart, type Notice, type Part } from "../../message.ts";
+import { StoredLabels } from "../../labels/stored-labels.ts";
 import type { Abridger } from "../abridger.ts";
 import { approvalAnswer, approvalRequest } from "../approvals.ts";
 import { EntryUsers } from "../entry-users.ts";
@@ -28,6 +30,8 @@ interface Stream {
   /** The step that its producer writes. */
   step?: Draft | undefined;
   firstStepNs?: bigint;
+  /** Those that the adapter has recorded, and those of the metadata of its message. */
+  labels?: Labels | undefined;
   /** True if an earlier step has tokens, so that the total of the stream would count them again. */
   hasEarlierTokens?: boolean;
 }
@@ -55,10 +59,11 @@ class AiSdkReader implements FormatReader {
   /** The latest call with each id. */
   readonly #calls = new Map<string, Call>();
   /** The approvals without an answer, by their id. */
-  readonly #approvals = new Map<string, Reply | undefined>();
+  readonly #approvals = new Map<string, Stream>();
   readonly #questions = new Questions();
   readonly #messageIds = new Set<string>();
   readonly #users = new EntryUsers();
+  readonly #labels = new StoredLabels();
   readonly #abridger: Abridger | undefined;
   /** The names of the parts that the current entry has changed, if they are to be abridged. */
   readonly #changes = new Map<Draft, Set<string>>();
@@ -69,7 +74,7 @@ class AiSdkReader implements FormatReader {
   }
 
   get keptBytes(): number | undefined {
-    return this.#abridger && this.#abridgedBytes;
+    return this.#abridger && this.#abridgedBytes + this.#labels.keptBytes;
   }
 
   add(value: StoredValue): Outcome {
@@ -81,7 +86,10 @@ class AiSdkReader implements FormatReader {
       return "foreign";
     const json = parseJson(value.payload);
     if (key === "start")
-      this.#streams.set(String(value.sequence), { reply: this.#questions.replyOf(asObject(json)) });
+      this.#streams.set(String(value.sequence), {
+        reply: this.#questions.replyOf(asObject(json)),
+        labels: this.#labels.of(value),
+      });
     else if (key.startsWith("state:")) this.#addState(asObject(json)["state"], value);
     else if (key === "message" && isJsonObject(json)) this.#addContinued(json, value);
     else if (Array.isArray(json))
@@ -161,12 +169,12 @@ class AiSdkReader implements FormatReader {
     this.#put(holder, `result ${callId}`, outcome, value);
   }
 
-  #addApprovalRequest({ reply }: Stream, { approvalId, toolCallId }: JsonObject, value: StoredValue): void {
+  #addApprovalRequest(stream: Stream, { approvalId, toolCallId }: JsonObject, value: StoredValue): void {
     const id = firstText(approvalId) ?? "";
     const call = this.#calls.get(firstText(toolCallId) ?? "");
-    if (call !== undefined) call.holder = new Draft("tool", reply, value);
-    this.#approvals.set(id, reply);
-    this.#put(new Draft("system", reply, value), "request", [approvalRequest(id, call?.name)], value);
+    if (call !== undefined) call.holder = new Draft("tool", stream, value);
+    this.#approvals.set(id, stream);
+    this.#put(new Draft("system", stream, value), "request", [approvalRequest(id, call?.name)], value);
   }
 
   #addDecision(id: unknown, { approved, reason }: JsonObject, value: StoredValue): void {
@@ -192,6 +200,7 @@ class AiSdkReader implements FormatReader {
     const told = callFactsOf({ ...messageMetadata, usage: counts });
     const tokens = ofStep.tokens ?? told.tokens;
     this.#users.add(userIn(messageMetadata), value);
+    stream.labels = this.#labels.of(value, stream.labels, messageMetadata);
     const cost = ofStep.cost ?? told.cost;
     step.addFacts(
       {
@@ -238,7 +247,7 @@ export const aiSdk: FrameworkFormat = {
 
 function stepOf(stream: Stream, value: StoredValue): Draft {
   stream.firstStepNs ??= value.timeNs;
-  stream.step ??= new Draft("assistant", stream.reply, value);
+  stream.step ??= new Draft("assistant", stream, value);
   return stream.step;
 }
 

@@ -7,6 +7,7 @@
 import { encodeName } from "../../../adapters/names.ts";
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { type Message, type Source, type StoredMessage } from "../../message.ts";
+import { StoredLabels } from "../../labels/stored-labels.ts";
 import { abridged, type Abridger } from "../abridger.ts";
 import { bookkeepingBytes, caveatsOf, globalId } from "../coding-agents.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
@@ -65,6 +66,7 @@ class ClaudeReader implements FormatReader {
   #lastPrompt: Line | undefined;
   /** From the first line of a subagent's transcript. */
   #agentType: string | undefined;
+  readonly #labels = new StoredLabels();
   readonly #abridger: Abridger | undefined;
 
   constructor(abridger?: Abridger) {
@@ -72,7 +74,7 @@ class ClaudeReader implements FormatReader {
   }
 
   get keptBytes(): number {
-    return this.#lineBytes + this.#outputs.keptBytes;
+    return this.#lineBytes + this.#outputs.keptBytes + this.#labels.keptBytes;
   }
 
   add(value: StoredValue): Outcome {
@@ -122,15 +124,18 @@ class ClaudeReader implements FormatReader {
     };
   }
 
-  #line(json: JsonObject, { sequence, alsoIn, timeNs: storedAtNs }: Source): Line {
+  #line(json: JsonObject, value: StoredValue): Line {
+    const { sequence, alsoIn, timeNs: storedAtNs } = value;
     const parent = this.#lines.get(firstText(json["parentUuid"], json["logicalParentUuid"]));
     const subagent = json["isSidechain"] === true ? this.#subagentOf(json) : undefined;
     const agent = subagent?.name;
     const said = messagesOf(json);
     const timeNs = said.length > 0 ? timeNsOf(json["timestamp"]) : undefined;
+    const labels = said.length > 0 ? this.#labels.of(value, { release: json["version"] }) : undefined;
     const messages = said.map((message) => ({
       ...abridged(message, this.#abridger),
       agent,
+      labels,
       cost: message.role === "assistant" ? (message.cost ?? estimateIn(json)) : undefined,
       durationMs: this.#calls.durationOf(message, json, timeNs),
       originId: originOf(message, json),

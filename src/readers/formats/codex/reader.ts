@@ -5,8 +5,10 @@
  */
 
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
+import type { Labels } from "../../../core/labels.ts";
 import type { Caveat } from "../../caveat.ts";
 import { type Message, noticeOf, type Part, type Source, type StoredMessage } from "../../message.ts";
+import { StoredLabels } from "../../labels/stored-labels.ts";
 import { abridged, type Abridger } from "../abridger.ts";
 import { claude } from "../claude/reader.ts";
 import { bookkeepingBytes, caveatsOf, compaction, textMessage } from "../coding-agents.ts";
@@ -48,6 +50,8 @@ class CodexReader implements FormatReader {
   /** The first part of the last message, unabridged. */
   #lastPart: Part | undefined;
   #title: string | undefined;
+  #sessionLabels: Labels | undefined;
+  readonly #labels = new StoredLabels();
   readonly #abridger: Abridger | undefined;
 
   constructor(abridger?: Abridger) {
@@ -61,6 +65,9 @@ class CodexReader implements FormatReader {
     const payload = asObject(line["payload"]);
     this.#thread.add(line, payload);
     this.#patches.add(line, payload);
+    // A fork repeats the beginning of its origin after its own.
+    if (line["type"] === "session_meta")
+      this.#sessionLabels ??= this.#labels.of(value, { release: payload["cli_version"] });
     const messages = this.#read(line, payload, value);
     const isWhole = this.#abridger === undefined && messages.length > 0;
     this.keptBytes += isWhole ? value.payload.length : bookkeepingBytes;
@@ -228,7 +235,8 @@ class CodexReader implements FormatReader {
     this.#lastPart = message.parts[0];
     const kept = abridged(message, this.#abridger);
     if (this.#abridger !== undefined) this.keptBytes += bytesOf(kept);
-    this.#messages.push({ ...kept, agent, isSideCall, model, originId, sequence, alsoIn, timeNs });
+    const labels = this.#sessionLabels;
+    this.#messages.push({ ...kept, labels, agent, isSideCall, model, originId, sequence, alsoIn, timeNs });
   }
 
   #amend(position: number, changes: Partial<StoredMessage>): void {

@@ -10,8 +10,8 @@ import { originOf, Origins } from "./origins.ts";
 import type { Replay } from "./replay.ts";
 import type { Slot, Wording } from "./slots.ts";
 import { type Speaker, speakersOf } from "./speakers.ts";
-import { nodeOf, sendIndexOf } from "./steps.ts";
-import { durationMsOf, timeOf } from "./timeline.ts";
+import { followsGap, nodeOf, sendIndexOf } from "./steps.ts";
+import { durationMsOf, type Event, timeOf } from "./timeline.ts";
 
 /** The nodes of the ready-made agents, which do nothing but one call. */
 const callingNodes: ReadonlySet<string | undefined> = new Set(["model", "model_request", "agent", "tools"]);
@@ -30,6 +30,7 @@ export function messagesOf(replay: Replay, nodes: ReadonlySet<string>): StoredMe
       role: speaker.role,
       agent: speaker.agent,
       isSideCall: speaker.isSideCall,
+      labels: labelsOf(first.event),
       parts: partsOf(shown),
       sequence: shown.source.sequence,
       alsoIn: shown.source.alsoIn,
@@ -43,6 +44,13 @@ export function messagesOf(replay: Replay, nodes: ReadonlySet<string>): StoredMe
     for (const rewrite of rewritingCallsOf(slot)) messages.push(rewrite);
   }
   return messages;
+}
+
+/** A write may belong to the last checkpoint of the run before. After a prune, one checkpoint has the messages of many runs. */
+function labelsOf({ step, write, next }: Event): Message["labels"] {
+  if (write === undefined) return followsGap(step) ? undefined : step.checkpoint?.labels;
+  const end = next?.checkpoint;
+  return (end === undefined || end.cause === "input" ? step.checkpoint : end)?.labels;
 }
 
 function storedWording({ message, source, event }: Wording, speaker: Speaker): StoredMessage {

@@ -34,6 +34,7 @@ const comparedFacts = [
   "originId",
   "dropped",
   "tokens",
+  "labels",
 ] as const;
 
 class LangGraphReader implements FormatReader {

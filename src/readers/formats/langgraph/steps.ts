@@ -5,6 +5,7 @@
  */
 
 import type { Json } from "../../../core/json-view.ts";
+import type { Labels } from "../../../core/labels.ts";
 import type { Source } from "../../message.ts";
 import type { List } from "./lists.ts";
 
@@ -32,6 +33,8 @@ export interface Checkpoint {
   readonly number: number;
   /** Changes whenever a run is resumed. */
   readonly resumption: string | undefined;
+  /** Of the run that has made it. Only in the root graph. */
+  readonly labels: Labels | undefined;
   /** By the application's clock. */
   readonly timeNs: bigint;
   readonly storedAtNs: bigint;

@@ -7,6 +7,7 @@
 import { piecesMax } from "../../../adapters/langgraph/pieces.ts";
 import { idOf } from "../../../adapters/names.ts";
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
+import { StoredLabels } from "../../labels/stored-labels.ts";
 import { jsonOf, type Source } from "../../message.ts";
 import { type Abridger, withAbridgedTexts } from "../abridger.ts";
 import { EntryUsers } from "../entry-users.ts";
@@ -42,6 +43,7 @@ export class Thread {
   /** The index of each write in its step, by its checkpoint, its task and its index there. */
   readonly #written = new Map<string, number>();
   readonly #names = new Map<string, string>();
+  readonly #labels = new StoredLabels();
   #newestId = "";
   #ownBytes = 0;
   readonly #abridger: Abridger | undefined;
@@ -54,7 +56,7 @@ export class Thread {
   }
 
   get keptBytes(): number {
-    return this.lists.keptBytes + this.#ownBytes + this.#contents.keptBytes;
+    return this.lists.keptBytes + this.#ownBytes + this.#contents.keptBytes + this.#labels.keptBytes;
   }
 
   steps(): Step[] {
@@ -140,6 +142,7 @@ export class Thread {
       cause: firstText(metadata["source"]),
       number: typeof metadata["step"] === "number" ? metadata["step"] : Number.NaN,
       resumption,
+      labels: namespace === "" ? this.#labels.of(value, runMetadataIn(metadata)) : undefined,
       timeNs: timeNsOf(checkpoint["ts"]) ?? value.timeNs,
       storedAtNs: value.timeNs,
       values,
@@ -211,6 +214,10 @@ export class Thread {
     this.#names.set(name, id);
     return id;
   }
+}
+
+function runMetadataIn({ source: _source, step: _step, ...ofRun }: JsonObject): JsonObject {
+  return ofRun;
 }
 
 function stepKeyOf(namespace: string, id: string): string {

@@ -7,8 +7,10 @@
 
 import { firstIndexWhere } from "../../../core/bisect.ts";
 import { asList, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
+import type { Labels } from "../../../core/labels.ts";
 import type { Caveat } from "../../caveat.ts";
 import type { StoredMessage } from "../../message.ts";
+import { StoredLabels } from "../../labels/stored-labels.ts";
 import { abridged, type Abridger } from "../abridger.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { FrameworkFormat, Sample } from "../format.ts";
@@ -45,6 +47,7 @@ class OpenAiAgentsReader implements FormatReader {
   #openBytes = 0;
   #keptBytes = 0;
   #isEncrypted = false;
+  readonly #labels = new StoredLabels();
   readonly #abridger: Abridger | undefined;
 
   constructor(abridger?: Abridger) {
@@ -52,7 +55,7 @@ class OpenAiAgentsReader implements FormatReader {
   }
 
   get keptBytes(): number {
-    return this.#keptBytes;
+    return this.#keptBytes + this.#labels.keptBytes;
   }
 
   add(value: StoredValue): Outcome {
@@ -64,7 +67,7 @@ class OpenAiAgentsReader implements FormatReader {
       this.#isEncrypted = true;
       return "unreadable";
     }
-    const item = itemOf(json, value, this.#abridger);
+    const item = itemOf(json, value, this.#labels.of(value), this.#abridger);
     if (item === undefined) return "read";
     this.#openBytes += bytesOf(item.message);
     this.#keptBytes = Math.max(this.#keptBytes, this.#timeline.settledBytes + this.#openBytes);
@@ -174,12 +177,17 @@ function isItem({ key, metadata }: Sample): boolean {
 }
 
 /** A moved item has the time of its row in the metadata. */
-function itemOf(json: JsonObject, value: StoredValue, abridger: Abridger | undefined): Item | undefined {
+function itemOf(
+  json: JsonObject,
+  value: StoredValue,
+  labels: Labels | undefined,
+  abridger: Abridger | undefined,
+): Item | undefined {
   const message = itemMessage(json);
   if (message === undefined) return undefined;
   const id = idOfItem(json, message);
   const { sequence, alsoIn, metadata } = value;
   const timeNs = message.timeNs ?? timeNsOf(metadata["time"]) ?? value.timeNs;
   const originId = originOfItem(id, message);
-  return { id, message: { ...abridged(message, abridger), sequence, alsoIn, timeNs, originId } };
+  return { id, message: { ...abridged(message, abridger), sequence, alsoIn, timeNs, originId, labels } };
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { labelsMetadataName } from "../../../adapters/labels.ts";
 import { userMetadataName } from "../../../adapters/user.ts";
 import type { Entry } from "../../../core/entry.ts";
 import { isJsonObject, type JsonObject } from "../../../core/json-values.ts";
@@ -48,7 +49,7 @@ function isItem(entry: Entry, json: JsonObject): boolean {
   const type = json["type"] ?? "message";
   return (
     /^(?:python|javascript)$/.test(metadataValue(entry, "sdk") ?? "") &&
-    hasOnlyMetadata(entry, "sdk", "staged", "moved", "time", userMetadataName) &&
+    hasOnlyMetadata(entry, "sdk", "staged", "moved", "time", userMetadataName, labelsMetadataName) &&
     typeof type === "string" &&
     entry.key === `item:${type}` &&
     itemType.test(type) &&

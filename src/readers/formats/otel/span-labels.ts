@@ -8,7 +8,7 @@ import { asList, asObject, type JsonObject, scalarText } from "../../../core/jso
 import type { Labels } from "../../../core/labels.ts";
 import { attributeValue, metadataPrefixes, propertyPrefixes } from "../../../core/span-conversation.ts";
 import type { LabelPool } from "../../labels/label-pool.ts";
-import { isLabelKey, MetadataLabels } from "../../labels/metadata.ts";
+import { isLabelKey, MetadataLabels } from "../../../core/metadata-labels.ts";
 import { decodedAttribute, factText } from "./attributes.ts";
 import { namesOf } from "./dialects.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";

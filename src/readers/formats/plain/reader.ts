@@ -5,7 +5,9 @@
  */
 
 import { defined } from "../../../core/defined.ts";
+import type { Labels } from "../../../core/labels.ts";
 import { type Message, type StoredMessage, storedMessage } from "../../message.ts";
+import { labelSourcesIn, StoredLabels } from "../../labels/stored-labels.ts";
 import { abridged, type Abridger } from "../abridger.ts";
 import { EntryUsers } from "../entry-users.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
@@ -19,13 +21,21 @@ import { asList, asObject, firstText } from "../../../core/json-values.ts";
 import { caveatsOfUnknownItems, unknownItem } from "../unknown-items.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { Branches, notedPlaceOf } from "./branches.ts";
-import { chatGptMessageOf } from "./chatgpt.ts";
+import { chatGptMessageOf, chatUpdatedName } from "./chatgpt.ts";
 import { claudeMessageOf, ClaudeTree } from "./claude-export.ts";
 import { failedAnswerOf } from "./failed-answer.ts";
 import { conversationKey, listNames } from "./import.ts";
 import { MessageLog } from "./message-log.ts";
 import { openWebUiMessageOf } from "./open-webui.ts";
 import { shareGptMessageOf } from "./sharegpt.ts";
+
+interface ListedMessage extends Said {
+  readonly labelSources?: readonly unknown[];
+}
+
+/** The names in an entry's metadata that the ledger, its clients and `import` write. */
+const ownMetadata =
+  /^(?:id|parent|time|written_time|withheld|chat-updated|content-type|labels|converge-ledger\/.*)$/;
 
 /** Returns the messages of one payload; none if it has another shape. */
 export function messagesIn(payload: Uint8Array): Message[] {
@@ -58,7 +68,7 @@ function singleMessageOf(json: unknown, entry?: Sample): Message | undefined {
   );
 }
 
-function listIn(json: unknown): Said[] {
+function listIn(json: unknown): ListedMessage[] {
   const outer = asObject(json);
   const lists = ["input", ...listNames, "choices", "output"].map((name) => outer[name]);
   const items = [json, ...lists].flatMap(asList);
@@ -66,9 +76,11 @@ function listIn(json: unknown): Said[] {
   if (found.every((message) => message === undefined)) return [];
   const last = found.at(-1);
   if (last?.role === "assistant") found[found.length - 1] = { ...answerFactsOf(outer), ...defined(last) };
-  const all = items.flatMap((item, at): Said[] => {
+  const all = items.flatMap((item, at): ListedMessage[] => {
     const message = found[at] ?? (isEmptyMessage(item) ? undefined : unknownItem("item", item));
-    return message === undefined ? [] : [{ message: withSummaryRole(message), id: idOf(item) }];
+    return message === undefined
+      ? []
+      : [{ message: withSummaryRole(message), id: idOf(item), labelSources: labelSourcesIn(asObject(item)) }];
   });
   const instructions = partsOf(outer["system"]);
   return instructions.length === 0 ? all : [{ message: { role: "system", parts: instructions } }, ...all];
@@ -95,7 +107,10 @@ export class PlainReader implements FormatReader {
   readonly #users = new EntryUsers();
   readonly #claudeTree = new ClaudeTree();
   #title: string | undefined;
+  /** Of the record of an imported chat. */
+  #chatLabels: Labels | undefined;
   #treeBytes = 0;
+  readonly #labels = new StoredLabels();
   readonly #abridger: Abridger | undefined;
 
   constructor(abridger?: Abridger) {
@@ -107,7 +122,7 @@ export class PlainReader implements FormatReader {
   }
 
   get keptBytes(): number {
-    return this.#log.keptBytes + this.#treeBytes;
+    return this.#log.keptBytes + this.#treeBytes + this.#labels.keptBytes;
   }
 
   add(value: StoredValue): Outcome {
@@ -117,7 +132,10 @@ export class PlainReader implements FormatReader {
       timeNs: timeNsOf(value.metadata["time"]) ?? value.timeNs,
     });
     if (isRead || value.key === conversationKey) this.#users.add(userOf(json, value), value);
-    if (value.key === conversationKey) this.#title = titleOf(json) ?? this.#title;
+    if (value.key === conversationKey) {
+      this.#title = titleOf(json) ?? this.#title;
+      this.#chatLabels = this.#labelsOf(json, value);
+    }
     return isRead ? "read" : "foreign";
   }
 
@@ -132,20 +150,30 @@ export class PlainReader implements FormatReader {
     };
   }
 
+  /** The metadata of a message in ChatGPT's export is that of ChatGPT. */
+  #labelsOf(json: unknown, value: StoredValue): Labels | undefined {
+    const own = chatUpdatedName in value.metadata ? [] : labelSourcesIn(asObject(json));
+    const ofEntry = Object.entries(value.metadata).filter(([name]) => !ownMetadata.test(name));
+    return this.#labels.of(value, ...own, Object.fromEntries(ofEntry), this.#chatLabels);
+  }
+
   /** Returns false if the value has no message. */
   #addMessages(json: unknown, value: StoredValue): boolean {
     const single = singleMessageOf(json, value);
     const place = notedPlaceOf(value.metadata) ?? this.#claudeTree.placeOf(json, value);
     if (single === undefined) {
       if (place !== undefined) this.#branches.add(undefined, place);
-      const list = listIn(json).map(({ id, message }) => ({
-        id,
-        message: abridged(message, this.#abridger),
-      }));
+      const found = listIn(json);
+      const ofList = found.length > 0 ? this.#labelsOf(json, value) : undefined;
+      const list = found.map(({ id, message, labelSources = [] }) => {
+        const labels = labelSources.some(Boolean) ? this.#labels.of(value, ...labelSources, ofList) : ofList;
+        return { id, message: abridged({ ...message, labels }, this.#abridger) };
+      });
       if (list.length > 0) this.#log.addList(list, value);
       return list.length > 0;
     }
-    const message = storedMessage(abridged(withSummaryRole(single), this.#abridger), value);
+    const labels = this.#labelsOf(json, value);
+    const message = storedMessage(abridged({ ...withSummaryRole(single), labels }, this.#abridger), value);
     if (place !== undefined) {
       this.#branches.add(message, place);
       this.#treeBytes += this.#abridger === undefined ? value.payload.length : bytesOf(message);

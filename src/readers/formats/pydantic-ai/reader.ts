@@ -6,8 +6,11 @@
  */
 
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
+import { joinedLabels } from "../../../core/label-list.ts";
+import type { Labels } from "../../../core/labels.ts";
 import type { Caveat } from "../../caveat.ts";
 import { type Message, type StoredMessage, storedMessage } from "../../message.ts";
+import { StoredLabels } from "../../labels/stored-labels.ts";
 import { abridged, type Abridger } from "../abridger.ts";
 import { approvalAnswer, approvalRequest } from "../approvals.ts";
 import { EntryUsers } from "../entry-users.ts";
@@ -29,6 +32,7 @@ interface Run {
   /** Set if another run has called it. */
   readonly agent: string | undefined;
   readonly startNs: bigint | undefined;
+  readonly labels: Labels | undefined;
   /** The last link of its newest snapshot. */
   head?: Link | undefined;
 }
@@ -50,6 +54,10 @@ class PydanticAiReader implements FormatReader {
   /** The ids of the calls that wait for approval. */
   readonly #waiting = new Set<string>();
   readonly #users = new EntryUsers();
+  /** The entries of the messages that no record of the conversation has saved yet. */
+  #unsaved: bigint[] = [];
+  /** By the entry of a message, the labels of the record that has saved it. */
+  readonly #savedLabels = new Map<bigint, Labels>();
   #head: Link | undefined;
   #newestRun: Run | undefined;
   /** Snapshots of independent runs share a context, and do not replace each other. */
@@ -59,6 +67,7 @@ class PydanticAiReader implements FormatReader {
   #title: string | undefined;
   /** Of the entries that are no messages. */
   #otherBytes = 0;
+  readonly #labels = new StoredLabels();
   readonly #abridger: Abridger | undefined;
 
   constructor(abridger?: Abridger) {
@@ -66,7 +75,7 @@ class PydanticAiReader implements FormatReader {
   }
 
   get keptBytes(): number {
-    return this.#tree.keptBytes + this.#otherBytes;
+    return this.#tree.keptBytes + this.#otherBytes + this.#labels.keptBytes;
   }
 
   add(value: StoredValue): Outcome {
@@ -100,7 +109,7 @@ class PydanticAiReader implements FormatReader {
       !isExtract && this.#hasSnapshots && this.#newestRun !== undefined && this.#newestRun.head === undefined;
     const { failures, caveats, toolDurations } = this.#events;
     return {
-      messages: [...inOrderOfTime(stored), ...failures],
+      messages: [...inOrderOfTime(stored).map((message) => this.#withSavedLabels(message)), ...failures],
       users: this.#users,
       entryUsers: this.#users,
       owner: this.#scope,
@@ -111,10 +120,15 @@ class PydanticAiReader implements FormatReader {
     };
   }
 
-  #addRun({ parent_run_id, agent_name, started_at }: JsonObject, { metadata }: StoredValue): void {
+  #withSavedLabels(message: StoredMessage): StoredMessage {
+    const saved = this.#savedLabels.get((message.earlier?.[0] ?? message).sequence);
+    return saved === undefined ? message : { ...message, labels: joinedLabels([message.labels, saved]) };
+  }
+
+  #addRun({ parent_run_id, agent_name, started_at, metadata }: JsonObject, value: StoredValue): void {
     const agent = parent_run_id ? (firstText(agent_name) ?? "subagent") : undefined;
-    const run = { agent, startNs: timeNsOf(started_at) };
-    this.#runs.set(metadata["run"], run);
+    const run = { agent, startNs: timeNsOf(started_at), labels: this.#labels.of(value, metadata) };
+    this.#runs.set(value.metadata["run"], run);
     if (agent === undefined) this.#newestRun = run;
   }
 
@@ -122,6 +136,9 @@ class PydanticAiReader implements FormatReader {
     const { head_id, scope, title, updated_at, deferred_tool_requests } = record;
     this.#scope ??= firstText(scope);
     this.#title = firstText(title);
+    const labels = this.#labels.of(value, record["metadata"]);
+    if (labels !== undefined) for (const sequence of this.#unsaved) this.#savedLabels.set(sequence, labels);
+    this.#unsaved = [];
     this.#endVersion(firstText(head_id), value);
     for (const { tool_call_id: id, tool_name } of objectsIn(asObject(deferred_tool_requests)["approvals"])) {
       if (this.#head === undefined || typeof id !== "string" || this.#waiting.has(id)) continue;
@@ -145,6 +162,8 @@ class PydanticAiReader implements FormatReader {
     const [run, parent, runId] = [this.#runOf(value), this.#tree.get(parentId), firstText(fields["run_id"])];
     const agent = run?.agent;
     const { sequence, alsoIn, timeNs } = value;
+    if (run === undefined) this.#unsaved.push(sequence);
+    const labels = this.#labels.of(value, fields["metadata"], run?.labels);
     const told = messagesOf(fields);
     const messages = told.length > 1 && continuesRun(parent, runId, run) ? withToolContents(told) : told;
     const stored = (message: Message, originId?: string): StoredMessage => ({
@@ -153,6 +172,7 @@ class PydanticAiReader implements FormatReader {
       alsoIn,
       timeNs: message.timeNs ?? timeNs,
       agent,
+      labels,
       originId,
     });
     // The first snapshot of a result does not name its run yet.

@@ -5,7 +5,7 @@
  */
 
 import type { Labels } from "../../../../core/labels.ts";
-import { joinedLabels } from "../../../labels/label-list.ts";
+import { joinedLabels } from "../../../../core/label-list.ts";
 import { LabelPool } from "../../../labels/label-pool.ts";
 import type { Span } from "../trace.ts";
 import type { Turn } from "./chat.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { builtInLabelNames, labelOf, type Labels, splitLabel } from "../../core/labels.ts";
-import { limits } from "../../core/limits.ts";
+import { builtInLabelNames, labelOf, type Labels, splitLabel } from "./labels.ts";
+import { limits } from "./limits.ts";
 
 /** The label that tells of labels beyond a limit. Its value is the name of one, or a reason in brackets. */
 const leftOutName = "left-out";
@@ -19,9 +19,8 @@ export class LabelList {
   /** Of an environment or a release, the first value counts. */
   add(name: string, value: string): void {
     if (value.trim() === "") return;
-    if (name === "" || name.includes("=") || !fits(name, limits.labelNameLengthMax))
-      this.#put(leftOutName, "(unusable name)");
-    else if (fits(value, limits.labelValueLengthMax)) this.#put(name, value);
+    if (!isLabelName(name)) this.#put(leftOutName, "(unusable name)");
+    else if (isLabelValue(value)) this.#put(name, value);
     else this.#put(leftOutName, name);
   }
 
@@ -74,6 +73,12 @@ export function joinedLabels(lists: Iterable<Labels | undefined>): Labels | unde
   return list.labels();
 }
 
-function fits(text: string, lengthMax: number): boolean {
-  return text.length <= lengthMax && !unprintable.test(text);
+export function isLabelName(name: string): boolean {
+  return (
+    name !== "" && name.length <= limits.labelNameLengthMax && !name.includes("=") && !unprintable.test(name)
+  );
+}
+
+export function isLabelValue(value: string): boolean {
+  return value.length <= limits.labelValueLengthMax && !unprintable.test(value);
 }

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { asList, type JsonObject, scalarText } from "../../core/json-values.ts";
-import type { Labels } from "../../core/labels.ts";
-import { limits } from "../../core/limits.ts";
-import { parsed } from "../../core/payload.ts";
+import { asList, type JsonObject, scalarText } from "./json-values.ts";
+import type { Labels } from "./labels.ts";
+import { limits } from "./limits.ts";
+import { unlessThrown } from "./unless-thrown.ts";
 import { LabelList } from "./label-list.ts";
 
 type Meaning = "environment" | "release" | "prompt name" | "prompt version" | "tags" | "own" | "none";
@@ -33,12 +33,15 @@ const builtInKeys: ReadonlyMap<string, Meaning> = new Map([
 
 const keysWithoutLabel: readonly RegExp[] = [
   // Frameworks and tracers
-  /^(?:_|(?:ls|lc|langgraph|langchain|langsmith|langfuse|litellm|mlflow|mastra|checkpoint|requester)_)/,
+  /^(?:_|(?:ls|lc|langgraph|langchain|langsmith|langfuse|litellm|mlflow|mastra|adk|a2a|checkpoint|requester)_)/,
   /^(?:is_langchain_root|(?:run|task|span|trace|tool_call|assistant)_id|run_attempt|run_name|tool_name|thread_ts)$/,
   /^(?:x_|user_agent$|recursion_limit$|max_concurrency$|from_studio$)/,
   // The parameters of a model's call, which tracers copy into the metadata
   /^(?:model(?:_name|_id)?|stream(?:ing)?|stop|n|seed|temperature|top_[pk]|max_\w*tokens|\w+_penalty)$/,
   /^(?:tool_choice|parallel_tool_calls|response_format|reasoning_effort|max_retries)$/,
+  // The facts of an answer, which applications keep in its metadata
+  /^(?:\w*tokens|(?:total_)?cost(?:_usd)?|finish_reason|(?:response|message)_id|(?:duration|latency)(?:_ms)?)$/,
+  /^(?:timestamp|(?:created|updated|started|finished)_at)$/,
   // Users and conversations
   /(?:^|_)(?:(?:end)?user|session|thread|conversation|chat|resource)_?(?:id|uuid)$/,
   /^(?:(?:end_?)?user(?:_?name)?|session|thread)$|e_?mail(?:_address)?$/,
@@ -57,7 +60,7 @@ const structure = /^(?:\{.*\}|\[.*\]|None|null|undefined)$/s;
 const unsetEnvironment = "default";
 
 const meaningsMax = 4096;
-const tagsValuesMax = 1000;
+const tagsLengthMax = 64 * 1024;
 const meanings = new Map<string, Meaning>();
 
 export class MetadataLabels {
@@ -82,8 +85,7 @@ export class MetadataLabels {
 
   /** Takes a list, its JSON, or one tag. */
   addTags(tags: unknown): void {
-    const list =
-      typeof tags === "string" && tags.startsWith("[") ? parsed(tags, undefined, tagsValuesMax) : tags;
+    const list = typeof tags === "string" && tags.startsWith("[") ? parsedTags(tags) : tags;
     for (const tag of typeof list === "string" ? [list] : asList(list)) {
       const text = labelText(tag);
       if (text !== undefined && !frameworkTag.test(text)) this.#list.add("tag", text);
@@ -97,15 +99,13 @@ export class MetadataLabels {
   }
 }
 
-export function labelsOfMetadata(...objects: readonly JsonObject[]): Labels | undefined {
-  const labels = new MetadataLabels();
-  for (const metadata of objects) labels.addMembers(metadata);
-  return labels.labels();
-}
-
 /** Tells if a key may give a label, so that the value of any other need not be decoded. */
 export function isLabelKey(key: string): boolean {
   return meaningOf(key) !== "none";
+}
+
+function parsedTags(json: string): unknown {
+  return json.length > tagsLengthMax ? undefined : unlessThrown((): unknown => JSON.parse(json));
 }
 
 function labelText(value: unknown): string | undefined {

@@ -1,0 +1,134 @@
+/** The labels of stored turns, and of turns that are stored and traced. */
+
+import { describe, expect, test } from "bun:test";
+import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
+import { type Step, stepsOf } from "../../src/readers/steps.ts";
+import { joinedChat, readHalves, stepsOfHalves } from "../../src/readers/twins/chat.ts";
+import { joinedSteps } from "../../src/readers/twins/step-pairs.ts";
+import { loadRecording, recordingFiles } from "../recordings/recordings.ts";
+import { portOf } from "./contexts-port.ts";
+import { entriesOf, type Line } from "./stored-lines.ts";
+
+type Contexts = ReadonlyMap<string, readonly Entry[]>;
+type Fields = Record<string, unknown>;
+
+const distinctLabels = (steps: readonly Pick<Step, "labels">[]): string[] => [
+  ...new Set(steps.map(({ labels = [] }) => labels.join(" "))),
+];
+
+async function stepsIn(contexts: Contexts, id: string): Promise<Step[]> {
+  return stepsOf((await readConversation(portOf(contexts), id)) ?? { source: "plain", messages: [] });
+}
+
+/** Changes the JSON of the entries whose key matches. */
+function edited(contexts: Contexts, key: RegExp, edit: (json: Fields) => void): Contexts {
+  const editedEntry = (entry: Entry): Entry => {
+    if (!key.test(entry.key)) return entry;
+    const json = JSON.parse(new TextDecoder().decode(entry.payload)) as Fields;
+    for (const each of [json].flat()) edit(each);
+    return { ...entry, payload: new TextEncoder().encode(JSON.stringify(json)) };
+  };
+  return new Map(Array.from(contexts, ([id, entries]) => [id, entries.map(editedEntry)]));
+}
+
+const adding = (name: string, members: Fields) => (json: Fields) => {
+  json[name] = { ...(json[name] as Fields), ...members };
+};
+
+test("the frameworks' own keys in the recordings give no labels", async () => {
+  const found = new Set<string>();
+  for (const file of recordingFiles()) {
+    const { head, contexts } = loadRecording(file);
+    for (const { labels = [] } of await stepsIn(contexts, head.context))
+      for (const label of labels) found.add(label.replace(/=.*/, ""));
+  }
+  expect(found).toEqual(new Set(["environment", "release"]));
+});
+
+test.each([
+  ["ferry", "claude", "release=2.1.358"],
+  ["ferry", "codex", "release=0.177.3"],
+  ["ferry", "claude-otel+traces", "release=2.1.358"],
+  ["ferry", "codex-otel", "environment=dev release=0.177.4"],
+])("each step of %s %s has the version of its program", async (scenario, name, labels) => {
+  const { head, contexts } = loadRecording({ scenario, name });
+  expect(distinctLabels(await stepsIn(contexts, head.context))).toEqual([labels]);
+});
+
+test.each([
+  ["chat", "langgraph-python", /^checkpoint:/, "metadata"],
+  ["chat", "adk-python", /^events?$/, "custom_metadata"],
+  ["nursery", "pydantic-ai", /^record$/, "metadata"],
+  ["nursery", "pydantic-ai-steps", /^run$/, "metadata"],
+])("each step of %s %s has the application's metadata", async (scenario, name, key, member) => {
+  const { head, contexts } = loadRecording({ scenario, name });
+  const labelled = edited(contexts, key, adding(member, { env: "qa", plan: "pro", api_key: "x" }));
+  expect(distinctLabels(await stepsIn(labelled, head.context))).toEqual(["environment=qa plan=pro"]);
+});
+
+describe("plain messages", () => {
+  const said = (role: string, content: string, more: Fields = {}): Fields => ({ role, content, ...more });
+  const labelsOf = async (...lines: Line[]): Promise<string[]> =>
+    (await stepsIn(new Map([["chat", entriesOf(lines)]]), "chat")).map(({ labels = [] }) => labels.join(" "));
+
+  test("have the labels of any message or entry of their turn", async () => {
+    expect(
+      await labelsOf(
+        { key: "user", json: said("user", "One"), metadata: { release: "1.4", id: "m1" } },
+        { key: "assistant", json: said("assistant", "Yes", { tags: ["beta"], metadata: { plan: "pro" } }) },
+        { key: "user", json: said("user", "Two", { labels: ["release=1.5"] }) },
+        { key: "assistant", json: said("assistant", "No") },
+        { key: "user", json: said("user", "Three") },
+      ),
+    ).toEqual([
+      "plan=pro release=1.4 tag=beta",
+      "plan=pro release=1.4 tag=beta",
+      "release=1.5",
+      "release=1.5",
+      "",
+    ]);
+  });
+
+  test("keep their labels when a later request repeats them", async () => {
+    const first = [said("user", "One"), said("assistant", "Yes")];
+    const second = [...first, said("user", "Two"), said("assistant", "No", { labels: { prompt: "v2" } })];
+    expect(
+      await labelsOf(
+        { key: "call", json: { messages: first, metadata: { release: "1.4" } } },
+        { key: "call", json: { messages: second, metadata: { release: "1.5" } } },
+      ),
+    ).toEqual(["release=1.4", "release=1.4", "prompt=v2 release=1.5", "prompt=v2 release=1.5"]);
+  });
+
+  test("have those of the record of their imported chat", async () => {
+    expect(
+      await labelsOf(
+        { key: "conversation", json: { id: "c", tags: ["gold"] } },
+        { key: "user", json: said("user", "One") },
+      ),
+    ).toEqual(["tag=gold"]);
+  });
+});
+
+describe.each(recordingFiles("twins"))("stored and traced: $name", (file) => {
+  const { head, contexts } = loadRecording(file);
+  const traced = edited(contexts, /^span$/, (span) =>
+    adding("attributes", { "service.version": "1.5" })(span["resource"] as Fields),
+  );
+  const metadata = { labels: JSON.stringify(["plan=pro", "release=stored"]) };
+  const stored = traced
+    .get(head.context)
+    ?.map((entry) => ({ ...entry, metadata: { ...entry.metadata, ...metadata } }));
+
+  test("each step has the labels of both halves", async () => {
+    const both = new Map(traced).set(head.context, stored ?? []);
+    const halves = await readHalves(portOf(both), [head.context, "otel/shop/chat-7"], {});
+    // Pydantic AI stores nothing of a turn that fails.
+    const expected = ["plan=pro release=1.5", ...(file.name === "pydantic-ai" ? ["release=1.5"] : [])];
+    expect(distinctLabels(joinedSteps(stepsOfHalves(halves)))).toEqual(expected);
+    expect(distinctLabels(stepsOf(joinedChat(halves) ?? { source: "plain", messages: [] }))).toEqual(
+      expected,
+    );
+  });
+});
