@@ -34,7 +34,7 @@ export function useFeedback(id: string, state: TranscriptState | undefined): Fee
   const all = useRef<readonly Feedback[]>([]);
   all.current = value ?? all.current;
   const adderFor = (message: MessagePlace): AddFeedback | undefined => {
-    if (!may(`append:${feedbackContextOf(id)}`)) return undefined;
+    if (!may(`feedback:${id}`) && !may(`append:${feedbackContextOf(id)}`)) return undefined;
     return async (contents) => {
       await ledger.addFeedback(id, { ...contents, message });
       setAdditions((before) => before + 1);

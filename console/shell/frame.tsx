@@ -79,7 +79,7 @@ function SignIn({ why }: { readonly why: string }): JSX.Element {
       <p class="muted">The server's operator can create one:</p>
       <Command
         name="the command"
-        words={["converge-ledger", "token", "new", "console", "--allow", "read:*"]}
+        words={["converge-ledger", "token", "new", "console", "--allow", "read:*", "--allow", "feedback:*"]}
       />
     </form>
   );

@@ -27,6 +27,11 @@ export async function expectSharedTokens(servers: readonly ServerProcess[]): Pro
       expect(scanned.map(({ entry }) => entry.text())).toEqual(servers.flatMap(() => ["one", "two"]));
       expect((await clientOf(server, token).count(selected)).count).toBe(2 * servers.length);
     }
+    const chat = `${contextId}/chat`;
+    await clientOf(issuer, token).append(chat, "message", { role: "assistant", content: "Hello." });
+    const reviewer = (await access.issue("reviewer", ["read:team/*", "feedback:team/*"])).token;
+    for (const server of servers) await clientOf(server, reviewer).addFeedback(chat, { note: "curt" });
+    expect(await clientOf(issuer, reviewer).feedback(chat)).toHaveLength(servers.length);
     const context = `${contextId}/mcp`;
     const follows = servers.map(({ url }) => callTool({ url, token }, "follow", { context, after: 0 }));
     await callTool({ url: issuer.url, token }, "remember", { context, text: "over MCP" });

@@ -48,12 +48,14 @@ export async function addFeedback(call: FeedbackCall, request: FeedbackRequest):
   const wanted = { conversationId, message, responseId };
   const place = await runTask(feedbackPlaceTask, reader.reading, route, wanted, reader.chatHost);
   const { contextId, anchor, target, ownerId, sizeRead } = place;
-  pass.demand(onContext("append", contextId));
+  const scope = pass.may(onContext("append", contextId)) ? undefined : onContext("feedback", ownerId);
+  if (scope !== undefined) for (const needed of [onContext("read", ownerId), scope]) pass.demand(needed);
   const writer = new FeedbackWriter(pass, unguarded, signal);
   const stored = await writer.write({
     contextId,
     record: { ...record, anchor },
     idempotencyKey: request.idempotencyKey,
+    scope,
     async findErasure() {
       const { records } = await writer.erasuresOf(ownerId);
       return records.find(

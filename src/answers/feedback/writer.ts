@@ -13,7 +13,9 @@ import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
 import type { AppendInput } from "../../core/validate.ts";
 import type { Pass } from "../../record/access/pass.ts";
+import { onContext, type Scope } from "../../record/access/scopes.ts";
 import type { LateRecordParts } from "../../record/erasure/late-record-parts.ts";
+import type { Appended } from "../../record/ledger/append-unit.ts";
 import { getDefaults } from "../../record/ledger/ledger-api.ts";
 import { feedbackKey, feedbackOwnerOf, markerKey } from "../../readers/feedback/contexts.ts";
 import type { FeedbackRecord, StoredFeedback } from "../../readers/feedback/record.ts";
@@ -23,6 +25,8 @@ export interface FeedbackWrite {
   readonly contextId: string;
   readonly record: FeedbackRecord;
   readonly idempotencyKey: string;
+  /** Allows the feedback and the marker of its trace. Without it, each needs `append` on its context. */
+  readonly scope?: Scope | undefined;
   /** Looks for the erasure of the feedback's subject. */
   readonly findErasure: () => Promise<RecordedErasure | undefined>;
 }
@@ -53,19 +57,18 @@ export class FeedbackWriter {
     contextId,
     record,
     idempotencyKey,
+    scope,
     findErasure,
   }: FeedbackWrite): Promise<StoredFeedback | undefined> {
     const { ledger, caller } = this.#pass;
+    const append = (id: string, input: AppendInput): Promise<Appended> =>
+      ledger.appendUnder(scope ?? onContext("append", id), id, input, terms);
     if ((await findErasure()) !== undefined) return undefined;
     await this.#requireRoom(contextId);
     const ownerId = feedbackOwnerOf(contextId) ?? "";
     const isOfTrace = tracePrefixOf(ownerId) !== undefined;
-    if (isOfTrace) await ledger.append(ownerId, inputOf(markerKey, {}, markerKey), terms);
-    const { sequence, appendedAtNs } = await ledger.append(
-      contextId,
-      inputOf(feedbackKey, record, idempotencyKey),
-      terms,
-    );
+    if (isOfTrace) await append(ownerId, inputOf(markerKey, {}, markerKey));
+    const { sequence, appendedAtNs } = await append(contextId, inputOf(feedbackKey, record, idempotencyKey));
     const erasure = await findErasure();
     if (erasure === undefined)
       return {

@@ -33,12 +33,13 @@ const grammar = {
   examples: `
 Examples:
   converge-ledger token new planner --allow 'read:team/*' --allow 'append:team/*' --expires 30d
+  converge-ledger token new console --allow 'read:*' --allow 'feedback:*'
   converge-ledger token ls
   converge-ledger token revoke k3x7q2m5ab --in 24h
   converge-ledger token whoami
 
-Scopes: read:ID, append:ID, load:ID, erase:ID, where ID is a context or a prefix with * at its end; operate; grant. "all" stands
-for all of them. "new" prints the token, and it cannot be shown again.
+Scopes: read:ID, append:ID, feedback:ID, load:ID, erase:ID, where ID is a context or a prefix with * at its end; operate; grant.
+"all" allows everything. "new" prints the token, and it cannot be shown again.
 
 Text columns, separated by tabs: id, name, state, end, issuer, scopes. Of whoami: id, name, end, scopes.
 Limits follow if there are any.`,

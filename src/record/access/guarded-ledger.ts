@@ -29,7 +29,7 @@ import type { Need } from "./decide.ts";
 import type { Pass } from "./pass.ts";
 import { listReadable, listRecentReadable, readableContexts } from "./readable-list.ts";
 import type { ReservedContexts } from "./reserved-contexts.ts";
-import { type ContextVerb, covers, onAll, onContext } from "./scopes.ts";
+import { covers, onAll, onContext, type Scope } from "./scopes.ts";
 
 export type Writes = Pick<LedgerApi, "append" | "appendBatch" | "load">;
 
@@ -60,9 +60,12 @@ export class GuardedLedger implements LedgerApi {
   }
 
   append(contextId: string, input: AppendInput, terms: AppendTerms): Promise<Appended> {
-    return this.#change("append", contextId, () =>
-      this.#writes.append(contextId, input, this.#authored(terms)),
-    );
+    return this.appendUnder(onContext("append", contextId), contextId, input, terms);
+  }
+
+  /** Asks for `scope` in place of the scope to append. Only for entries whose context, key and form the server has chosen. */
+  appendUnder(scope: Scope, contextId: string, input: AppendInput, terms: AppendTerms): Promise<Appended> {
+    return this.#change(scope, contextId, () => this.#writes.append(contextId, input, this.#authored(terms)));
   }
 
   appendBatch(
@@ -70,14 +73,14 @@ export class GuardedLedger implements LedgerApi {
     inputs: readonly AppendInput[],
     terms: AppendTerms,
   ): Promise<readonly Receipt[]> {
-    return this.#change("append", contextId, () =>
+    return this.#change(onContext("append", contextId), contextId, () =>
       this.#writes.appendBatch(contextId, inputs, this.#authored(terms)),
     );
   }
 
   load(input: LoadInput, chunks: AsyncIterable<Uint8Array>): Promise<LoadResult> {
     const mayErase = this.#pass.may(onContext("erase", input.contextId));
-    return this.#change("load", input.contextId, () =>
+    return this.#change(onContext("load", input.contextId), input.contextId, () =>
       this.#writes.load({ ...input, mayErase, holder: this.#pass.caller }, this.#whileValid(chunks)),
     );
   }
@@ -166,9 +169,9 @@ export class GuardedLedger implements LedgerApi {
   }
 
   /** Not `async`, which would cost every append further promises. */
-  #change<T>(verb: ContextVerb, contextId: string, change: () => Promise<T>): Promise<T> {
+  #change<T>(scope: Scope, contextId: string, change: () => Promise<T>): Promise<T> {
     try {
-      this.#pass.demand(onContext(verb, contextId));
+      this.#pass.demand(scope);
       return this.#reserved.unlessReserved(contextId, change);
     } catch (error) {
       return Promise.reject(error);

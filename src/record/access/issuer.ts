@@ -8,10 +8,10 @@ import { anonymous, type Caller } from "./caller.ts";
 import { type LimitFields, limitFields } from "./makers.ts";
 import type { Pass } from "./pass.ts";
 import { jsonBytes, type RecordCharges } from "./record-charges.ts";
-import { appendRecord, revokedRecord, serverAuthor } from "./records.ts";
+import { appendRecord, revokedRecord, scopeFields, serverAuthor } from "./records.ts";
 import type { Register } from "./register.ts";
 import type { RevocationKeeper } from "./revocation-keeper.ts";
-import { allScopes, covers, parseScopes, type Scopes, scopeText } from "./scopes.ts";
+import { allScopes, covers, parseScopes, type Scopes } from "./scopes.ts";
 import { ticketKey } from "./ticket-text.ts";
 import { newToken, tokenIdPattern, type TokenText } from "./token-text.ts";
 import type { Token } from "./token.ts";
@@ -179,7 +179,7 @@ export class Issuer {
     // Its clients can write the access context, so its upgrade voids what is in there.
     if (value !== "")
       throw refused("TOKENS_NEED_UPGRADE", `a version without tokens runs on ${value}`, { value });
-    const record = { id, name, scopes: scopes.map(scopeText), expires: timeText(expiresAtMs), ...limited };
+    const record = { id, name, ...scopeFields(scopes), expires: timeText(expiresAtMs), ...limited };
     const issued = { ...record, sha256: sha256Hex(secret), ticketKey: ticketKey(secret) };
     await charges.spendOnRecord(payer, jsonBytes(issued), () =>
       appendRecord(ledger, "issued", issued, author),

@@ -21,7 +21,7 @@ const recheckMs = 250;
 /** What the protocols hold of a caller: its decisions, and the ledger as far as it may use it. */
 export class Pass {
   readonly caller: Caller;
-  readonly ledger: LedgerApi;
+  readonly ledger: LedgerApi & Pick<GuardedLedger, "appendUnder">;
   readonly #parts: PassParts;
   readonly #streams = new Set<(refusal: LedgerError) => void>();
   #timer: ReturnType<typeof setInterval> | undefined;

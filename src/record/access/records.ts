@@ -11,7 +11,7 @@ import { appendOwnRecord } from "../own-contexts/own-context.ts";
 import type { Tenant } from "./caller.ts";
 import { type LimitFields, readLimitFields } from "./makers.ts";
 import { accessContextId } from "../../core/own-contexts.ts";
-import { parseScopes, type Scopes } from "./scopes.ts";
+import { knownScopes, parseScopes, type Scopes, scopeText } from "./scopes.ts";
 
 /** Times are in ISO 8601. */
 interface Records {
@@ -19,6 +19,8 @@ interface Records {
     id: string;
     name: string;
     scopes: string[];
+    /** The scopes that versions up to 0.5.0 do not know. In `scopes`, one would make them drop the token, also from a summary. */
+    moreScopes?: string[] | undefined;
     sha256: string;
     ticketKey: string;
     expires: string | undefined;
@@ -47,6 +49,11 @@ export async function appendRecord<Key extends keyof Records>(
 ): Promise<void> {
   const metadata = [["content-type", "application/json"]] as const;
   await appendOwnRecord(ledger, accessContextId, { key, value: record, metadata, author });
+}
+
+export function scopeFields(scopes: Scopes): Pick<Records["issued"], "scopes" | "moreScopes"> {
+  const { known = [], more } = Object.groupBy(scopes, ({ verb }) => (verb === "feedback" ? "more" : "known"));
+  return { scopes: known.map(scopeText), moreScopes: more?.map(scopeText) };
 }
 
 export function revokedRecord({ id, atMs, isAtOnce, descendants }: Revoked): Records["revoked"] {
@@ -85,7 +92,7 @@ export interface Revoked {
 /** Returns undefined unless a server has written it: clients cannot append an author. */
 export function readIssued(entry: Entry): Issued | undefined {
   const by = entry.metadata.find(([name]) => name === authorMetadataName)?.[1];
-  const { id, name, scopes, sha256, ticketKey, expires, family, ...rest } = fieldsOf(entry);
+  const { id, name, scopes, moreScopes, sha256, ticketKey, expires, family, ...rest } = fieldsOf(entry);
   const expiresAtMs = expires === undefined ? Infinity : timeOf(expires);
   if (by === undefined || !isText(id) || !isText(name) || !isText(sha256) || !isText(ticketKey))
     return undefined;
@@ -94,7 +101,7 @@ export function readIssued(entry: Entry): Issued | undefined {
     const given = {
       id,
       name,
-      scopes: parseScopes(scopes),
+      scopes: [...parseScopes(scopes), ...knownScopes(Array.isArray(moreScopes) ? moreScopes : [])],
       sha256,
       ticketKey,
       expiresAtMs,

@@ -122,7 +122,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     ListHalves: on("read"),
     SealExtract: on("read"),
   },
-  // AddFeedback also asks for `append` on the context of the feedback.
+  // AddFeedback also asks for `feedback` on the conversation, or `append` on the context of the feedback.
   "converge.ledger.v1.FeedbackService": { AddFeedback: onEach("read"), ListFeedback: onEach("read") },
   "converge.ledger.v1.PriceService": {
     ListPrices: { first: "caller", of: ({ model }) => (model ? "caller" : onAll("operate")) },

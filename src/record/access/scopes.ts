@@ -4,12 +4,14 @@
  * @module
  */
 
-import { quote } from "../../core/errors.ts";
+import { LedgerError, quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import { utf8Length } from "../../core/utf8.ts";
 
-const contextVerbs = ["read", "append", "load", "erase"] as const;
+const firstVerbs = ["read", "append", "load", "erase"] as const;
+/** Versions up to 0.5.0 know only `firstVerbs`. */
+const contextVerbs = [...firstVerbs, "feedback"] as const;
 const serverVerbs = ["operate", "grant"] as const;
 export type ContextVerb = (typeof contextVerbs)[number];
 export type Verb = ContextVerb | (typeof serverVerbs)[number];
@@ -31,7 +33,8 @@ export function onAll(verb: Verb): Scope {
   return { verb, id: "", isPrefix: true };
 }
 
-export const allScopes: Scopes = [...contextVerbs, ...serverVerbs].map(onAll);
+/** `append` covers `feedback`. */
+export const allScopes: Scopes = [...firstVerbs, ...serverVerbs].map(onAll);
 
 /** Reads scopes such as `read:team/*`, each once. Throws INVALID_ARGUMENT. */
 export function parseScopes(texts: readonly string[]): Scopes {
@@ -69,6 +72,18 @@ export function parseScope(text: string): Scope {
   return { verb, id, isPrefix };
 }
 
+/** Passes over everything else, such as the scopes of another service or of a later version. */
+export function knownScopes(texts: readonly unknown[]): Scopes {
+  return [...new Set(texts)].flatMap((text) => {
+    try {
+      return typeof text === "string" ? [parseScope(text)] : [];
+    } catch (error) {
+      if (error instanceof LedgerError) return [];
+      throw error;
+    }
+  });
+}
+
 export function scopeText({ verb, id, isPrefix }: Scope): string {
   return verb === "operate" || verb === "grant" ? verb : `${verb}:${id}${isPrefix ? "*" : ""}`;
 }
@@ -76,7 +91,8 @@ export function scopeText({ verb, id, isPrefix }: Scope): string {
 /** Tells if one of `scopes` allows all that `wanted` does. */
 export function covers(scopes: Scopes, wanted: Scope): boolean {
   for (const { verb, id, isPrefix } of scopes) {
-    if (verb !== wanted.verb) continue;
+    // The feedback of a conversation is stored below its id, so a prefix that may be appended to has it too.
+    if (verb !== wanted.verb && !(wanted.verb === "feedback" && verb === "append" && isPrefix)) continue;
     if (isPrefix ? wanted.id.startsWith(id) : !wanted.isPrefix && wanted.id === id) return true;
   }
   return false;

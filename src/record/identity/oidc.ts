@@ -16,7 +16,7 @@ import {
 import { decodeJwt } from "jose/jwt/decode";
 import { jwtVerify } from "jose/jwt/verify";
 import type { Caller } from "../access/caller.ts";
-import { parseScope, type Scopes } from "../access/scopes.ts";
+import { knownScopes, type Scopes } from "../access/scopes.ts";
 import { LedgerError, quote } from "../../core/errors.ts";
 import type { Log } from "../../core/log.ts";
 import { refused } from "../../core/reasons.ts";
@@ -174,15 +174,7 @@ export function scopesIn(payload: object, claim: string): Scopes {
       : undefined;
   const value = member(payload, claim) ?? claim.split(".").reduce(member, payload);
   const texts: unknown[] = typeof value === "string" ? value.split(" ") : Array.isArray(value) ? value : [];
-  return [...new Set(texts)].flatMap((text) => {
-    try {
-      return typeof text === "string" ? [parseScope(text)] : [];
-    } catch (error) {
-      // It is meant for another service.
-      if (error instanceof LedgerError) return [];
-      throw error;
-    }
-  });
+  return knownScopes(texts);
 }
 
 function unknownSigner(token: string, issuer: string): LedgerError {

@@ -202,7 +202,7 @@ function ownScopes({ scopes: given, familyScopes }: Caller): readonly Scope[] {
   const scopes = familyScopes ?? given;
   if (allScopes.every((scope) => covers(scopes, scope))) return [];
   const writing = scopes.filter(({ verb }) => verb === "append" || verb === "load");
-  return writing.length > 0 ? writing : scopes.filter(({ verb }) => verb === "read" || verb === "erase");
+  return writing.length > 0 ? writing : scopes.filter(({ verb }) => verb !== "operate" && verb !== "grant");
 }
 
 function hasQuota(tenant: Tenant): boolean {
