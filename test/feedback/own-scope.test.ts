@@ -45,12 +45,18 @@ test("a reviewer can write nothing else", async () => {
   const reviewer = createLedgerClient({ url, token });
   for (const context of [id, `${id}/@feedback`, "chats/new"]) {
     expect(await outcome(reviewer.append(context, feedbackKey, down))).toBe("SCOPE_MISSING");
-    expect(await outcome(reviewer.appendBatch(context, [{ key: feedbackKey, payload: down }]))).toBe("SCOPE_MISSING");
+    expect(await outcome(reviewer.appendBatch(context, [{ key: feedbackKey, payload: down }]))).toBe(
+      "SCOPE_MISSING",
+    );
   }
   expect(await outcome(reviewer.erase(id, 1))).toBe("SCOPE_MISSING");
   const score = { traceId: "a".repeat(32), name: "thumbs", value: 0 };
   const headers = { ...bearer(token), "content-type": "application/json" };
-  const posted = await fetch(`${url}/api/public/scores`, { method: "POST", headers, body: JSON.stringify(score) });
+  const posted = await fetch(`${url}/api/public/scores`, {
+    method: "POST",
+    headers,
+    body: JSON.stringify(score),
+  });
   expect(posted.status).toBe(403);
   expect(await outcome(reviewer.addFeedback("converge-ledger/access", down))).not.toBe("OK");
   expect((await admin.listRecent({ limit: 100 })).contexts.map(({ contextId }) => contextId)).not.toContain(
@@ -111,5 +117,7 @@ test("the record of a token has the scope apart from those that version 0.5.0 kn
 });
 
 test("a claim gives the scope only with a context", () => {
-  expect(scopesIn({ scope: "feedback feedback:acme/*" }, "scope").map(scopeText)).toEqual(["feedback:acme/*"]);
+  expect(scopesIn({ scope: "feedback feedback:acme/*" }, "scope").map(scopeText)).toEqual([
+    "feedback:acme/*",
+  ]);
 });

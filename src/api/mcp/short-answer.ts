@@ -15,7 +15,7 @@ import {
   conversationOf,
   hasAllWords,
   isOfTranscript,
-  roleOf,
+  isPreferred,
   shortHit,
   usualHit,
 } from "./transcript-hit.ts";
@@ -49,7 +49,6 @@ const workWeight = 0.4;
 const hitsPerSearch = 40;
 const batchPagesMax = 4;
 const preferredHitsMin = 4;
-const talkRoles: ReadonlySet<unknown> = new Set(["user", "assistant", "prompt"]);
 const titleLengthMax = 60;
 
 /** Notes do not count: they stand beside every kind of conversation. */
@@ -168,10 +167,6 @@ export class ShortAnswer {
     this.#entriesLeft -= entries.length;
     return this.#room >= 0 && this.#entriesLeft >= 0;
   }
-}
-
-function isPreferred(hit: SearchHit): boolean {
-  return !isOfTranscript(hit) || talkRoles.has(roleOf(hit));
 }
 
 /** Talk that has all the words is first, however often a tool's output repeats them. */

@@ -28,6 +28,7 @@ const rolesOfEvents: ReadonlyMap<unknown, string> = new Map([
   ["AgentMessage", "assistant"],
   ["task_complete", "assistant"],
 ]);
+const talkRoles: ReadonlySet<unknown> = new Set(["user", "assistant", "prompt"]);
 const textLengthMax = 280;
 const neighbourLengthMax = 60;
 const laterTextBytes = 200;
@@ -35,6 +36,11 @@ const textStep = 20;
 
 export function isOfTranscript({ entry }: SearchHit): boolean {
   return transcriptKey.test(entry.key) || entry.key === toolOutputKey;
+}
+
+/** True for what the person or the agent has said, and for an entry outside transcripts. */
+export function isPreferred(hit: SearchHit): boolean {
+  return !isOfTranscript(hit) || talkRoles.has(roleOf(hit));
 }
 
 /** A server of version 0.4.0 names no conversations. */

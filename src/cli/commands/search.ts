@@ -12,6 +12,7 @@ import { notify } from "../notices.ts";
 import { count } from "../options.ts";
 import { sayWhyNone } from "../scan-options.ts";
 import { selectionOf, selectionOptions } from "../selection-options.ts";
+import type { ReorderedHits, Searcher } from "../talk-first.ts";
 import { briefCauses, escapeText, row, timeText } from "../text.ts";
 import { embeddingOf } from "../vector-option.ts";
 
@@ -55,7 +56,8 @@ Examples:
 
 Any word may match, and a phrase in double quotes must. The best hits come first; without words, the newest.
 Text columns, separated by tabs: CTX@SEQUENCE as why and prove take it, time, key, excerpt, any causes, and the conversation
-unless CTX is its id. Neighbours are indented. With --group-by, a line with the conversation, its user and its title precedes the hit.`,
+unless CTX is its id. Neighbours are indented. With --group-by, a line with the conversation, its user and its title precedes the hit.
+In a terminal, talk comes before the tool calls of coding agents, and an imported message has its own time.`,
 } as const satisfies Grammar;
 
 /** `search [WORDS...]`: finds entries. */
@@ -87,11 +89,18 @@ export const searchCommand = serverCommand(grammar, async (session, words, flags
     signal,
   };
   let { limit: left, pageToken } = flags;
-  let page: SearchResult | undefined;
+  const search: Searcher = (token = pageToken, limit) =>
+    client.search({ ...options, pageToken: token, limit });
+  const forPerson =
+    session.io.stdout.isTerminal && !session.json ? await import("../talk-first.ts") : undefined;
+  let page: (SearchResult & Partial<ReorderedHits>) | undefined;
   while (left > 0 && page?.nextPageToken !== "") {
-    page = await client.search({ ...options, pageToken, limit: Math.min(left, limits.searchHitsMax) });
-    const lines = page.hits.map((hit) =>
-      session.json ? hitJson(hit) : hitLines(hit, options, session.io.stdout.isTerminal),
+    page =
+      forPerson !== undefined && words.length > 0 && page === undefined
+        ? await forPerson.searchTalkFirst(search, left)
+        : await search(pageToken, Math.min(left, limits.searchHitsMax));
+    const lines = await Array.fromAsync(page.hits, async (hit) =>
+      session.json ? hitJson(hit) : hitLines(hit, options, await forPerson?.ownTimesOf(session, hit)),
     );
     await session.io.stdout.write(lines.join(""));
     left -= page.hits.length;
@@ -107,7 +116,8 @@ export const searchCommand = serverCommand(grammar, async (session, words, flags
       escapeText(`${first} is taken as words; to search those contexts, give --context '${first}'`),
     );
   for (const gap of page.gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
-  if (pageToken !== "")
+  if (page.hasSkipped === true) await notify(session, "next-page", "for more hits, raise -n");
+  else if (pageToken !== "")
     await notify(session, "next-page", `for more hits, raise -n or add --page-token ${pageToken}`, {
       pageToken,
     });
@@ -118,27 +128,24 @@ function checkedId(id: string): string {
   return id;
 }
 
+/** Only a terminal has `ownTimesNs`. */
 function hitLines(
   hit: SearchHit,
   { current: showsCorrections = false, groupBy }: SearchOptions,
-  isTerminal: boolean,
+  ownTimesNs: ReadonlyMap<FoundEntry, bigint> | undefined,
 ): string {
+  const isTerminal = ownTimesNs !== undefined;
   const { conversation, user = "-", title = "-" } = hit;
   const hasHeading = groupBy !== undefined && conversation !== undefined;
   const heading = hasHeading ? row([conversation, user, title].map((text) => escapeText(text))) : "";
   const margin = hasHeading ? "  " : "";
-  const line = (
-    { entry, excerpt }: FoundEntry,
-    indent: string,
-    key = entry.key,
-    marks: string[] = [],
-  ): string =>
+  const line = (found: FoundEntry, indent: string, key = found.entry.key, marks: string[] = []): string =>
     row([
-      `${margin}${indent}${escapeText(hit.context)}@${entry.sequence}`,
-      timeText(entry.appendedAtNs),
+      `${margin}${indent}${escapeText(hit.context)}@${found.entry.sequence}`,
+      timeText(ownTimesNs?.get(found) ?? found.entry.appendedAtNs),
       escapeText(isTerminal ? briefKey(key) : key),
-      escapeText(excerpt),
-      ...causesColumn(entry.metadata[causesMetadataName]),
+      escapeText(found.excerpt),
+      ...causesColumn(found.entry.metadata[causesMetadataName]),
       ...marks,
     ]);
   const beside = (entries: readonly FoundEntry[]): string => entries.map((each) => line(each, "  ")).join("");
