@@ -94,7 +94,7 @@ test("a tenant gives the scope within the prefix that it may append to", async (
 
 test("feedback on a trace without a conversation is found, and erased with it", async () => {
   const id = traceContext("lone");
-  for (const record of turnOf({ trace: "lone", word: "moss" }))
+  for (const record of turnOf({ trace: "lone", conversation: "", word: "moss" }))
     await admin.append(id, "name" in record ? "span" : "log", record);
   await (await clientWith("read:otel/*", "feedback:otel/*")).addFeedback(id, { note: "numbat" });
   expect(await admin.feedback(id)).toMatchObject([{ note: "numbat" }]);
