@@ -4,11 +4,11 @@
  * @module
  */
 
-import { isOfTranscript, isPreferred } from "../api/mcp/transcript-hit.ts";
 import type { FoundEntry, SearchHit, SearchResult } from "../client/search.ts";
 import { asObject } from "../core/json-values.ts";
 import { parseTime } from "../core/time-text.ts";
 import { parseJson } from "../readers/formats/values.ts";
+import { isOfTranscript, isPreferred } from "../readers/hit-roles.ts";
 import type { Session } from "./session.ts";
 
 /** Returns the hits after a page token, or from the start. */

@@ -5,20 +5,13 @@
  */
 
 import type { SearchHit, SearchOptions, SearchResult } from "../../client/index.ts";
+import { conversationOf, isOfTranscript, isPreferred } from "../../readers/hit-roles.ts";
 import { contentBytesMax, sentBytes } from "./answer-size.ts";
 import type { HitVersions } from "./hit-versions.ts";
 import { isNote } from "./notes.ts";
 import type { ShortPage } from "./question-page.ts";
 import type { Call } from "./tool.ts";
-import {
-  briefHit,
-  conversationOf,
-  hasAllWords,
-  isOfTranscript,
-  isPreferred,
-  shortHit,
-  usualHit,
-} from "./transcript-hit.ts";
+import { briefHit, hasAllWords, shortHit, usualHit } from "./transcript-hit.ts";
 
 /** The hits of one conversation, the best first; or any other single hit. */
 type Group = readonly [SearchHit, ...SearchHit[]];

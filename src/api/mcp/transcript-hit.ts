@@ -5,66 +5,17 @@
  */
 
 import type { FoundEntry, SearchHit } from "../../client/index.ts";
-import { messagesOf as claudeMessages } from "../../readers/formats/claude/messages.ts";
-import { toolOutputKey } from "../../readers/formats/claude/tool-output.ts";
-import { messagesOf as codexMessages } from "../../readers/formats/codex/messages.ts";
-import { messagesOf as geminiMessages } from "../../readers/formats/gemini/messages.ts";
-import { parseJson } from "../../readers/formats/values.ts";
-import type { Message } from "../../readers/message.ts";
+import { conversationOf, roleOf } from "../../readers/hit-roles.ts";
 import { defined } from "../../core/defined.ts";
-import { asObject, type JsonObject } from "../../core/json-values.ts";
 import { contentBytesMax } from "./answer-size.ts";
 import type { VersionedHit } from "./hit-versions.ts";
 import { refField } from "./refs.ts";
 import { shownHit } from "./shown-hit.ts";
 
-const transcriptKey = /^(?:(?:codex|gemini)-line:|line:[a-z_-]+$)/;
-const subagentSuffix = /\/subagents%2F[^/]*$/;
-/** Codex's events repeat its messages, and either may be the hit. */
-const rolesOfEvents: ReadonlyMap<unknown, string> = new Map([
-  ["user_message", "user"],
-  ["UserMessage", "user"],
-  ["agent_message", "assistant"],
-  ["AgentMessage", "assistant"],
-  ["task_complete", "assistant"],
-]);
-const talkRoles: ReadonlySet<unknown> = new Set(["user", "assistant", "prompt"]);
 const textLengthMax = 280;
 const neighbourLengthMax = 60;
 const laterTextBytes = 200;
 const textStep = 20;
-
-export function isOfTranscript({ entry }: SearchHit): boolean {
-  return transcriptKey.test(entry.key) || entry.key === toolOutputKey;
-}
-
-/** True for what the person or the agent has said, and for an entry outside transcripts. */
-export function isPreferred(hit: SearchHit): boolean {
-  return !isOfTranscript(hit) || talkRoles.has(roleOf(hit));
-}
-
-/** A server of version 0.4.0 names no conversations. */
-export function conversationOf({ conversation, context }: SearchHit): string {
-  return conversation ?? context.replace(subagentSuffix, "");
-}
-
-/** Returns the role of the line's text, or else `reasoning` or `tool`. Undefined for bookkeeping, and for a very large line. */
-export function roleOf({ entry: { key, payload }, context }: SearchHit): string | undefined {
-  if (subagentSuffix.test(context)) return "subagent";
-  if (key === toolOutputKey) return "tool";
-  const line = asObject(parseJson(payload));
-  if (key === "codex-line:event_msg") {
-    const event = asObject(line["payload"]);
-    return rolesOfEvents.get(asObject(event["item"] ?? event)["type"]);
-  }
-  const messages = messagesOfLine(key, line);
-  const having = (wanted: string): Message[] =>
-    messages.filter(({ parts }) => parts.some(({ kind }) => kind === wanted));
-  const roles = having("text").map(({ role }) => role);
-  if (roles.length > 0) return roles.includes("user") ? "user" : roles[0];
-  if (having("call").length + having("result").length > 0) return "tool";
-  return having("reasoning").length > 0 ? "reasoning" : undefined;
-}
 
 /** Returns a hit with all its usual fields, and shorter texts. */
 export function shortHit(version: VersionedHit, query: string): object {
@@ -114,12 +65,6 @@ export function hasAllWords({ excerpt }: SearchHit, query: string): boolean {
 
 function wordsOf(query: string): string[] {
   return query.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
-}
-
-function messagesOfLine(key: string, line: JsonObject): Message[] {
-  if (key.startsWith("line:")) return claudeMessages(line);
-  if (key.startsWith("gemini-line:")) return geminiMessages(line);
-  return key === "codex-line:response_item" ? codexMessages(asObject(line["payload"])) : [];
 }
 
 /** Returns the part of an excerpt that has the most of the query's words. Of several, the middle one has text on both sides. */
