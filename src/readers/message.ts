@@ -27,8 +27,10 @@ export interface Message {
   readonly alsoIn?: readonly bigint[] | undefined;
   readonly timeNs?: bigint | undefined;
   readonly tokens?: Tokens | undefined;
-  /** Why the model's call has ended, if the source tells it. */
+  /** Why the model's call has ended, if the source tells it. `endings.ts` gives the final value. */
   readonly finish?: Finish | undefined;
+  /** Where the source lacks the question: true for the first answer of a turn. */
+  readonly opensTurn?: boolean | undefined;
   /** The provider's id of a model's answer. */
   readonly responseId?: string | undefined;
   /** Of the model's call, the retrieval, or the tool whose result the message has. Only if the source tells both ends. */
@@ -66,8 +68,8 @@ export interface Message {
   readonly earlier?: readonly StoredMessage[] | undefined;
 }
 
-/** `length`: cut at a limit of tokens. `filtered`: stopped by the provider's filter. `refused`: declined by the model. */
-export type Finish = "stop" | "tool_calls" | "length" | "filtered" | "refused" | "error" | "other";
+/** `length`: cut at a limit of tokens. `filtered`: stopped by the provider's filter. `refused`: declined by the model. `empty`: ended normally, but without an answer. */
+export type Finish = "stop" | "tool_calls" | "length" | "filtered" | "refused" | "empty" | "error" | "other";
 
 export interface StoredMessage extends Message {
   readonly sequence: bigint;
@@ -178,6 +180,8 @@ export interface Notice {
   readonly kind: "notice";
   readonly text: string;
   readonly isError?: boolean | undefined;
+  /** The framework's words for the `finish` of its message. They become an error if the turn fails by that. */
+  readonly restatesFinish?: boolean | undefined;
   /** The run waits for a person, or goes on with the answer. `question` is the same for both. */
   readonly pause?: { readonly question: string; readonly isAnswer: boolean };
 }
@@ -205,6 +209,11 @@ export function toolDurationOf({ role, durationMs }: Message): number | undefine
 
 export function noticeOf(text: string, isError = false, pause?: Notice["pause"]): Message {
   return { role: "system", parts: [{ kind: "notice", text, isError, ...(pause && { pause }) }] };
+}
+
+/** An answer without parts may still tell its tokens, or how it has ended. */
+export function isWorthKeeping({ parts, tokens, finish }: Omit<Message, "role">): boolean {
+  return parts.length > 0 || (tokens ?? finish) !== undefined;
 }
 
 export function dataPart(label: string, value: unknown): Part {

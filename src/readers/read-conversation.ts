@@ -16,6 +16,7 @@ import type {
   ReadMember,
   Told,
 } from "./conversation.ts";
+import { withEndings } from "./endings.ts";
 import { joinedFiles } from "./files/changed-files.ts";
 import { caveatsOfSubagents } from "./formats/coding-agents.ts";
 import type { Conversation as Contents } from "./formats/conversation-reader.ts";
@@ -87,13 +88,14 @@ function toldByStore(id: string, format: Format, read: readonly MemberContents[]
   const named = [...new Set(read.flatMap(({ users }) => users))];
   const contextIds = read.map(({ member }) => member.contextId);
   const owner = read[0]?.owner ?? (format === "plain" ? undefined : frameworks[format].userOf?.(id));
+  const messages = withTurnUsers(
+    withTurnLabels(withToolDurations(merged(read), read)),
+    read,
+    frameworkFormatOf(format)?.namesUserAtEachStep === true,
+  );
   return {
     users: named.length > 0 || owner === undefined ? named : [owner],
-    messages: withTurnUsers(
-      withTurnLabels(withToolDurations(merged(read), read)),
-      read,
-      frameworkFormatOf(format)?.namesUserAtEachStep === true,
-    ),
+    messages: withEndings({ source: format, messages }),
     caveats: distinctCaveats([
       ...read.flatMap(caveatsOfMember),
       ...caveatsOfSubagents(read[0]?.subagents ?? [], contextIds),
@@ -122,7 +124,7 @@ export async function toldByTraces(
     users,
     attributeNames: distinctRows(traces.flatMap(({ attributeNames }) => attributeNames)),
     spans: traces.flatMap((trace) => trace.spans),
-    messages: told.messages.map(withTrueSpeaker),
+    messages: withEndings({ source: "otel", messages: told.messages.map(withTrueSpeaker) }),
     caveats: distinctCaveats([...traces, told].flatMap(({ caveats }) => caveats)),
     lacksBeginning: first?.spans.length === 0 && first.erased > 0,
   };

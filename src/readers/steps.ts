@@ -42,7 +42,7 @@ export interface Step {
   /** Set for a call without a `cost` if a later step reports a total that includes it. */
   readonly isCostInTotal?: true | undefined;
   readonly durationMs?: number | undefined;
-  /** Of a model's call. */
+  /** Of a model's call, or of a run whose error reports how an answer has ended. */
   readonly finish?: Finish | undefined;
   /** Those of its whole turn. */
   readonly labels?: Labels | undefined;
@@ -122,7 +122,7 @@ function withCostsInTotals(steps: readonly Step[]): Step[] {
 }
 
 function ownStepOf(message: PlacedMessage): Step | undefined {
-  const { role, parts, model, tokens, cost, durationMs, labels, responseId: id } = message;
+  const { role, parts, model, tokens, cost, durationMs, finish, labels, responseId: id } = message;
   const error = parts.map(failureOf).find((text) => text !== undefined);
   const status = error === undefined ? "ok" : "error";
   if (role === "retrieval")
@@ -133,10 +133,10 @@ function ownStepOf(message: PlacedMessage): Step | undefined {
     cost !== undefined ||
     (role === "assistant" &&
       message.hasNoCall !== true &&
-      (hasContent || (model ?? durationMs) !== undefined))
+      (hasContent || (model ?? durationMs ?? finish) !== undefined))
   )
-    return { kind: "model", status, message, labels, id, model, tokens, cost, durationMs, error };
-  if (error !== undefined) return { kind: "run", status, message, labels, error };
+    return { kind: "model", status, message, labels, id, model, tokens, cost, durationMs, finish, error };
+  if (error !== undefined) return { kind: "run", status, message, labels, finish, error };
   return role === "user" && hasContent ? { kind: "user", status, message, labels } : undefined;
 }
 
@@ -158,6 +158,7 @@ function joined(first: Step | undefined, next: Step): Step | undefined {
     tokens: first.tokens ?? next.tokens,
     cost: first.cost ?? next.cost,
     durationMs: first.durationMs ?? next.durationMs,
+    finish: next.finish ?? first.finish,
     error,
   };
 }

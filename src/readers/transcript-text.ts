@@ -9,6 +9,7 @@ import type { Transcript, TranscriptMessage, TranscriptPart } from "../client/co
 import type { Feedback } from "../client/feedback.ts";
 import { shortened } from "../core/json-view.ts";
 import { counted } from "../core/counted.ts";
+import { finishLabel } from "../core/finish-text.ts";
 import { moneyText, spendNote } from "../core/money.ts";
 import { ratingText } from "./feedback/text.ts";
 
@@ -66,6 +67,7 @@ export function messageText(message: TranscriptMessage, options: TextOptions = {
   const { context, time, model, dropped, fromHistory, parts, earlier } = message;
   const [first] = parts;
   if (first?.kind === "gap") return `[${safe(isPlain ? first.text : `${context}: ${first.text}`)}]\n`;
+  const ending = finishLabel(message.finish);
   const heading = joined([
     speakerText(message, speakerNote),
     time === undefined ? "" : `${time.toISOString().slice(0, -".000Z".length)}Z`,
@@ -74,6 +76,7 @@ export function messageText(message: TranscriptMessage, options: TextOptions = {
     isPlain ? "" : tokensText(message),
     message.spend?.total === undefined ? "" : moneyText(message.spend),
     durationText(message.durationMs),
+    ending === undefined ? "" : `(${ending})`,
     droppedLabels[dropped] ?? dropped,
     historyLabels[fromHistory] ?? fromHistory,
     earlier.length > 0 ? "(rewritten)" : "",

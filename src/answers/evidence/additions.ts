@@ -5,10 +5,16 @@
  */
 
 import { extractDifferencesOf, statementsOf } from "./differences.ts";
-import { isStockPhrase, type Reading, type ReadingMessage, type ReadingPart } from "./reading.ts";
+import {
+  endingMarks,
+  isStockPhrase,
+  type Reading,
+  type ReadingMessage,
+  type ReadingPart,
+} from "./reading.ts";
 
-/** These say how a message is known. Any other mark changes its part in the conversation. */
-const addedMarks: ReadonlySet<string> = new Set(["history", "rewritten"]);
+/** These say how a message is known, or how it has ended. Any other mark changes its part in the conversation. */
+const addedMarks: ReadonlySet<string> = new Set(["history", "rewritten", ...endingMarks]);
 
 /**
  * True if all that `listed` says still holds, in its order. `later` may have further messages, parts and results, a value where

@@ -10,7 +10,7 @@ import { hex } from "../../core/hex.ts";
 import { type Child, element, htmlOf, type Markup } from "./markup.ts";
 import type { ProvenContext } from "./open.ts";
 import { namesParagraphsOf } from "./own-names.ts";
-import { type Reading, type ReadingMember, withheldMessagesOf } from "./reading.ts";
+import { endingMarks, type Reading, type ReadingMember, withheldMessagesOf } from "./reading.ts";
 import { quoted, timeOf, transcriptOf } from "./transcript.ts";
 
 export interface ProvenConversation {
@@ -34,7 +34,8 @@ export const pageVersion = 3;
 /** Returns the oldest version that can say all of the reading, so that released programs can check most files. */
 export function pageVersionOf({ messages, attributeNames, namesSeal }: Reading<unknown>): number {
   if ((attributeNames ?? namesSeal) !== undefined) return 3;
-  return messages.some(({ marks }) => marks.includes("history") || marks.includes("example")) ? 3 : 2;
+  const laterMarks = ["history", "example", ...endingMarks];
+  return messages.some(({ marks }) => marks.some((mark) => laterMarks.includes(mark))) ? 3 : 2;
 }
 
 const policy =

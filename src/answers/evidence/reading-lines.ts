@@ -8,7 +8,14 @@ import { asList, asObject } from "../../core/json-values.ts";
 import { jsonOfNames, namesOfJson } from "../../readers/attribute-names/name-lines.ts";
 import type { Citation, Quote } from "./citation.ts";
 import { checkFileLimit } from "./file.ts";
-import type { Place, Reading, ReadingMessage, ReadingPart, Withholding } from "./reading.ts";
+import {
+  endingMarks,
+  type Place,
+  type Reading,
+  type ReadingMessage,
+  type ReadingPart,
+  type Withholding,
+} from "./reading.ts";
 import { parsedJson, type Step } from "./values.ts";
 
 export interface VersionedReading {
@@ -23,7 +30,16 @@ type Fields = Readonly<Record<string, unknown>>;
 const linesMax = 1_000_000;
 /** All that a page can draw. */
 const kinds = new Set(["text", "reasoning", "call", "result", "file", "data", "notice", "gap", "withheld"]);
-const knownMarks = ["side", "removed", "branch", "history", "example", "rewritten", "earlier"];
+const knownMarks = [
+  "side",
+  "removed",
+  "branch",
+  "history",
+  "example",
+  ...endingMarks,
+  "rewritten",
+  "earlier",
+];
 
 export function formatReading({ version, reading }: VersionedReading): string {
   const { messages, ...head } = reading;

@@ -67,7 +67,7 @@ export interface ReadingMessage<Text = string> extends Place {
   readonly model: string;
   /** Whole seconds since 1970; 0 if it is not known. */
   readonly timeS: number;
-  /** `side`, `removed`, `branch`, `history`, `example`, `rewritten` or `earlier`. */
+  /** `side`, `removed`, `branch`, `history`, `example`, `rewritten`, `earlier`, or one of {@link endingMarks}. */
   readonly marks: readonly string[];
   readonly parts: readonly ReadingPart<Text>[];
 }
@@ -99,6 +99,9 @@ const stockPhrases = new Set([
   "The call failed.",
   "The call was denied.",
 ]);
+
+/** The values of `finish` that a page says. */
+export const endingMarks: readonly string[] = ["length", "filtered", "refused", "empty"];
 
 /** Tells a stand-in for a missing value from a text. */
 export function isStockPhrase(text: string): boolean {
@@ -160,6 +163,7 @@ export function readingMessageOf(
       sideCall ? "side" : "",
       dropped,
       fromHistory === "turn" ? "history" : fromHistory,
+      endingMarks.find((mark) => mark === message.finish) ?? "",
       ...marks,
     ].filter(Boolean),
     parts,

@@ -29,6 +29,10 @@ const markWords = new Map(
     history:
       "Only a later input to a model has this message. No record shows that it was said, and it may be an example.",
     example: "An example that the application has put into its input to a model.",
+    length: "This answer was cut at the token limit.",
+    filtered: "The provider's content filter stopped this answer.",
+    refused: "The model refused to answer.",
+    empty: "The model's answer was empty.",
     rewritten: "The application rewrote this message, or a result in it, after it had first stored it.",
     earlier: "An earlier wording, which the application replaced.",
   }),

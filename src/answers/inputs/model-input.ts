@@ -95,12 +95,7 @@ export class ChatInputs {
   }
 
   /** `called` is the model's own answer, which the application may have reworded as `answer`. */
-  #inputOf(
-    answer: PlacedMessage,
-    called: PlacedMessage,
-    request: Request,
-    further: Further,
-  ): ModelInput {
+  #inputOf(answer: PlacedMessage, called: PlacedMessage, request: Request, further: Further): ModelInput {
     const answers = this.#answers;
     const wired = this.#wireAnswer(answer, called);
     const caveats = [...request.caveats];

@@ -6,6 +6,7 @@
 
 import type { Transcript, TranscriptMessage, TranscriptPart } from "../../client/conversations.ts";
 import type { Feedback } from "../../client/feedback.ts";
+import { flaggedFinishes } from "../../core/finish-text.ts";
 import { isCodingAgent } from "../../readers/formats/coding-agents.ts";
 import { refField } from "./refs.ts";
 import { shown } from "./shown-fields.ts";
@@ -106,10 +107,15 @@ function layerOf({ kind, failed }: TranscriptPart, ofTexts: Layer): Layer {
 /** A call is followed by its result. */
 function itemsOf(message: TranscriptMessage, ofTexts: Layer): UnplacedItem[] {
   const { context, sequence, role, time, agent, dropped, fromHistory, parts } = message;
+  const finish = flaggedFinishes.includes(message.finish) ? message.finish : "";
+  if (parts.length === 0 && finish !== "") {
+    const facts = shown({ role, kind: "text", time, agent, dropped, finish });
+    return [{ layer: ofTexts, fields: { ...refField(context, sequence), ...facts }, text: "" }];
+  }
   return parts.flatMap((part): UnplacedItem[] => {
     const { kind, text, name, failed, rejected, result } = part;
     const facts = shown({ name, agent, dropped, fromHistory, failed, rejected });
-    const fields = { ...refField(context, sequence), ...shown({ role, kind, time }), ...facts };
+    const fields = { ...refField(context, sequence), ...shown({ role, kind, time, finish }), ...facts };
     const item = { layer: layerOf(part, ofTexts), fields, text };
     if (result === undefined) return [item];
     const ofResult = { ...refField(result.context, result.sequence), role: "tool", kind: "result", ...facts };

@@ -6,8 +6,10 @@
 
 import { digitsOf } from "../../core/exact-json.ts";
 import { asList, asObject, firstText, type JsonObject } from "../../core/json-values.ts";
-import type { Message, Part } from "../message.ts";
+import { isWorthKeeping, type Message, noticeOf, type Part, type Tokens } from "../message.ts";
+import { notRecorded } from "./otel/turns/wording.ts";
 import { callOf, partsOf, resultParts } from "./parts.ts";
+import { finishIn } from "./response/finish.ts";
 import { type CallFacts, callFactsOf } from "./response/response.ts";
 import { timeNsOf } from "./values.ts";
 
@@ -22,8 +24,17 @@ export const roles: ReadonlyMap<string, string> = new Map([
 const langChainType = /^(human|ai|system|tool|function)(?:Message(?:Chunk)?)?$/i;
 const providerId = /^(?:chatcmpl-|resp_|gen-)/;
 const itemType = /^(?:reasoning|\w+_call(?:_output|_result)?)$/;
+const unreadOutputs = ["audio", "images", "function_call", "tool_calls", "tool_outputs", "parsed"];
+/** A model spends these on ending its turn. */
+const endTokensMax = 3;
+const unknownContents = noticeOf(notRecorded).parts;
+const incomplete: Part = {
+  kind: "notice",
+  text: "The provider has left this answer incomplete.",
+  restatesFinish: true,
+};
 
-/** Returns undefined for any other value, and for a message without content and tokens. */
+/** Returns undefined for any other value, and for a message without content, tokens and a finish. */
 export function messageOf(value: unknown): Message | undefined {
   const outer = asObject(value);
   const fields = fieldsOf(outer);
@@ -34,14 +45,42 @@ export function messageOf(value: unknown): Message | undefined {
   if (named === undefined && !isItem) return undefined;
   const role = named === undefined ? "assistant" : (roles.get(named) ?? named);
   const parts = named === undefined ? partsOf(outer) : partsOfMessage(role, fields);
-  const facts = role === "assistant" ? answerFactsOf(fields) : {};
-  if (parts.length === 0 && facts.tokens === undefined) return undefined;
+  const said = role === "assistant" ? answerOf(parts, fields, outer) : { parts };
+  if (!isWorthKeeping(said)) return undefined;
   return {
     role: speakerOf(role, parts, fields),
-    parts,
     timeNs: timeNsOf(outer["timestamp"] ?? outer["created_at"] ?? outer["createdAt"]),
-    ...facts,
+    ...said,
   };
+}
+
+/** A choice has the reason for its end beside the message. */
+function answerOf(parts: readonly Part[], fields: JsonObject, outer: JsonObject): Omit<Message, "role"> {
+  const facts = answerFactsOf(fields);
+  const finish = facts.finish ?? (outer === fields ? undefined : finishIn([outer]));
+  const answer = { parts, ...facts, ...(finish && { finish }) };
+  if (finish === undefined && fields["type"] === "message" && fields["status"] === "incomplete")
+    return { ...answer, parts: [...parts, incomplete] };
+  if (parts.length > 0) return answer;
+  if (!showsEmptiness(fields)) return finish === undefined ? answer : { ...answer, parts: unknownContents };
+  return finish === undefined && hasEnded(fields, facts.tokens) ? { ...answer, finish: "stop" } : answer;
+}
+
+/** False if the application has left the contents out, or if they are of a kind that is not read. */
+function showsEmptiness(fields: JsonObject): boolean {
+  const holders = [fields, asObject(fields["additional_kwargs"])];
+  const isFilled = (value: unknown): boolean => Object.keys(value ?? {}).length > 0;
+  return (
+    ["content", "parts", "content_blocks"].some((name) => name in fields) &&
+    !holders.some((holder) => unreadOutputs.some((name) => isFilled(holder[name])))
+  );
+}
+
+/** Without a reason, an empty message may be the placeholder of a stream, or a row that was logged without its text. */
+function hasEnded(fields: JsonObject, tokens: Tokens | undefined): boolean {
+  if (fields["type"] === "message" && fields["status"] === "completed") return true;
+  if (tokens === undefined) return false;
+  return "response_metadata" in fields || tokens.output - (tokens.reasoning ?? 0) <= endTokensMax;
 }
 
 /** Returns the facts of a model's call, from its response or from a message that keeps them. */
@@ -81,11 +120,13 @@ function speakerOf(role: string, parts: readonly Part[], fields: JsonObject): st
 }
 
 function partsOfMessage(role: string, fields: JsonObject): Part[] {
+  const extra = asObject(fields["additional_kwargs"]);
   const contents = [
     fields["parts"],
     fields["content"],
     fields["content_blocks"],
     fields["refusal"],
+    extra["refusal"],
     "sender" in fields && fields["text"],
   ];
   const content =
@@ -96,7 +137,6 @@ function partsOfMessage(role: string, fields: JsonObject): Part[] {
     const isError = fields["status"] === "error" || fields["is_error"] === true;
     return resultParts(callId, firstText(fields["name"]), content, isError);
   }
-  const extra = asObject(fields["additional_kwargs"]);
   const reasoning = firstText(fields["reasoning_content"], fields["reasoning"], extra["reasoning_content"]);
   const listed = asList(fields["tool_calls"]).concat(
     asList(fields["toolCalls"]),

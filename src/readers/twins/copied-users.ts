@@ -9,9 +9,10 @@ import { joinedStepFeedback, type StepFeedback } from "../feedback/of-steps.ts";
 import { noUser } from "../message.ts";
 import type { Step as WholeStep } from "../steps.ts";
 import { changed, type CostedStep, withCopiedUsage } from "./counted-usage.ts";
+import { type EndedStep, joinedEnding } from "./joined-ending.ts";
 import { labelsOfBothHalves } from "./joined-labels.ts";
 
-export interface UsersStep extends CostedStep {
+export interface UsersStep extends CostedStep, EndedStep {
   readonly kind: WholeStep["kind"];
   readonly labels?: Labels | undefined;
   /** As in `Message`. */
@@ -32,6 +33,10 @@ export function completedSteps<Step extends UsersStep>(
   standIns: ReadonlyMap<Step, Step>,
 ): Map<Step, Step> {
   const completed = withCopiedUsage(standIns);
+  for (const [copy, standIn] of standIns) {
+    const ending = joinedEnding(standIn, copy);
+    if (ending !== undefined) completed.set(standIn, changed(completed.get(standIn) ?? standIn, ending));
+  }
   for (const [{ feedback }, standIn] of standIns) {
     if (feedback === undefined) continue;
     const step = completed.get(standIn) ?? standIn;

@@ -6,11 +6,14 @@
  */
 
 import type { Conversation, PlacedMessage } from "../conversation.ts";
+import { isMissingAnswer } from "../endings.ts";
 import { notRecorded } from "../formats/otel/turns/wording.ts";
-import type { Message, Part } from "../message.ts";
+import { type Message, noticeOf, type Part } from "../message.ts";
 import { type Step, stepsOf } from "../steps.ts";
+import { isFailure } from "../turns.ts";
 import { type CostedStep, withCopiedUsage } from "./counted-usage.ts";
 import { labelsOfBothHalves } from "./joined-labels.ts";
+import { type Ending, joinedEnding } from "./joined-ending.ts";
 import { marksOf } from "./step-marks.ts";
 import { type MarkedStep, repeatedQuestions, standIns, tracedCopies } from "./step-pairs.ts";
 
@@ -73,19 +76,33 @@ class MessageJoin {
     const withTokens = pieces.find((piece) => piece.tokens !== undefined) ?? step.message;
     const withCost = pieces.find((piece) => piece.cost !== undefined) ?? withTokens;
     const [model, durationMs] = [copy.model ?? step.model, copy.durationMs ?? step.durationMs];
-    const finish = withTokens.finish ?? copy.message.finish;
-    this.#changedFacts.set(withTokens, { model, tokens, durationMs, finish });
+    this.#changedFacts.set(withTokens, { model, tokens, durationMs });
     this.#changedFacts.set(withCost, { ...this.#changedFacts.get(withCost), cost });
     if (step.agent !== undefined && copy.agent !== undefined) this.#agents.set(copy.agent, step.agent);
+    const ending = joinedEnding(step, copy) ?? step;
+    this.#setEnding(step, ending);
     const hasReasoning = pieces.some(({ parts }) => parts.some(({ kind }) => kind === "reasoning"));
     const isNew = (part: Part): boolean =>
       part.kind === "notice"
-        ? part.isError === true && step.status !== "error"
+        ? part.isError === true &&
+          step.status !== "error" &&
+          ending.error === step.error &&
+          !isMissingAnswer(copy)
         : part.kind === "reasoning" && !hasReasoning;
     for (const message of messagesOf(copy)) {
       this.#anchor(message, step.message);
       this.#omit(message, isNew);
     }
+  }
+
+  /** The stored answer gets the reason, and the failure by that reason, that the pair has. */
+  #setEnding(step: PairedStep, { finish, error }: Ending): void {
+    const last = step.continuation?.at(-1) ?? step.message;
+    if (finish === step.finish && error === step.error) return;
+    const isKept = (part: Part): boolean => error === step.error || !isFailure(part);
+    const failure = error === undefined || error === step.error ? [] : noticeOf(error, true).parts;
+    const parts = [...last.parts.filter(isKept), ...failure];
+    this.#changedFacts.set(last, { ...this.#changedFacts.get(last), finish, parts });
   }
 
   pairTools(step: PairedStep, copy: PairedStep): void {
@@ -113,7 +130,13 @@ class MessageJoin {
 
   /** Leaves a traced message out, except for its tool calls and results, which are steps of their own. */
   #omit(message: PlacedMessage, stays: (part: Part) => boolean = () => false): void {
-    const facts = { tokens: undefined, cost: undefined, durationMs: undefined, earlier: undefined };
+    const facts = {
+      tokens: undefined,
+      cost: undefined,
+      durationMs: undefined,
+      finish: undefined,
+      earlier: undefined,
+    };
     this.#changedFacts.set(message, { ...facts, hasNoCall: true });
     for (const part of message.parts)
       if (part.kind !== "call" && part.kind !== "result" && !stays(part))
@@ -123,11 +146,14 @@ class MessageJoin {
   /** Omits the instructions, tasks, summaries and earlier answers that the stored half has too. They are no steps. */
   omitRepeats(ofSteps: ReadonlySet<PlacedMessage>): void {
     const wordings = this.#stored.flatMap((message) => [message, ...(message.earlier ?? [])]);
-    const known = new Set(wordings.map(textOf));
+    const known = Map.groupBy(wordings, textOf);
     for (const message of this.#traced) {
       const text = ofSteps.has(message) || message.isSideCall === true ? "" : textOf(message);
       const isStoredTask = text === notRecorded && this.#agents.has(message.agent);
-      if (isStoredTask || (text !== "" && known.has(text))) this.#omit(message);
+      const copies = text === "" ? undefined : known.get(text);
+      // Instructions that come back are shown again, also if the store has them only once.
+      const isRepeat = message.role === "system" ? copies?.pop() !== undefined : copies !== undefined;
+      if (isStoredTask || isRepeat) this.#omit(message);
     }
   }
 
@@ -142,7 +168,9 @@ class MessageJoin {
     for (const [at, message] of this.#traced.entries()) {
       const anchor = this.#anchors.get(message) ?? -1;
       for (let stored; (stored = this.#stored[next]) !== undefined; next += 1) {
-        const isEarlier = next < (ends[at] ?? 0) && (stored.timeNs ?? 0n) <= (message.timeNs ?? 0n);
+        // The span of a failed or stopped call may lack its question, which then is traced only later.
+        const mayPrecede = next < (ends[at] ?? 0) || (stored.role === "user" && hasOnlyNotices(message));
+        const isEarlier = mayPrecede && (stored.timeNs ?? 0n) <= (message.timeNs ?? 0n);
         if (next > anchor && !isEarlier) break;
         joined.push(...this.#storedForms(stored, labelsOf(stored)));
       }
@@ -195,7 +223,9 @@ class MessageJoin {
   #changed(message: PlacedMessage): PlacedMessage {
     const [facts, changes] = [this.#changedFacts.get(message), this.#changedParts.get(message)];
     if (facts === undefined && changes === undefined) return message;
-    const parts = message.parts.flatMap((part) => (changes?.has(part) ? (changes.get(part) ?? []) : part));
+    const parts = (facts?.parts ?? message.parts).flatMap((part) =>
+      changes?.has(part) ? (changes.get(part) ?? []) : part,
+    );
     return { ...message, ...facts, parts };
   }
 
@@ -208,6 +238,10 @@ class MessageJoin {
     const changes = this.#changedParts.get(message) ?? new Map<Part, Part | undefined>();
     this.#changedParts.set(message, changes.set(part, replacement));
   }
+}
+
+function hasOnlyNotices({ role, parts }: Message): boolean {
+  return role === "assistant" && parts.every(({ kind }) => kind === "notice");
 }
 
 function messagesOf({ message, continuation = [] }: Step): PlacedMessage[] {

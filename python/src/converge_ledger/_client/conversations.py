@@ -153,7 +153,7 @@ class TranscriptMessage:
     """Among the messages of its entry."""
     feedback: list[Feedback] = field(default_factory=list)
     finish: str = ""
-    """Why its call of a model ended: stop, tool_calls, length, filtered, refused, error or other. Empty if unknown."""
+    """Why its call ended: stop, tool_calls, length, filtered, refused, empty, error or other. `""` if unknown."""
     tier: str = ""
     """The tier or mode that served that call, such as priority, flex, batch or fast. Empty for the standard one."""
     from_history: str = ""

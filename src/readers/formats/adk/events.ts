@@ -5,8 +5,9 @@
  */
 
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { dataPart, type Message, type Part } from "../../message.ts";
+import { dataPart, type Finish, type Message, type Part } from "../../message.ts";
 import { partsOf, prose } from "../parts.ts";
+import { finishNamed } from "../response/finish.ts";
 import { callFactsOf } from "../response/response.ts";
 import { timeNsOf } from "../values.ts";
 import { objectsIn } from "../words.ts";
@@ -15,7 +16,8 @@ import { objectsIn } from "../words.ts";
 export function eventMessage(event: JsonObject): Message {
   const { id, timestamp, actions, usage_metadata, finish_reason, model_version } = event;
   const summary = partsOf(asObject(asObject(asObject(actions)["compaction"])["compacted_content"])["parts"]);
-  const parts = [...eventParts(event), ...summary];
+  const reported = reportedFinishOf(event);
+  const parts = [...eventParts(event, reported !== undefined), ...summary];
   const author = firstText(event["author"]) ?? "user";
   const isUser = author === "user" || isJsonObject(event["input_transcription"]);
   const timeNs = timeNsOf(timestamp);
@@ -24,6 +26,7 @@ export function eventMessage(event: JsonObject): Message {
     parts,
     timeNs,
     ...callFactsOf({ usage_metadata, finish_reason }),
+    ...(reported && { finish: reported }),
     model: firstText(model_version),
     agent: isUser ? undefined : author,
     originId: typeof id === "string" && id !== "" ? `${id} ${timeNs}` : undefined,
@@ -40,7 +43,14 @@ function roleOf(event: JsonObject, parts: readonly Part[], isUser: boolean): str
   return isOutput || asObject(content)["role"] === "user" ? "notice" : "assistant";
 }
 
-function eventParts(event: JsonObject): Part[] {
+/** ADK reports an answer that is cut, filtered or empty as an error too, even if it has text. */
+function reportedFinishOf({ error_code }: JsonObject): Finish | undefined {
+  if (error_code === "MODEL_RETURNED_NO_CONTENT") return "empty";
+  const finish = finishNamed(error_code);
+  return finish === "length" || finish === "filtered" ? finish : undefined;
+}
+
+function eventParts(event: JsonObject, restatesFinish: boolean): Part[] {
   const { content, input_transcription, output_transcription, output, error_code, error_message } = event;
   const said = [
     ...objectsIn(asObject(content)["parts"]).flatMap(blockParts),
@@ -49,7 +59,11 @@ function eventParts(event: JsonObject): Part[] {
     ),
   ];
   const error = firstText(error_message, error_code);
-  if (error !== undefined) return [...said, { kind: "notice", text: error, isError: true }];
+  if (error !== undefined)
+    return [
+      ...said,
+      { kind: "notice", text: error, ...(restatesFinish ? { restatesFinish } : { isError: true }) },
+    ];
   return said.length > 0 || output === undefined || output === null ? said : [dataPart("output", output)];
 }
 

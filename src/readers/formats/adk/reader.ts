@@ -6,7 +6,7 @@
 
 import { idOf } from "../../../adapters/names.ts";
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { type Part, type StoredMessage, storedMessage } from "../../message.ts";
+import { isWorthKeeping, type Part, type StoredMessage, storedMessage } from "../../message.ts";
 import { StoredLabels } from "../../labels/stored-labels.ts";
 import { abridged, type Abridger } from "../abridger.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
@@ -99,7 +99,7 @@ class AdkReader implements FormatReader {
     if (event["partial"] === true) return;
     this.#agentTools.add(event);
     const told = this.#waiting.read(eventMessage(event), event);
-    if (told.parts.length === 0 && told.tokens === undefined) return;
+    if (!isWorthKeeping(told)) return;
     if (told.role === "assistant") this.#mainAgent ??= told.agent;
     const agent = told.agent === (this.#mainAgent ?? told.agent) ? undefined : told.agent;
     this.#replaceResults(told.parts);

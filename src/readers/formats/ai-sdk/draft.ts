@@ -23,6 +23,7 @@ interface Origin {
 export class Draft {
   readonly #role: string;
   readonly #origin: Origin | undefined;
+  readonly #opensTurn: boolean;
   /** By the kind and id of the part. */
   readonly #parts = new Map<string, readonly Part[]>();
   readonly #alsoIn = new Set<bigint>();
@@ -35,7 +36,8 @@ export class Draft {
   /** Undefined after a change. */
   #message: StoredMessage | undefined;
 
-  constructor(role: string, origin: Origin | undefined, { sequence, timeNs }: Source) {
+  constructor(role: string, origin: Origin | undefined, { sequence, timeNs }: Source, opensTurn = false) {
+    this.#opensTurn = opensTurn;
     this.#role = role;
     this.#origin = origin;
     this.#sequence = sequence;
@@ -102,6 +104,7 @@ export class Draft {
       alsoIn: [...this.#alsoIn],
       timeNs: this.#timeNs,
       ...this.#facts,
+      ...(this.#opensTurn && { opensTurn: true }),
       ...(labels && { labels }),
     };
     return marked(this.#message, this.#origin?.reply?.isDiscarded === true ? "branch" : undefined);

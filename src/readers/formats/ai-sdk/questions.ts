@@ -10,6 +10,8 @@ import { firstText, type JsonObject } from "../../../core/json-values.ts";
 export interface Reply {
   readonly questionId: string | undefined;
   isDiscarded: boolean;
+  /** True if an earlier reply was to the same question. */
+  readonly isRepeated: boolean;
 }
 
 export class Questions {
@@ -23,13 +25,14 @@ export class Questions {
     if (start["continues"]) return this.#replies.at(-1);
     const questionId = firstText(start["questionId"]);
     const previous = this.#places.get(firstText(start["previousQuestionId"]));
+    const isRepeated = questionId !== undefined && questionId === this.#replies.at(-1)?.questionId;
     const place =
       this.#places.get(questionId) ?? (previous === undefined ? this.#replies.length : previous + 1);
     for (const discarded of this.#replies.splice(place)) {
       discarded.isDiscarded = true;
       this.#places.delete(discarded.questionId);
     }
-    const reply = { questionId, isDiscarded: false };
+    const reply = { questionId, isDiscarded: false, isRepeated };
     this.#replies.push(reply);
     if (questionId !== undefined) this.#places.set(questionId, place);
     return reply;

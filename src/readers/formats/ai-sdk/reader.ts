@@ -7,7 +7,7 @@
 
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import type { Labels } from "../../../core/labels.ts";
-import { dataPart, type Notice, type Part } from "../../message.ts";
+import { dataPart, isWorthKeeping, type Notice, type Part } from "../../message.ts";
 import { StoredLabels } from "../../labels/stored-labels.ts";
 import type { Abridger } from "../abridger.ts";
 import { approvalAnswer, approvalRequest } from "../approvals.ts";
@@ -27,6 +27,8 @@ import { aiSdkGuide } from "./sender-guide.ts";
 
 interface Stream {
   readonly reply: Reply | undefined;
+  /** True until its first step, unless it continues or repeats an answer. */
+  opensTurn?: boolean;
   /** The step that its producer writes. */
   step?: Draft | undefined;
   firstStepNs?: bigint;
@@ -85,11 +87,7 @@ class AiSdkReader implements FormatReader {
     if (!/^(?:start|state:\d+|message)$/.test(key) && (key !== "chunks" || producer === undefined))
       return "foreign";
     const json = parseJson(value.payload);
-    if (key === "start")
-      this.#streams.set(String(value.sequence), {
-        reply: this.#questions.replyOf(asObject(json)),
-        labels: this.#labels.of(value),
-      });
+    if (key === "start") this.#start(asObject(json), value);
     else if (key.startsWith("state:")) this.#addState(asObject(json)["state"], value);
     else if (key === "message" && isJsonObject(json)) this.#addContinued(json, value);
     else if (Array.isArray(json))
@@ -101,8 +99,14 @@ class AiSdkReader implements FormatReader {
 
   history(): History {
     const messages = Array.from(this.#drafts, (draft) => draft.message());
-    const told = messages.filter(({ parts, tokens }) => parts.length > 0 || tokens !== undefined);
+    const told = messages.filter(isWorthKeeping);
     return { messages: told, users: this.#users, entryUsers: this.#users };
+  }
+
+  #start(start: JsonObject, value: StoredValue): void {
+    const reply = this.#questions.replyOf(start);
+    const opensTurn = !start["continues"] && reply?.isRepeated !== true;
+    this.#streams.set(String(value.sequence), { reply, opensTurn, labels: this.#labels.of(value) });
   }
 
   #addState(state: unknown, value: StoredValue): void {
@@ -189,10 +193,11 @@ class AiSdkReader implements FormatReader {
     const { type, messageId, messageMetadata, finishReason } = chunk;
     if (typeof messageId === "string") this.#messageIds.add(messageId);
     const finish = finishNamed(finishReason);
-    if (finish !== undefined) stream.step?.addFinish(finish);
+    const step = stepOf(stream, value);
+    if (finish !== undefined) step.addFinish(finish);
+    if (finish === "stop" || finish === "length" || finish === "filtered") this.#drafts.add(step);
     if (!isJsonObject(messageMetadata)) return;
     const { totalUsage, usage, model, modelId, responseId } = messageMetadata;
-    const step = stepOf(stream, value);
     const countsSteps = stream.hasEarlierTokens === true;
     // The end of a stream has its totals, under whatever name.
     const ofStep = countsSteps && type === "finish" ? step.facts : {};
@@ -247,7 +252,8 @@ export const aiSdk: FrameworkFormat = {
 
 function stepOf(stream: Stream, value: StoredValue): Draft {
   stream.firstStepNs ??= value.timeNs;
-  stream.step ??= new Draft("assistant", stream, value);
+  stream.step ??= new Draft("assistant", stream, value, stream.opensTurn);
+  stream.opensTurn = false;
   return stream.step;
 }
 

@@ -6,7 +6,7 @@
 
 import { encodeName } from "../../../adapters/names.ts";
 import { asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
-import { type Message, type Source, type StoredMessage } from "../../message.ts";
+import { isWorthKeeping, type Message, type Source, type StoredMessage } from "../../message.ts";
 import { StoredLabels } from "../../labels/stored-labels.ts";
 import { abridged, type Abridger } from "../abridger.ts";
 import { bookkeepingBytes, caveatsOf, globalId } from "../coding-agents.ts";
@@ -111,7 +111,7 @@ class ClaudeReader implements FormatReader {
         isPrompt && parent !== undefined && (chain.has(parent) || (turn !== undefined && chain.has(turn)));
       if (!chain.has(line) && (isFork || (parent !== undefined && forked.has(parent)))) forked.add(line);
       for (const message of line.messages)
-        if ((message.parts.length > 0 || message.tokens !== undefined) && !this.#queue.repeated.has(message))
+        if (isWorthKeeping(message) && !this.#queue.repeated.has(message))
           messages.push(marked(this.#outputs.completed(message), forked.has(line) ? "branch" : undefined));
     }
     return {

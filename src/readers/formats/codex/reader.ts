@@ -136,6 +136,7 @@ class CodexReader implements FormatReader {
       case "error":
         return this.#readFailure(fields);
       case "task_complete":
+        if (!(fields["last_agent_message"] ?? fields["error"] ?? this.#turnFailure)) this.#endSilently();
         return this.#readFailure(asObject(fields["error"]));
       case "turn_aborted":
         return [noticeOf("The turn was interrupted.")];
@@ -165,6 +166,13 @@ class CodexReader implements FormatReader {
     this.#hasUsageRecords = false;
     this.#awaitsReport = false;
     this.#turnFailure = undefined;
+  }
+
+  /** Codex logs no reasons, but a turn that is complete without a message has ended normally. */
+  #endSilently(): void {
+    const { role, parts = [] } = this.#messages.at(-1) ?? {};
+    if (role === "assistant" && parts.every(({ kind }) => kind === "reasoning"))
+      this.#amend(this.#messages.length - 1, { finish: "stop" });
   }
 
   /** The end of a turn may repeat its error. */

@@ -5,7 +5,7 @@
  */
 
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
-import { type Message, noticeOf, type Part, type Tokens } from "../../message.ts";
+import { type Finish, type Message, noticeOf, type Part, type Tokens } from "../../message.ts";
 import {
   joinedByRole,
   millisecondsBetween,
@@ -26,6 +26,9 @@ const programText =
   /^(?:System: (?:Please continue|Potential loop)|I ran the following shell command:\n|Here is (?:a summary of changes in )?the user's editor context)/;
 const filesHeading = /^\s*--- Content from referenced /;
 const refusal = /^Tool execution (?:for "[^"]*" )?(?:denied by policy|blocked|requires user confirmation)/;
+const cutNotice = /^\W*Response truncated due to token limits/;
+const filterNotice =
+  /^\W*Response stopped due to (?:image )?(?:safety|recitation|forbidden|prohibited|sensitive)/;
 
 export function messagesOf(record: JsonObject): Message[] {
   return allMessagesOf(record).filter(({ parts, tokens }) => parts.length > 0 || tokens !== undefined);
@@ -34,6 +37,13 @@ export function messagesOf(record: JsonObject): Message[] {
 /** Tells if the program has written the record in the model's role. */
 export function isSynthetic({ type, content, model, tokens, toolCalls }: JsonObject): boolean {
   return type === "gemini" && Array.isArray(content) && (model ?? tokens ?? toolCalls) === undefined;
+}
+
+/** Gemini CLI stores no reasons, but tells the person of those that are not normal. */
+export function reportedFinishOf({ type, content }: JsonObject): Finish | undefined {
+  const text = type === "info" || type === "warning" ? (firstText(content) ?? "") : "";
+  if (cutNotice.test(text)) return "length";
+  return filterNotice.test(text) ? "filtered" : undefined;
 }
 
 /** Returns the parts of a record's content, without the program's context. */

@@ -17,7 +17,7 @@ import { bytesOfAll } from "../history/timeline.ts";
 import { parseJson, timeNsOf } from "../values.ts";
 import { objectsIn } from "../words.ts";
 import { editedPathsOf } from "./edits.ts";
-import { isAcknowledgement, isSynthetic, messagesOf } from "./messages.ts";
+import { isAcknowledgement, isSynthetic, messagesOf, reportedFinishOf } from "./messages.ts";
 import { geminiEntry, geminiKey } from "./words.ts";
 
 class GeminiReader implements FormatReader {
@@ -100,6 +100,7 @@ class GeminiReader implements FormatReader {
     this.#abridgedBytes += bookkeepingBytes + bytesOfAll(messages);
     this.#messages.set(id, withEarlier(messages, before ?? []));
     if (before !== undefined) return;
+    this.#addFinish(record, messages);
     this.#live.push(id);
     this.#latest.push(id);
     this.#kept?.push(id);
@@ -110,6 +111,16 @@ class GeminiReader implements FormatReader {
       this.#latest = [];
       this.#kept = undefined;
     }
+  }
+
+  /** The notice follows the answer, or the question if the answer had nothing to store. */
+  #addFinish(record: JsonObject, notices: readonly StoredMessage[]): void {
+    const [finish, [notice]] = [reportedFinishOf(record), notices];
+    if (finish === undefined || notice === undefined) return;
+    const lastId = this.#live.at(-1);
+    const [last, ...results] = this.#messages.get(lastId) ?? [];
+    if (last?.role === "assistant" && results.length === 0) this.#messages.set(lastId, [{ ...last, finish }]);
+    else this.#messages.set(record["id"], [{ ...notice, role: "assistant", parts: [], finish }, ...notices]);
   }
 
   #markSummary(id: unknown, { sequence }: Source): void {

@@ -59,6 +59,13 @@ export class Timeline {
     return occurrence;
   }
 
+  /** Both must be unsettled. */
+  moveBefore(moved: Occurrence, next: Occurrence): void {
+    this.#unsettled = this.#unsettled.flatMap((each) =>
+      each === moved ? [] : each === next ? [moved, next] : each,
+    );
+  }
+
   /** Makes the last comparison final, and frees the contents of the copies. */
   settle(): void {
     for (const occurrence of this.#unsettled) {

@@ -8,14 +8,13 @@ import { asList, asObject, firstText } from "../../../core/json-values.ts";
 import { jsonOf, type Message, noticeOf, type ToolCall } from "../../message.ts";
 import { contentKeyOf } from "../history-order.ts";
 import { pairsOf } from "../../pairs.ts";
+import { isCancellation } from "../response/failure-texts.ts";
 import type { Slot } from "./slots.ts";
 import { graphTask, nodeOf, sendIndexOf, signals, type Step, type Write } from "./steps.ts";
 import type { Event } from "./timeline.ts";
 
 /** JavaScript stores a hand-over to the parent graph as an error. */
 const controlFlow = /^(?:ParentCommand|GraphInterrupt|GraphBubbleUp)\b/;
-/** The failure of one task ends the others. */
-const cancellation = /^(?:AbortError|CancelledError)\b/;
 
 export class Signals {
   /** The interrupts of each task, and the latest one of each step. */
@@ -33,7 +32,7 @@ export class Signals {
     const isPassed = write.channel === signals.interrupt && next !== undefined;
     const notice = { ...this.#newNotice(step.id, write), ...(isPassed && { isPassed }) };
     const isError = write.channel === signals.error;
-    if (isError && !isErrorOf(cancellation, write)) this.#failed.add(outer);
+    if (isError && !isCancelled(write)) this.#failed.add(outer);
     const owner = isError ? write.task : step.namespace;
     const content = contentKeyOf(notice);
     // Both the graph and its task write an answer, and a task that runs again repeats its interrupt.
@@ -48,15 +47,18 @@ export class Signals {
 
   /** Leaves out the echoes, and makes the error of a tool's task the result of its call. */
   settled(slots: readonly Slot[]): Slot[] {
+    // The failure of one task ends the others.
     const causes = slots.filter(
-      ({ first: { event } }) => !(this.#failed.has(event.outer) && isErrorOf(cancellation, event.write)),
+      ({ first: { event } }) => !(this.#failed.has(event.outer) && isCancelled(event.write)),
     );
     return (this.#failed.size > 0 ? withToolFailures(causes) : causes).filter(
       ({ first }) => !this.#echoes.has(first.message),
     );
   }
 
-  #newNotice(stepId: string, { channel, task, signal }: Write): Message {
+  #newNotice(stepId: string, write: Write): Message {
+    const { channel, task, signal } = write;
+    if (isCancelled(write)) return noticeOf(`Stopped: ${textOf(errorOf(signal))}`);
     if (channel === signals.error) return noticeOf(`The run failed: ${textOf(errorOf(signal))}`, true);
     if (channel === signals.resume) {
       // A task writes all the answers that it has got. The graph writes the new one.
@@ -90,7 +92,7 @@ function withToolFailures(slots: readonly Slot[]): Slot[] {
         step.namespace,
         message.parts.filter((part) => part.kind === "call"),
       );
-    if (write?.channel !== signals.error) return slot;
+    if (write?.channel !== signals.error || isCancelled(write)) return slot;
     const call = callOfTask(write, lastCalls.get(step.namespace) ?? []);
     if (call === undefined || answered.has(call)) return slot;
     answered.add(call);
@@ -118,6 +120,12 @@ function isErrorOf(classes: RegExp, write: Write | undefined): boolean {
     write?.channel === signals.error &&
     classes.test(firstText(asObject(write.signal)["name"], write.signal) ?? "")
   );
+}
+
+function isCancelled(write: Write | undefined): boolean {
+  if (write?.channel !== signals.error) return false;
+  const { name, message } = asObject(write.signal);
+  return isCancellation([firstText(name), firstText(message, write.signal)].filter(Boolean).join(": "));
 }
 
 function errorOf(signal: unknown): unknown {

@@ -51,16 +51,17 @@ function explainsText({ kind, text }: Caveat): boolean {
   return kind === "cut" || kind === "unknown" || text === redactedValue.text;
 }
 
-function lacksOfText({ turns, purposes }: Outline, messages: readonly Message[]): Caveat[] {
+function lacksOfText({ tree, turns, purposes }: Outline, messages: readonly Message[]): Caveat[] {
   const calls = purposes.map(({ call }) => call).filter(isAnswered);
-  const unanswered = calls.filter(({ answer }) => answer === undefined);
+  const unanswered = calls.filter(({ answer, isBlank }) => answer === undefined && !isBlank);
   const unasked = turns
     .filter(({ question, opening: { first } }) =>
       question === undefined ? first.lastInput === undefined : question.message.parts.length === 0,
     )
     .map(({ opening }) => opening.first)
     .filter(isAnswered);
-  const blank = [...unanswered, ...unasked].filter(hasNoWords);
+  // A call that was stopped may have nothing, although recording is on.
+  const blank = [...unanswered, ...unasked].filter((call) => hasNoWords(call) && !tree.recordsAnswers(call));
   if (blank.length > 0)
     return [
       hasClue(

@@ -28,6 +28,7 @@ export function withLogs(own: SpanContents, logs: readonly SpanContents[]): Span
     ...own,
     input: sideOf("input"),
     output: sideOf("output"),
+    finish: [own, ...logs].find(({ finish }) => finish)?.finish,
     failures: [...logs, own].flatMap(({ failures }) => failures),
     otherChoices: [own, ...logs].flatMap(({ otherChoices }) => otherChoices),
     caveats: [own, ...logs].flatMap(({ caveats }) => caveats),

@@ -8,6 +8,7 @@ import { asList, asObject, isJsonObject, objectAt } from "../../../core/json-val
 import type { Caveat } from "../../caveat.ts";
 import { dataPart, type Message, type Part } from "../../message.ts";
 import { resultParts } from "../parts.ts";
+import { finishIn } from "../response/finish.ts";
 import { isCutJson, salvaged } from "./cut-json.ts";
 import { isRepr, parsedRepr } from "./python-repr.ts";
 import { cutValue, shortenedValue, unknownRequest } from "./span-caveats.ts";
@@ -17,11 +18,14 @@ import { hasCutMark, isPrintedObject } from "./stock-texts.ts";
 export interface MessageList {
   readonly messages: readonly Message[];
   readonly otherChoices?: readonly Message[];
+  /** True if they are read from the provider's own response, which has the whole answer. */
+  readonly isResponse?: boolean;
   /** Set if the messages may not be all, or are guessed. */
   readonly caveat?: Caveat | undefined;
 }
 
 export const noMessages: MessageList = { messages: [] };
+export const blankAnswer: MessageList = { messages: [{ role: "assistant", parts: [] }] };
 
 const usualRoles: ReadonlySet<string> = new Set(["user", "assistant", "system", "tool"]);
 /** OpenLIT and LlamaIndex print a history as one text, with the role before each message. */
@@ -67,7 +71,8 @@ export function responseOf(recorded: unknown, text: unknown): MessageList {
   const value = parsedRepr(recorded);
   if (isEmpty(value) || value === "None") return noMessages;
   const choices = choicesIn(value);
-  if (choices.length > 0) return asChoices(listOf(choices, "assistant"));
+  if (choices.length > 0) return { ...asChoices(listOf(choices, "assistant")), isResponse: true };
+  if (isBlankResponse(value)) return { ...blankAnswer, isResponse: true };
   const { messages, replies, output, text: answer } = asObject(value);
   const listed = messages ?? replies ?? output ?? value;
   const items = itemsIn(listed);
@@ -76,6 +81,20 @@ export function responseOf(recorded: unknown, text: unknown): MessageList {
   if (typeof listed === "string" || typeof answer === "string" || items.some(isMessage))
     return listOf(listed, "assistant");
   return { messages: [messageOf({ content: text }, "assistant")] };
+}
+
+/** Gemini has no candidates for a prompt that it has blocked, and ADK an error in place of the content. */
+function isBlankResponse(value: unknown): boolean {
+  const response = asObject(value);
+  const { output, content, choices, candidates, generations, error_code } = response;
+  // LangChain gives this to a call that was stopped.
+  if (Array.isArray(generations)) return generations.flat().length === 0;
+  const list = output ?? asObject(content)["parts"] ?? content ?? choices ?? candidates;
+  const isBlank = Array.isArray(list)
+    ? list.length === 0
+    : list === undefined &&
+      (error_code ?? response["prompt_feedback"] ?? response["promptFeedback"]) !== undefined;
+  return isBlank && finishIn([response]) !== undefined;
 }
 
 export function choicesIn(response: unknown): readonly unknown[] {

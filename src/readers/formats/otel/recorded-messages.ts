@@ -18,6 +18,7 @@ import {
 } from "./attributes.ts";
 import {
   asChoices,
+  blankAnswer,
   choicesIn,
   listOf,
   type MessageList,
@@ -54,9 +55,12 @@ export function modelMessagesOf(
   const listed = listedMessagesOf(attributes, events, direction);
   const hasDropped = Number(record["droppedAttributesCount"]) > 0;
   const isListed = listed.messages.length > 0 && !(hasDropped && hasSpreadList(attributes));
-  if (isListed && !endsWithEmptyResult(listed)) return listed;
+  const isBlank = direction === "output" && listed.messages.every(({ parts }) => parts.length === 0);
+  if (isListed && !isBlank && !endsWithEmptyResult(listed)) return listed;
   const name = factName(attributes, direction);
   const body = bodyAt(attributes, name, direction);
+  // A list may lack the text of a refusal.
+  if (isListed && isBlank) return body.isResponse === true ? body : listed;
   if (isListed) return body.caveat === undefined && body.messages.at(-1)?.role === "tool" ? body : listed;
   if (hasDropped) {
     const isWhole = body.caveat === undefined && body.messages.length > 0;
@@ -68,6 +72,7 @@ export function modelMessagesOf(
     };
   }
   if (name !== undefined) return body;
+  if (isBlank && Array.isArray(factValue(attributes, "outputMessages"))) return blankAnswer;
   const guessed = bodyAt(attributes, guessOf(attributes)[direction], direction);
   return guessed.messages.length > 0 ? { ...guessed, caveat: unknownDialect } : noMessages;
 }
@@ -157,7 +162,9 @@ function aiSdkAnswerOf(attributes: JsonObject): MessageList {
     ...partsOf(attributes["ai.response.text"]),
     ...(object === undefined ? [] : [dataPart("object", decoded(object))]),
   ];
-  return parts.length === 0 ? noMessages : { messages: [{ role: "assistant", parts }] };
+  return parts.length === 0 && attributes["ai.response.text"] !== ""
+    ? noMessages
+    : { messages: [{ role: "assistant", parts }] };
 }
 
 function joined(lists: readonly MessageList[]): MessageList {

@@ -5,13 +5,13 @@
  */
 
 import { asObject, firstText, objectAt } from "../../../core/json-values.ts";
-import { factValue } from "./attributes.ts";
+import { factName, factValue } from "./attributes.ts";
 import { argumentsIn } from "./run-contents.ts";
 import { tokensOfSpan } from "./span-usage.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 
 /** `unread`: it was sent under a name that no dialect has. */
-export type Clue = "unread text" | "unread tokens" | "stream without usage";
+export type Clue = "unread text" | "unread tokens" | "stream without usage" | "no output tokens";
 
 const tokenName = /tokens?(?:$|[._]|[A-Z])|(?:^|[._])usage[._]/i;
 const settingName = /max|limit|budget|time|first|per[._]|expir|auth|cost/i;
@@ -27,10 +27,19 @@ export function cluesOf(span: TelemetryRecord, hasMessages: boolean): Clue[] {
   const { attributes } = span;
   if (!hasMessages && Object.entries(attributes).some(isUnreadText)) clues.push("unread text");
   const { input = 0, output = 0 } = tokensOfSpan(span) ?? {};
+  if (output === 0 && isWholeUsage(span, input)) clues.push("no output tokens");
   if (input + output > 0) return clues;
   if (Object.entries(attributes).some(isCountOfTokens)) clues.push("unread tokens");
   else if (isStreamWithoutUsage(span)) clues.push("stream without usage");
   return clues;
+}
+
+/** OpenLLMetry leaves out a count of 0, and with it the answer and its reason. */
+function isWholeUsage({ attributes }: TelemetryRecord, tokens: number): boolean {
+  return (
+    Number(factValue(attributes, "totalTokens")) === tokens &&
+    factName(attributes, "responseId") !== undefined
+  );
 }
 
 function isUnreadText([name, value]: [string, unknown]): boolean {

@@ -13,7 +13,7 @@ import {
   scalarText,
 } from "../../../core/json-values.ts";
 import { type Caveat, distinctCaveats } from "../../caveat.ts";
-import type { Message } from "../../message.ts";
+import type { Finish, Message } from "../../message.ts";
 import { parseJson } from "../values.ts";
 import { decoded, factList, factValue } from "./attributes.ts";
 import { agentContentsOf } from "./coding-agents/records.ts";
@@ -32,7 +32,14 @@ import {
   unknownDialect,
 } from "./span-caveats.ts";
 import { type Clue, cluesOf } from "./span-clues.ts";
-import { type Direction, eventOf, eventsOf, messageEventsOf, type SpanEvent } from "./span-events.ts";
+import {
+  type Direction,
+  eventOf,
+  eventsOf,
+  finishOfEvents,
+  messageEventsOf,
+  type SpanEvent,
+} from "./span-events.ts";
 import { spanKindOf } from "./span-kind.ts";
 import { type Failure, failuresOf, isException, isWaiting } from "./span-status.ts";
 import { usageOf } from "./span-usage.ts";
@@ -46,6 +53,8 @@ export interface Side {
   readonly value: unknown;
   /** The sender has cut the list, so its last message may not be the newest. */
   readonly isCut?: boolean;
+  /** As in `MessageList`. */
+  readonly isResponse?: boolean;
   /** The texts within the arguments or the result of a run, unless that is one text or a whole history. */
   readonly texts?: readonly MemberText[] | undefined;
 }
@@ -61,6 +70,8 @@ export interface SpanContents {
   readonly toolState: "rejected" | "waiting" | undefined;
   readonly failures: readonly Failure[];
   readonly errorType: string | undefined;
+  /** The reason that its events or log records give. */
+  readonly finish?: Finish | undefined;
   /** All messages at the end of a run, as Pydantic AI records them. */
   readonly history: readonly Message[];
   readonly caveats: readonly Caveat[];
@@ -106,6 +117,7 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
     [input, output].some(lacksContents) && [span, ...events].some(hasRedaction) ? redactedValue : undefined,
     [input, output].some(hasRedactedFile) ? redactedFile : undefined,
   ];
+  const finish = finishOfEvents(events);
   const hasMessages = [input, output].some((side) => !lacksContents(side));
   const clues = kind === "llm" || kind === "other" ? cluesOf(span, hasMessages || kind !== "llm") : [];
   return {
@@ -119,11 +131,18 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
     history: listOf(factValue(attributes, "history"), "user").messages,
     caveats: distinctCaveats(caveats.filter((caveat) => caveat !== undefined)),
     ...(clues.length > 0 && { clues }),
+    ...(finish && { finish }),
   };
 }
 
-function sideOf({ messages, value, caveat, texts = [] }: ReadSide): Side {
-  return { messages, value, isCut: caveat?.kind === "cut", ...(texts.length > 0 && { texts }) };
+function sideOf({ messages, value, caveat, isResponse, texts = [] }: ReadSide): Side {
+  return {
+    messages,
+    value,
+    isCut: caveat?.kind === "cut",
+    ...(isResponse && { isResponse }),
+    ...(texts.length > 0 && { texts }),
+  };
 }
 
 function plainSideOf(

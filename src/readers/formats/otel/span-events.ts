@@ -4,8 +4,17 @@
  * @module
  */
 
-import { asList, isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
-import { decoded, decodedAttribute } from "./attributes.ts";
+import {
+  asList,
+  asObject,
+  isJsonObject,
+  type JsonObject,
+  objectAt,
+  scalarText,
+} from "../../../core/json-values.ts";
+import type { Finish } from "../../message.ts";
+import { finishIn } from "../response/finish.ts";
+import { decoded, decodedAttribute, factValue } from "./attributes.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 
 export interface SpanEvent {
@@ -29,6 +38,18 @@ export function eventOf(event: JsonObject): SpanEvent {
 export function eventsOf({ record, attributes }: TelemetryRecord): SpanEvent[] {
   const embedded = asList(decodedAttribute(attributes, "events")).map((own) => ({ attributes: own }));
   return [...asList(record["events"]), ...embedded].filter(isJsonObject).map(eventOf);
+}
+
+/** Returns the reason that events give for the end of the first choice. */
+export function finishOfEvents(events: readonly SpanEvent[]): Finish | undefined {
+  if (events.length === 0) return undefined;
+  const choices = messageEventsOf(events, "output")
+    .map(({ body }) => asObject(body))
+    .filter(({ index }) => !(Number(index) > 0));
+  const listed = events
+    .flatMap(({ attributes, body }) => [attributes, asObject(body)])
+    .map((holder) => asObject(asList(factValue(holder, "outputMessages"))[0]));
+  return finishIn([...choices.flatMap((choice) => [choice, objectAt(choice, "message")]), ...listed]);
 }
 
 /** Earlier GenAI conventions have one event for each message, and one for each choice. */

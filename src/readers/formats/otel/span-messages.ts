@@ -106,10 +106,12 @@ function conventionalMessageOf(outer: JsonObject, defaultRole: string): Message 
   const fields = fieldsOf(outer);
   const named = firstText(fields["role"])?.toLowerCase() ?? defaultRole;
   const role = roles.get(named) ?? named;
-  const { parts, contents, content, blocks, text, message, refusal } = fields;
+  const { parts, contents, content, blocks, text, message } = fields;
+  const refusal = fields["refusal"] ?? objectAt(fields, "additional_kwargs")["refusal"];
   const body =
     parts ?? contents ?? asObject(content)["parts"] ?? content ?? blocks ?? text ?? message ?? refusal;
-  const said = partsOf(blocksIn(body));
+  const given = partsOf(blocksIn(body));
+  const said = given.length > 0 ? given : provider.prose("text", refusal);
   const callId = firstText(fields["tool_call_id"], fields["toolCallId"], role === "tool" && fields["id"]);
   // LiteLLM has the result as a part of text, and the id of its call beside the parts.
   const isResult =
@@ -166,10 +168,11 @@ function partsOfBlock(item: JsonObject): Part[] {
   }
   switch (type) {
     case "text":
+    case "refusal":
     case "reasoning":
     case "thinking":
       if (typeof content !== "string") return provider.partsOf(block);
-      return provider.prose(type === "text" ? type : "reasoning", content);
+      return provider.prose(type === "text" || type === "refusal" ? "text" : "reasoning", content);
     case "function":
     case "tool_call":
     case "server_tool_call":

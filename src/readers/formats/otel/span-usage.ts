@@ -4,13 +4,20 @@
  * @module
  */
 
-import { asList, asObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
+import {
+  asList,
+  asObject,
+  firstText,
+  type JsonObject,
+  objectAt,
+  scalarText,
+} from "../../../core/json-values.ts";
 import { lastResult } from "../../../core/last-result.ts";
 import { attributeValue } from "../../../core/span-conversation.ts";
 import type { ExtraCounts, Finish, TokenKind, Tokens } from "../../message.ts";
 import { providerOf } from "../providers.ts";
 import { estimateIn } from "../response/cost.ts";
-import { finishNamed } from "../response/finish.ts";
+import { finishIn, finishNamed } from "../response/finish.ts";
 import { billedTokens, readResponse, type ResponseFacts } from "../response/response.ts";
 import { tierIn } from "../response/tier.ts";
 import { extrasOf, joinedExtras } from "../usage.ts";
@@ -79,11 +86,13 @@ export function costOfSpan(span: TelemetryRecord): number | undefined {
 export function finishOfSpan(span: TelemetryRecord): Finish | undefined {
   if (spanKindOf(span) !== "llm") return undefined;
   const { attributes } = span;
-  return (
-    responseOf(span).finish ??
-    finishNamed(factValue(attributes, "finish")) ??
-    finishNamed(asObject(asList(factValue(attributes, "outputMessages"))[0])["finish_reason"])
-  );
+  const named = responseOf(span).finish ?? finishNamed(factValue(attributes, "finish"));
+  const text = attributes[factName(attributes, "outputMessages") ?? ""];
+  if (firstText(attributes["gen_ai.completion.0.refusal"]) !== undefined) return "refused";
+  // Most spans are spared the parsing.
+  if (named !== undefined && typeof text === "string" && !text.includes("refusal")) return named;
+  const listed = finishIn([asObject(asList(factValue(attributes, "outputMessages"))[0])]);
+  return listed === "refused" ? listed : (named ?? listed);
 }
 
 /** A provider may serve a call at another tier than the requested one, so the request counts only if nothing else tells it. */

@@ -2,6 +2,7 @@
 
 import type { Message, Part } from "../../message.ts";
 import { callOf, partsOf, resultParts } from "../parts.ts";
+import { finishNamed } from "../response/finish.ts";
 import { asList, asObject, firstText } from "../../../core/json-values.ts";
 import { metadataValue, type WordsOf } from "../words.ts";
 
@@ -15,7 +16,7 @@ export function chatGptMessageOf(json: unknown, parentId = ""): Message | undefi
   const { id, author, content, recipient, metadata } = asObject(json);
   const [role, type] = [firstText(asObject(author)["role"]), asObject(content)["content_type"]];
   if (role === undefined || type === undefined) return undefined;
-  const { model_slug, attachments } = asObject(metadata);
+  const { model_slug, attachments, finish_details } = asObject(metadata);
   const said = partsOf(blocksOf(content));
   const text = said.flatMap((part) => ("text" in part ? part.text : [])).join("\n");
   const files = asList(attachments).flatMap((file): Part[] => {
@@ -29,7 +30,14 @@ export function chatGptMessageOf(json: unknown, parentId = ""): Message | undefi
   if (role !== "assistant") return { role, parts: [...said, ...files] };
   const isCall = (recipient ?? "all") !== "all";
   const parts = isCall ? [callOf({ id, name: recipient, arguments: text })] : said;
-  return { role, parts, model: firstText(model_slug) };
+  // The export has empty messages that the page hides, so a normal end tells nothing.
+  const finish = finishNamed(asObject(finish_details)["type"]);
+  return {
+    role,
+    parts,
+    model: firstText(model_slug),
+    ...((finish === "length" || finish === "filtered") && { finish }),
+  };
 }
 
 /** Search finds the contents, and not the bookkeeping, which has common words such as `weight`. */

@@ -6,7 +6,6 @@
  */
 
 import { type Source, type StoredMessage, storedMessage } from "../../message.ts";
-import { contentKeyOf } from "../history-order.ts";
 import { hasSameContent, type Said } from "../history/alignment.ts";
 import {
   compare,
@@ -27,8 +26,8 @@ const creditPerMessage = 4;
 
 export class MessageLog {
   readonly #timeline = new Timeline();
-  /** The first message of a list, which stays while a window moves on. By content. */
-  readonly #instructions = new Map<string, Occurrence>();
+  /** The first message of the last list that had instructions. It stays while a window moves on. */
+  #instructions: Occurrence | undefined;
   /** The other messages in their newest wording, about in the order of the last list. */
   readonly #history: Occurrence[] = [];
   /** The first message of each list that repeated nothing. It may be a call beside the chat, which no later list discards. */
@@ -54,8 +53,7 @@ export class MessageLog {
     const name = `${message.role} ${id}`;
     const known = this.#named.get(name);
     if (known !== undefined) identify(occurrence, known);
-    else if (message.role === "system" && this.#history.length === 0)
-      this.#addInstructions(occurrence, false);
+    else if (message.role === "system" && this.#history.length === 0) this.#instructions = occurrence;
     else this.#history.push(occurrence);
     if (id !== undefined) this.#named.set(name, occurrence);
     this.#timeline.settle();
@@ -76,8 +74,7 @@ export class MessageLog {
       if (hasQuestion) this.#beginnings.add(after[0]);
       for (const occurrence of after) this.#history.push(occurrence);
     }
-    if (instructions !== undefined)
-      this.#addInstructions(instructions, repeats || this.#history.length === after.length);
+    if (instructions !== undefined) this.#addInstructions(instructions, after, repeats);
     this.#timeline.settle();
   }
 
@@ -106,11 +103,15 @@ export class MessageLog {
     return [...history];
   }
 
-  #addInstructions(instructions: Occurrence, mayBeCopy: boolean): void {
-    const key = contentKeyOf(instructions.message);
-    const known = this.#instructions.get(key);
-    if (known === undefined) this.#instructions.set(key, instructions);
-    else if (mayBeCopy) identify(instructions, known);
+  #addInstructions(instructions: Occurrence, list: readonly Occurrence[], repeats: boolean): void {
+    const last = this.#instructions;
+    const isSame = last !== undefined && hasSameContent(last, instructions);
+    if (isSame && (repeats || this.#history.length === list.length)) return identify(instructions, last);
+    this.#instructions = instructions;
+    // A request may be the first to have the answer before, which was given under the earlier instructions.
+    const question = list.findLast(({ message }) => message.role === "user");
+    if (last !== undefined && repeats && question !== undefined)
+      this.#timeline.moveBefore(instructions, question);
   }
 
   /** The history keeps what the list lacks, since a later list may have it again. */

@@ -2,7 +2,7 @@
 
 import { asList, asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
 import { jsonIfValid } from "../../../core/unless-thrown.ts";
-import type { Message, Part } from "../../message.ts";
+import { isWorthKeeping, type Message, type Part } from "../../message.ts";
 import { answerFactsOf, messageOf } from "../message-of.ts";
 import { callOf, partsOf, prose, resultParts } from "../parts.ts";
 import { timeNsOf } from "../values.ts";
@@ -13,7 +13,7 @@ const detailsStart = /<details type="(reasoning|tool_calls)"([^<>]*)>\s*(?:<summ
 const detailsEnd = "</details>";
 const entities: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', "#x27": "'" };
 
-/** Returns undefined for any other value, and for a message without content and tokens. */
+/** Returns undefined for any other value, and for a message without content, tokens and a finish. */
 export function openWebUiMessageOf(json: unknown): Message | undefined {
   const fields = asObject(json);
   const { role, childrenIds, files, usage, info, error, timestamp } = fields;
@@ -23,8 +23,15 @@ export function openWebUiMessageOf(json: unknown): Message | undefined {
   // Older versions have the counts in `info`. In an arena, `model` is the name of the arena.
   const call = { usage: usage ?? info, model: fields["selectedModelId"] ?? fields["model"] };
   const facts = role === "assistant" ? answerFactsOf({ ...fields, ...call }) : {};
-  if (parts.length === 0 && facts.tokens === undefined) return undefined;
-  return { role, parts, timeNs: timeNsOf(timestamp), ...facts };
+  const isEmpty = role === "assistant" && parts.length === 0 && fields["done"] === true;
+  const message: Message = {
+    role,
+    parts,
+    timeNs: timeNsOf(timestamp),
+    ...(isEmpty && { finish: "stop" }),
+    ...facts,
+  };
+  return isWorthKeeping(message) ? message : undefined;
 }
 
 /** Search finds the contents, without their markup and the bookkeeping. */

@@ -73,15 +73,20 @@ function listIn(json: unknown): ListedMessage[] {
   const lists = ["input", ...listNames, "choices", "output"].map((name) => outer[name]);
   const items = [json, ...lists].flatMap(asList);
   const found = items.map((item) => claudeMessageOf(item) ?? messageOf(item));
-  if (found.every((message) => message === undefined)) return [];
-  const last = found.at(-1);
-  if (last?.role === "assistant") found[found.length - 1] = { ...answerFactsOf(outer), ...defined(last) };
+  const isResponse = outer["object"] === "response" && Array.isArray(outer["output"]);
+  if (!isResponse && found.every((message) => message === undefined)) return [];
+  const [last, facts] = [found.at(-1), answerFactsOf(outer)];
+  // The Responses API has the reason on the whole response, which may have no item to show.
+  const ending = isResponse && facts.finish !== undefined ? { finish: facts.finish } : undefined;
+  if (last?.role === "assistant") found[found.length - 1] = { ...facts, ...defined(last), ...ending };
   const all = items.flatMap((item, at): ListedMessage[] => {
     const message = found[at] ?? (isEmptyMessage(item) ? undefined : unknownItem("item", item));
     return message === undefined
       ? []
       : [{ message: withSummaryRole(message), id: idOf(item), labelSources: labelSourcesIn(asObject(item)) }];
   });
+  if (last?.role !== "assistant" && ending !== undefined)
+    all.push({ message: { role: "assistant", parts: [], ...facts }, id: undefined });
   const instructions = partsOf(outer["system"]);
   return instructions.length === 0 ? all : [{ message: { role: "system", parts: instructions } }, ...all];
 }

@@ -33,10 +33,16 @@ export interface Link {
 }
 
 interface Instructions {
+  readonly agent: string | undefined;
   /** Is equal for the same text. */
   readonly key: string;
-  /** Is called only for a new text. */
+  /** Is called only if the agent's last request had another text. */
   readonly message: () => StoredMessage;
+}
+
+interface ShownInstructions {
+  readonly key: string;
+  readonly occurrence: Occurrence;
 }
 
 export interface NewLink {
@@ -58,8 +64,10 @@ export class MessageTree {
   readonly #links = new Map<string, Link>();
   /** The first and the newest wording of each message, by its id. */
   readonly #wordings = new Map<string | undefined, readonly Occurrence[]>();
-  /** Every request repeats them. By content. */
-  readonly #instructions = new Map<string, Occurrence>();
+  /** Every request repeats its instructions. These are the latest of each agent. */
+  readonly #instructions = new Map<string | undefined, ShownInstructions>();
+  /** By the id of the request's message, for a history that is stored again. */
+  readonly #instructionsOfRequests = new Map<string | undefined, ShownInstructions>();
   /** The unsettled links, each the parent of the next. */
   #added: Link[] = [];
   #addedBytes = 0;
@@ -77,7 +85,8 @@ export class MessageTree {
     const parent = this.get(parentId);
     if (parent !== this.#added.at(-1)) this.settle();
     const remarks = notices.map((notice) => this.#occur(notice));
-    if (instructions !== undefined) remarks.push(this.#instructionsOnce(instructions));
+    if (instructions !== undefined)
+      remarks.push(this.#instructionsOf(instructions, messages.find((said) => said.id)?.id));
     const link: Link = {
       parent,
       rootId: parent?.rootId ?? id,
@@ -172,10 +181,14 @@ export class MessageTree {
     return this.#timeline.add(message, id);
   }
 
-  #instructionsOnce({ key, message }: Instructions): Occurrence {
-    const occurrence = this.#instructions.get(key) ?? this.#occur(message());
-    this.#instructions.set(key, occurrence);
-    return occurrence;
+  #instructionsOf({ agent, key, message }: Instructions, requestId: string | undefined): Occurrence {
+    const ofCopy = this.#instructionsOfRequests.get(requestId);
+    if (ofCopy?.key === key) return ofCopy.occurrence;
+    const last = this.#instructions.get(agent);
+    const shown = last?.key === key ? last : { key, occurrence: this.#occur(message()) };
+    this.#instructions.set(agent, shown);
+    if (requestId !== undefined) this.#instructionsOfRequests.set(requestId, shown);
+    return shown.occurrence;
   }
 }
 

@@ -5,7 +5,7 @@
  */
 
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
-import { dataPart, type Message, noticeOf, type Part } from "../../message.ts";
+import { dataPart, isWorthKeeping, type Message, noticeOf, type Part } from "../../message.ts";
 import { withSummaryRole } from "../history/summaries.ts";
 import { asRejected, callOf, fileOf, prose, resultParts } from "../parts.ts";
 import { callFactsOf } from "../response/response.ts";
@@ -37,7 +37,7 @@ export function messagesOf(fields: JsonObject): Message[] {
           ...requestMessage(part),
           timeNs: timeNsOf(part["timestamp"] ?? fields["timestamp"]),
         }));
-  return messages.filter((message) => message.parts.length > 0 || message.tokens !== undefined);
+  return messages.filter(isWorthKeeping);
 }
 
 function responseMessages(response: JsonObject, parts: readonly JsonObject[]): Message[] {

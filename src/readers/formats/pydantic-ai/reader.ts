@@ -189,6 +189,7 @@ class PydanticAiReader implements FormatReader {
       text === undefined
         ? undefined
         : {
+            agent,
             key: this.#abridger?.digest(text) ?? text,
             message: () =>
               stored({ role: "system", parts: [{ kind: "text", text }], timeNs: messages[0]?.timeNs }),

@@ -8,7 +8,7 @@ import { asList, asObject, firstText, type JsonObject } from "../../../core/json
 import type { Finish } from "../../message.ts";
 import { enumWordOf } from "./enum-word.ts";
 
-const reasons: Readonly<Record<Exclude<Finish, "other">, string>> = {
+const reasons: Readonly<Record<Exclude<Finish, "other" | "empty">, string>> = {
   stop: "stop end_turn stop_sequence complete completed eos eos_token",
   tool_calls: "tool_calls tool_call tool_use function_call",
   length: "length max_tokens max_output_tokens model_length model_context_window_exceeded",
@@ -25,12 +25,13 @@ const finishByReason = new Map(
 );
 const noReason = /^(?:unknown|none|null|(?:\w+_)?unspecified)$/;
 
-/** Takes the objects of a response. A refusal ends with `stop` at OpenAI, so it is looked for in all of them. */
+/** Takes the objects of a response. A refusal ends with `stop` at OpenAI and with `content_filter` in Pydantic AI, so it is looked for in all of them. */
 export function finishIn(holders: readonly JsonObject[]): Finish | undefined {
   let finish: Finish | undefined;
   for (const holder of holders) {
-    if (isRefusal(holder)) return "refused";
-    finish ??= finishOfHolder(holder);
+    const own = finishOfHolder(holder);
+    if (own === "refused" || isRefusal(holder)) return "refused";
+    finish ??= own;
   }
   return finish;
 }
@@ -44,21 +45,23 @@ export function finishNamed(reason: unknown): Finish | undefined {
 function finishOfHolder(holder: JsonObject): Finish | undefined {
   const { finish_reason, finishReason, stop_reason, stopReason, done_reason } = holder;
   const named = finishNamed(finish_reason ?? finishReason ?? stop_reason ?? stopReason ?? done_reason);
-  if (named !== undefined) return named;
+  const { object, status, incomplete_details, output } = holder;
+  // LangChain gives the status of an incomplete response as its reason.
+  const detail = finishNamed(asObject(incomplete_details)["reason"]);
+  if ((detail ?? named) !== undefined) return detail ?? named;
   const { block_reason, blockReason } = asObject(holder["prompt_feedback"] ?? holder["promptFeedback"]);
   if (finishNamed(block_reason ?? blockReason) !== undefined) return "filtered";
   // The Responses API has a status in place of a reason.
-  const { object, status, incomplete_details, output } = holder;
   if (object !== "response" || status === "in_progress" || status === "queued") return undefined;
   if (status === "completed" && asList(output).some((item) => asObject(item)["type"] === "function_call"))
     return "tool_calls";
-  return finishNamed(asObject(incomplete_details)["reason"] ?? status);
+  return finishNamed(status);
 }
 
-function isRefusal({ refusal, content, output }: JsonObject): boolean {
+function isRefusal({ refusal, additional_kwargs, content, parts, output }: JsonObject): boolean {
   return (
-    firstText(refusal) !== undefined ||
-    hasRefusalBlock(content) ||
+    firstText(refusal, asObject(additional_kwargs)["refusal"]) !== undefined ||
+    hasRefusalBlock(content ?? parts) ||
     asList(output).some((item) => hasRefusalBlock(asObject(item)["content"]))
   );
 }

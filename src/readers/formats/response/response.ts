@@ -52,7 +52,7 @@ const wrapperNames =
   additional_kwargs`.split(/\s+/);
 const nestedNames = [...wrapperNames, ...detailNames];
 const responseTypes = /^(?:chat\.completion(?:\.chunk)?|text_completion|response)$/;
-const depthMax = 7;
+const depthMax = 8;
 /** Bounds the work for a value that only looks like a response. */
 const layersMax = 64;
 

@@ -1294,7 +1294,7 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
   feedback: Feedback[];
 
   /**
-   * Why its call of a model ended: stop, tool_calls, length, filtered, refused, error or other. Empty if the source does not tell.
+   * Why its call of a model ended: stop, tool_calls, length, filtered, refused, empty, error or other. Not set if the source does not tell.
    *
    * @generated from field: string finish = 21;
    */

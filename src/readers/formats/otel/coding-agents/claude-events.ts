@@ -43,6 +43,16 @@ export function claudeEventOf(stored: TelemetryRecord): EventDetails {
       const hasFailed = layer === "api_error" || isFalse(attributes["success"]);
       return { ...callOf(attributes, hasFailed), ...speakerOf(attributes), layer, requestId, durationMs };
     }
+    case "api_refusal": {
+      const conventional = {
+        "gen_ai.request.model": attributes["model"],
+        "gen_ai.response.stop_reason": "refusal",
+      };
+      // Only the id joins it with the record of its call.
+      return requestId === undefined
+        ? otherEvent
+        : { kind: "call", key: requestId, conventional, ...speakerOf(attributes), layer, requestId };
+    }
     case "assistant_response":
       return {
         kind: "answer",
@@ -86,6 +96,7 @@ function callOf(attributes: JsonObject, hasFailed: boolean): EventDetails {
       "gen_ai.usage.cache_read.input_tokens": cached,
       "gen_ai.usage.cache_creation.input_tokens": written,
       "gen_ai.usage.details.ephemeral_1h_input_tokens": count("cache_creation_1h"),
+      "gen_ai.response.stop_reason": attributes["stop_reason"],
       "anthropic.usage.speed": attributes["speed"],
       "gen_ai.usage.cost": numberOf(attributes["cost_usd"]),
     },

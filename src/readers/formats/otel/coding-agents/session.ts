@@ -88,8 +88,9 @@ function timeOf({ agentEvent, startNs, endNs }: AgentSpan): bigint {
   return agentEvent.kind === "prompt" ? startNs : endNs;
 }
 
-/** Of a tool's records, the result has more than the decision, and the span of the call more than those of its phases. */
+/** Of a tool's records, the result has more than the decision, and the span of the call more than those of its phases. A refusal has no tokens. */
 function rankOf({ loggedCall, agentEvent: { layer = "" } }: AgentSpan): number {
+  if (layer === "api_refusal") return 4;
   return (loggedCall === undefined ? 2 : 0) + Number(/decision$|^tool\./.test(layer));
 }
 

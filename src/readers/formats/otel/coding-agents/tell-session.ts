@@ -7,6 +7,7 @@
 import { distinctCaveats, type Caveat } from "../../../caveat.ts";
 import type { PlacedMessage } from "../../../conversation.ts";
 import { LabelPool } from "../../../labels/label-pool.ts";
+import { isFlagged } from "../../../endings.ts";
 import { jsonOf, noticeOf, type Part, type ToolCall, type ToolResult } from "../../../message.ts";
 import { compaction, isRoutineError, threadOriginOf } from "../../coding-agents.ts";
 import { providerOf } from "../../providers.ts";
@@ -117,13 +118,14 @@ class SessionWriter {
       model,
       tokens: facts.tokens && { ...facts.tokens, ...(biller && { provider: biller }) },
       role: "assistant",
-      parts:
-        parts.length > 0
-          ? parts
-          : isSilent && !this.#hasAnswers
-            ? noticeOf(notRecorded).parts
-            : silentCall.parts,
+      parts: parts.length > 0 ? parts : isSilent ? this.#silenceOf(facts) : silentCall.parts,
     };
+  }
+
+  /** The record of an answer may come after that of its call, so a normal end proves nothing. */
+  #silenceOf({ finish, tokens }: Place): readonly Part[] {
+    if (isFlagged(finish) && (this.#hasAnswers || tokens?.output === 0)) return [];
+    return this.#hasAnswers ? silentCall.parts : noticeOf(notRecorded).parts;
   }
 
   #toolMessages(event: SessionEvent): PlacedMessage[] {

@@ -34,6 +34,6 @@ export function completeFromTools(call: ModelCall, tools: readonly Operation[] |
   call.answerIn = [...call.answerIn, ...tools.map(({ span }) => span)];
 }
 
-function mayHaveAsked({ answer, error, span }: ModelCall): boolean {
-  return answer === undefined && error === undefined && (span.finish ?? "tool_calls") === "tool_calls";
+function mayHaveAsked({ answer, error, finish }: ModelCall): boolean {
+  return answer === undefined && error === undefined && (finish ?? "tool_calls") === "tool_calls";
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { isCancellation } from "../../response/failure-texts.ts";
 import type { Span } from "../trace.ts";
 import type { MainLine } from "./main-line.ts";
 import { errorOf, type Operation, type SpanTree } from "./operations.ts";
@@ -72,6 +73,8 @@ function frameworkRootsOf({ spans }: SpanTree): Set<Span> {
 function isExplained(span: Span, outcome: Outcome | undefined): boolean {
   if (outcome?.lastFailure?.error === undefined) return false;
   const [inner, outer] = [outcome.lastFailure.error, errorOf([span])];
+  // A timeout cancels the calls within it.
+  if (isCancellation(inner) && span.contents.failures.length > 0) return isCancellation(outer);
   const wentOn = outcome.lastStartNs > outcome.lastFailure.span.endNs;
   return !wentOn || outer.includes(inner) || inner.includes(outer);
 }

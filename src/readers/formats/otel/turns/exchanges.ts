@@ -120,7 +120,7 @@ export class Exchanges {
   #retriedBy({ span, request, otherRequests, instructions }: ModelCall): Exchange | undefined {
     return this.#recent().findLast(
       ({ last }) =>
-        last.error !== undefined &&
+        (last.error !== undefined || (last.isBlank && last.answer === undefined)) &&
         (last.span.traceId === span.traceId || span.parentId === "") &&
         wordsOf(last.request) === wordsOf(request) &&
         (last.span.traceId === span.traceId || last.otherRequests.length === otherRequests.length) &&

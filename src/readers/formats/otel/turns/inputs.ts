@@ -75,6 +75,7 @@ export class Inputs {
     const history = call.request === undefined ? all : all.slice(0, all.findLastIndex(isRequest));
     const lastAnswer = history.findLastIndex(({ role }) => role === "assistant");
     const input = { history, transcript: this.#chat, place };
+    this.#chat.instructions.expect(all, this.#chat.instructions);
     const hasTemplate = fillsTemplate(turn, history);
     const untracedFrom = hasTemplate ? history.length : this.#untracedFrom(history);
     // A person may say the same again.
@@ -111,6 +112,7 @@ export class Inputs {
   addRest(call: ModelCall, transcript: Transcript, place: Place, request: Message | undefined): void {
     const history = call.readInput();
     const input = { history, transcript, place };
+    transcript.instructions.expect(history, this.#chat.instructions);
     for (const [, message] of this.#newMessages(input)) {
       if (request !== undefined && message.role === "user" && wordsOf(message) === wordsOf(request)) continue;
       if (transcript === this.#chat && hasPart(message, "call")) this.#addUntraced(message, place);
@@ -192,6 +194,10 @@ export class Inputs {
     const lastAnswer = history.findLastIndex(({ role }) => role === "assistant");
     for (let at = 0; at < history.length; at += 1) {
       const message = history[at];
+      if (message !== undefined && transcript.instructions.isDue(message)) {
+        yield [at, message];
+        continue;
+      }
       if (message === undefined || (at <= lastAnswer && message === this.#lastHistory[at])) continue;
       const isKnown = isNew?.(message, at) !== true && this.#isKnown(message, transcript);
       // A tool may give the same result again.

@@ -4,10 +4,18 @@
  * @module
  */
 
-import type { Message, Tokens } from "../../../message.ts";
+import type { Finish, Message, Tokens } from "../../../message.ts";
 import type { Call } from "../calls.ts";
 import type { Span } from "../trace.ts";
-import { byStart, type Operation, type SpanTree, type Surroundings, tokensOf } from "./operations.ts";
+import { provesBlank } from "./blank-answers.ts";
+import {
+  byStart,
+  finishOf,
+  type Operation,
+  type SpanTree,
+  type Surroundings,
+  tokensOf,
+} from "./operations.ts";
 import { keysOf, openRequestOf, openRequestsOf } from "./wording.ts";
 
 export interface ModelCall extends Operation, Surroundings {
@@ -24,6 +32,9 @@ export interface ModelCall extends Operation, Surroundings {
   /** True if the span is that of a run in which no model is traced. */
   readonly isWholeRun: boolean;
   answer: Message | undefined;
+  readonly finish: Finish | undefined;
+  /** True if its spans prove that the model has given nothing. */
+  readonly isBlank: boolean;
   /** The spans that have the answer and its usage. */
   answerIn: Call<Span>;
   tokens: Tokens | undefined;
@@ -55,6 +66,7 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
   const parts = isWholeRun
     ? (answerOf(span)?.parts ?? [])
     : fullestLayer(layers, "output").contents.output.messages.flatMap((message) => message.parts);
+  const finish = finishOf(operation);
   return {
     ...operation,
     ...surroundings,
@@ -66,6 +78,8 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
     lastInput: input.at(-1),
     isWholeRun,
     answer: parts.length === 0 ? undefined : { role: "assistant", parts },
+    finish,
+    isBlank: !isWholeRun && parts.length === 0 && provesBlank(operation, finish, input, tree),
     answerIn: layers,
     tokens: isWholeRun ? span.ownUsage : tokensOf(operation),
   };
@@ -127,7 +141,7 @@ export function completeFromAncestors({ spans }: SpanTree, below: ReadonlyMap<Sp
       withUsage.add(span.parent);
     const call = below.get(span)?.last;
     if (call === undefined || call.error !== undefined || span.kind === "tool") continue;
-    const answer = call.answer === undefined ? answerOf(span) : undefined;
+    const answer = call.answer === undefined && !wasStopped(call) ? answerOf(span) : undefined;
     const tokens = call.tokens === undefined && !withUsage.has(span) ? span.ownUsage : undefined;
     if (answer === undefined && tokens === undefined) continue;
     call.answer ??= answer;
@@ -136,18 +150,27 @@ export function completeFromAncestors({ spans }: SpanTree, below: ReadonlyMap<Sp
   }
 }
 
+/** A text that stands for the answer of such a call is the application's. */
+function wasStopped({ isBlank, finish }: ModelCall): boolean {
+  return isBlank && (finish === "length" || finish === "filtered");
+}
+
 /** Takes an answer that was not recorded from the next history that goes on after the call's input. */
 export function completeFromHistory(call: ModelCall, later: readonly ModelCall[]): void {
   if (call.answer !== undefined || call.error !== undefined || call.lastInput === undefined || call.isCut)
     return;
   const [key] = keysOf(call.lastInput);
-  if (key === undefined) return;
+  if (key === undefined || wasStopped(call)) return;
   for (const next of later) {
     const history = next.readInput();
     const end = history.findLastIndex(({ role }) => role === "assistant");
     const asked = history.findLastIndex(({ role }, at) => at < end && role !== "assistant");
     const before = history[asked];
-    if (before === undefined || keysOf(before)[0] !== key) continue;
+    if (before === undefined || keysOf(before)[0] !== key) {
+      // Later histories have the answer of the retry.
+      if (call.isBlank && next.lastInput !== undefined && keysOf(next.lastInput)[0] === key) return;
+      continue;
+    }
     const parts = history.slice(asked + 1, end + 1).flatMap((message) => message.parts);
     if (parts.length === 0) return;
     call.answer = { role: "assistant", parts };

@@ -168,13 +168,16 @@ export class Narrator {
     const place = { ...placeOf(call.answerIn), timeNs: endOf(call.span).timeNs };
     const parts = [...(answer?.parts ?? []), ...failureOf(call)];
     const hasNoCall = isWholeRun && tokens === undefined && this.#hasTracedModel;
+    const isEmpty = parts.length === 0 && call.isBlank;
     const requests = transcript.add(
-      { role: "assistant", parts: parts.length > 0 ? parts : noticeOf(notRecorded).parts },
+      { role: "assistant", parts: parts.length > 0 || isEmpty ? parts : noticeOf(notRecorded).parts },
       {
         ...modelFactsOf(call),
         ...place,
         tokens,
+        ...(isEmpty && { finish: call.finish ?? "empty" }),
         ...(hasNoCall && { hasNoCall }),
+        ...(turn?.opening.first === call && call.lastInput === undefined && { opensTurn: true }),
         ...(turn?.abandoned && onBranch),
       },
     );

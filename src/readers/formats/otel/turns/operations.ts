@@ -5,9 +5,11 @@
  */
 
 import type { PlacedMessage } from "../../../conversation.ts";
-import type { Tokens } from "../../../message.ts";
+import { isFlagged } from "../../../endings.ts";
+import type { Finish, Tokens } from "../../../message.ts";
 import { type Call, callsOf } from "../calls.ts";
 import type { Span } from "../trace.ts";
+import { hasPart } from "./wording.ts";
 
 export type Place = Omit<PlacedMessage, "role" | "parts">;
 
@@ -39,6 +41,7 @@ export class SpanTree {
   readonly operations: readonly Operation[];
   /** By span, the surroundings of its children. */
   readonly #within = new Map<Span | undefined, Surroundings>();
+  #recordingScopes: ReadonlySet<string | undefined> | undefined;
 
   constructor(spans: readonly Span[]) {
     this.spans = spans;
@@ -60,6 +63,19 @@ export class SpanTree {
   aroundOperation(operation: Operation): Surroundings {
     const all = operation.layers.map((layer) => this.around(layer)).filter(({ tool }) => tool !== operation);
     return all.find(({ tool, helper }) => tool ?? helper) ?? all.find(({ agent }) => agent) ?? {};
+  }
+
+  /** True if an instrumentation of the call has recorded the answer of any call. */
+  recordsAnswers({ layers }: Operation): boolean {
+    const scopes = (this.#recordingScopes ??= new Set(
+      this.spans
+        .filter(
+          ({ kind, contents }) =>
+            kind === "llm" && contents.output.messages.some((each) => hasPart(each, "text")),
+        )
+        .map((span) => span.instrumentation.name),
+    ));
+    return layers.some(({ instrumentation }) => scopes.has(instrumentation.name));
   }
 
   /** True if the span has no parent in this conversation. */
@@ -96,6 +112,12 @@ export function firstOf<Item, Fact>(
     if (fact !== undefined) return fact;
   }
   return undefined;
+}
+
+/** One layer may know no more than `stop` of a refusal. */
+export function finishOf({ layers }: Pick<Operation, "layers">): Finish | undefined {
+  const finishes = layers.flatMap(({ finish, contents }) => [finish, contents.finish]);
+  return finishes.includes("refused") ? "refused" : (finishes.find(isFlagged) ?? finishes.find(Boolean));
 }
 
 /** Each detail comes from the first layer that has it. */

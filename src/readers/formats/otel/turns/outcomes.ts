@@ -20,7 +20,7 @@ import { parseJson } from "../../values.ts";
 import { decoded } from "../attributes.ts";
 import { idOf } from "../calls.ts";
 import { answerOf } from "./model-calls.ts";
-import { endOf, firstOf, type Operation, type Place, placeOf, tokensOf } from "./operations.ts";
+import { endOf, finishOf, firstOf, type Operation, type Place, placeOf, tokensOf } from "./operations.ts";
 import { embeddingText, notRecorded, textOf } from "./wording.ts";
 
 export interface ToolRun {
@@ -46,7 +46,7 @@ export function modelFactsOf(operation: Operation): Place {
     ...endOf({ startNs, endNs: span.endNs }),
     tokens: tokensOf(operation),
     cost: layers.find(({ tokens }) => tokens?.isBilled)?.cost ?? firstOf(layers, ({ cost }) => cost),
-    finish: firstOf(layers, ({ finish }) => finish),
+    finish: finishOf(operation),
     model: firstOf(layers, ({ model }) => model),
     responseId: idOf(layers),
   };

@@ -7,6 +7,7 @@
 
 import type { PlacedMessage } from "../../../conversation.ts";
 import type { Message, Part, ToolCall, ToolResult } from "../../../message.ts";
+import { Instructions } from "./instructions.ts";
 import { callKeysOf, OpenCalls, type Request } from "./open-calls.ts";
 import type { Place } from "./operations.ts";
 import { keysOf } from "./wording.ts";
@@ -18,6 +19,7 @@ export class Transcript {
   readonly speaker: Speaker;
   /** True while its latest answer asks for tools. */
   awaitsResults = false;
+  readonly instructions = new Instructions();
   readonly #messages: PlacedMessage[];
   /** The keys of the messages that it has met. */
   readonly #known = new Set<string>();
@@ -34,6 +36,7 @@ export class Transcript {
   }
 
   remember(message: Message): void {
+    this.instructions.noteShown(message);
     for (const key of keysOf(message)) this.#known.add(key);
   }
 
