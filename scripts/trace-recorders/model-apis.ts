@@ -22,6 +22,10 @@ export interface Reply {
   readonly text: string | undefined;
   readonly calls: readonly { readonly id: string; readonly name: string; readonly args: object }[];
   readonly usage: TrueModelCall;
+  /** The API's own word, if the answer has not ended normally. */
+  readonly reason?: string | undefined;
+  /** OpenAI has the text of a refusal in a place of its own. */
+  readonly isRefusal?: boolean;
 }
 
 export type ModelApi = "completions" | "responses" | "embeddings" | "anthropic" | "gemini";
@@ -86,11 +90,13 @@ function completionChunks(reply: Reply): object[] {
   ];
 }
 
-function completionMessage({ text, calls }: Reply): {
+function completionMessage({ text, calls, isRefusal }: Reply): {
   role: string;
   content: string | null;
+  refusal?: string | undefined;
   tool_calls?: object[];
 } {
+  if (isRefusal === true) return { role: "assistant", content: null, refusal: text };
   const toolCalls = calls.map(({ id, name, args }) => ({
     id,
     type: "function",
@@ -99,8 +105,8 @@ function completionMessage({ text, calls }: Reply): {
   return { role: "assistant", content: text ?? null, ...(calls.length > 0 && { tool_calls: toolCalls }) };
 }
 
-function finishReason({ calls }: Reply): string {
-  return calls.length > 0 ? "tool_calls" : "stop";
+function finishReason({ calls, reason }: Reply): string {
+  return reason ?? (calls.length > 0 ? "tool_calls" : "stop");
 }
 
 function completionUsage({ input, output, cached = 0, reasoning }: TrueModelCall): object {
@@ -113,7 +119,7 @@ function completionUsage({ input, output, cached = 0, reasoning }: TrueModelCall
   };
 }
 
-function responses({ id, model, instructions, text, calls, usage }: Reply): WholeResponse {
+function responses({ id, model, instructions, text, calls, usage, reason, isRefusal }: Reply): WholeResponse {
   const { input, output, cached = 0, cacheWritten = 0, reasoning = 0 } = usage;
   const items: Item[] = calls.map((call) => ({
     type: "function_call",
@@ -125,7 +131,11 @@ function responses({ id, model, instructions, text, calls, usage }: Reply): Whol
     items.unshift({
       type: "message",
       role: "assistant",
-      content: [{ type: "output_text", text, annotations: [] }],
+      content: [
+        isRefusal === true
+          ? { type: "refusal", refusal: text }
+          : { type: "output_text", text, annotations: [] },
+      ],
     });
   return {
     id,
@@ -133,7 +143,8 @@ function responses({ id, model, instructions, text, calls, usage }: Reply): Whol
     created_at: createdAt,
     model,
     instructions,
-    status: "completed",
+    status: reason === undefined ? "completed" : "incomplete",
+    ...(reason !== undefined && { incomplete_details: { reason } }),
     tools: [],
     tool_choice: "auto",
     parallel_tool_calls: true,
@@ -149,7 +160,7 @@ function responses({ id, model, instructions, text, calls, usage }: Reply): Whol
 }
 
 /** Anthropic's input excludes the tokens of the cache. */
-function anthropic({ id, model, text, calls, usage }: Reply): WholeMessage {
+function anthropic({ id, model, text, calls, usage, reason }: Reply): WholeMessage {
   const { input, output, cached = 0, cacheWritten = 0 } = usage;
   return {
     id,
@@ -160,7 +171,7 @@ function anthropic({ id, model, text, calls, usage }: Reply): WholeMessage {
       ...(text === undefined ? [] : [{ type: "text", text }]),
       ...calls.map((call) => ({ type: "tool_use", id: call.id, name: call.name, input: call.args })),
     ],
-    stop_reason: calls.length > 0 ? "tool_use" : "end_turn",
+    stop_reason: reason ?? (calls.length > 0 ? "tool_use" : "end_turn"),
     stop_sequence: null,
     usage: {
       input_tokens: input - cached - cacheWritten,
@@ -172,7 +183,7 @@ function anthropic({ id, model, text, calls, usage }: Reply): WholeMessage {
 }
 
 /** Gemini's output excludes the tokens of reasoning. */
-function gemini({ id, model, text, calls, usage }: Reply): object {
+function gemini({ id, model, text, calls, usage, reason }: Reply): object {
   const parts = [
     ...(text === undefined ? [] : [{ text }]),
     ...calls.map(({ name, args }) => ({ functionCall: { name, args } })),
@@ -180,7 +191,7 @@ function gemini({ id, model, text, calls, usage }: Reply): object {
   return {
     responseId: id,
     modelVersion: model,
-    candidates: [{ content: { role: "model", parts }, finishReason: "STOP" }],
+    candidates: [{ content: { role: "model", parts }, finishReason: reason ?? "STOP" }],
     usageMetadata: {
       promptTokenCount: usage.input,
       candidatesTokenCount: usage.output - (usage.reasoning ?? 0),
