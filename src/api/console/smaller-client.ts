@@ -12,7 +12,7 @@ const unused = [
   // The client speaks binary protobuf.
   /protobuf[\\/]dist[\\/]esm[\\/](?:from|to)-json\.js$/,
   /src[\\/]client[\\/]node-transport\.ts$/,
-  /src[\\/]client[\\/](?:consume|group-calls|erasure-calls|export-user|watch-all|member-watch|price-calls|tell-waits)\.ts$/,
+  /src[\\/]client[\\/](?:consume|group-calls|erasure-calls|export-user|watch-all|member-watch|price-calls|tell-waits|value-calls)\.ts$/,
 ];
 
 /** Messages of the calls that only those files make, or that the client never makes. */
