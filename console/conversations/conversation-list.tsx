@@ -3,8 +3,17 @@ import { missingRatesNote, missingRatesOf } from "../../src/core/money.ts";
 import { counted } from "../shell/format.ts";
 import { Text } from "../shell/parts.tsx";
 import { periodName } from "../shell/period-name.ts";
-import { allTime, changedLink, conversationsLink, parameter, period } from "../shell/router.ts";
+import {
+  allTime,
+  changedLink,
+  conversationsLink,
+  environment,
+  parameter,
+  parameters,
+  period,
+} from "../shell/router.ts";
 import { ConversationRows } from "./conversation-rows.tsx";
+import { isFiltered } from "./filters.ts";
 import type { Listing, ListState } from "./use-listing.ts";
 import { isBehind } from "./use-live.ts";
 
@@ -92,7 +101,9 @@ function NoRows({ of: { nextPageToken, gaps } }: { readonly of: Listing }): JSX.
     <div class="card no-rows" role="status">
       <b>No conversation matches.</b>
       <p class="muted">{hint()}</p>
-      <a href={conversationsLink()}>Clear the filters</a>
+      <a href={isFiltered(environment.value) ? conversationsLink() : changedLink({ label: "" })}>
+        Clear the filters
+      </a>
     </div>
   );
 }
@@ -103,5 +114,8 @@ function hint(): string {
   if (parameter("waiting") !== "")
     return "A conversation is listed here while it waits for a person's approval or input.";
   if (parameter("user") !== "") return "A user's id must match as a whole, and not every source stores one.";
-  return parameter("text") === "" ? "" : "All words must be in one message.";
+  if (parameter("text") !== "") return "All words must be in one message.";
+  return parameters("label").length === 0
+    ? ""
+    : "One turn must have all labels, and match the other filters.";
 }

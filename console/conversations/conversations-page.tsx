@@ -5,6 +5,7 @@
  */
 
 import type { JSX } from "preact";
+import { useState } from "preact/hooks";
 import { lazy } from "../shell/lazy.tsx";
 import { Heading, Problem } from "../shell/parts.tsx";
 import { parameter } from "../shell/router.ts";
@@ -15,6 +16,7 @@ import { useCounts } from "./use-counts.ts";
 import { useListing } from "./use-listing.ts";
 
 const Beginning = lazy(async () => (await import("./beginning.tsx")).Beginning);
+const Download = lazy(async () => (await import("./download.tsx")).Download);
 const Offers = lazy(async () => (await import("./search-results.tsx")).Offers);
 const SearchTotal = lazy(async () => (await import("./search-results.tsx")).SearchTotal);
 
@@ -33,6 +35,7 @@ export function ConversationsPage(): JSX.Element {
 function Conversations(): JSX.Element {
   const list = useListing(listFilters(), parameter("sort") || "time");
   const { counts, problem, fullCount } = useCounts(sharedFilters());
+  const [isDownloading, setDownloading] = useState(false);
   const { listing } = list;
   const hasNone =
     listing?.conversations.length === 0 && listing.nextPageToken === "" && listing.gaps.length === 0;
@@ -41,7 +44,21 @@ function Conversations(): JSX.Element {
   return (
     <div class="page conversations">
       {words !== "" && <Offers text={words} />}
-      <FilterBar counts={counts} fullCount={fullCount} />
+      <FilterBar counts={counts} fullCount={fullCount}>
+        <button
+          type="button"
+          title="Save the flagged answers with their inputs"
+          onClick={() => setDownloading(true)}
+        >
+          Download
+        </button>
+      </FilterBar>
+      {isDownloading && (
+        <Download
+          filters={{ ...listFilters(), ...(listing?.isOfAllTime && { during: undefined }) }}
+          onClose={() => setDownloading(false)}
+        />
+      )}
       <Problem text={list.problem ?? problem} />
       {words !== "" && <SearchTotal words={words} counts={counts} />}
       <ConversationList {...list} />

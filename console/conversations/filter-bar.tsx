@@ -1,10 +1,12 @@
 import type { JSX } from "preact";
-import { useRef } from "preact/hooks";
 import type { ConversationCounts } from "../../src/client/conversations.ts";
-import { withoutControls } from "../../src/core/utf8.ts";
+import { finishLabel } from "../../src/core/finish-text.ts";
+import { useEnvironmentsOf } from "../filters/choices.ts";
+import { type Chip, Chips, FilterRow } from "../filters/filter-row.tsx";
 import { count } from "../shell/format.ts";
-import { Text } from "../shell/parts.tsx";
-import { changedLink, go, parameter } from "../shell/router.ts";
+import type { Parent } from "../shell/parts.tsx";
+import { periodName } from "../shell/period-name.ts";
+import { changedLink, parameter } from "../shell/router.ts";
 import { chipLabels } from "./filters.ts";
 import { sourceName } from "./source-names.ts";
 import type { CountsState } from "./use-counts.ts";
@@ -24,7 +26,12 @@ export function tallyText(tally: ConversationCounts["all"] | undefined): string 
   return count(tally.count) + (tally.atLeast ? "+" : "");
 }
 
-export function FilterBar({ counts, fullCount }: Pick<CountsState, "counts" | "fullCount">): JSX.Element {
+export function FilterBar({
+  counts,
+  fullCount,
+  children,
+}: Parent & Pick<CountsState, "counts" | "fullCount">): JSX.Element {
+  useEnvironmentsOf(counts);
   return (
     <>
       <div class="filter-bar">
@@ -51,56 +58,26 @@ export function FilterBar({ counts, fullCount }: Pick<CountsState, "counts" | "f
             {fullCountLabels[fullCount.state]}
           </button>
         )}
-        <AgentChoice agents={counts?.agents ?? []} />
+        <FilterRow choices={counts}>{children}</FilterRow>
       </div>
-      <Chips />
+      <Chips of={chipsOfAddress()} />
     </>
   );
 }
 
-function AgentChoice({ agents }: { readonly agents: readonly string[] }): JSX.Element {
-  const chosen = parameter("agent");
-  // The choices stay in their places while one of them narrows the counts, so that the arrow keys can pass through them.
-  const seen = useRef(new Set<string>()).current;
-  for (const agent of ["", ...agents, chosen]) seen.add(agent);
-  return (
-    <label class="agent-choice">
-      Agent
-      <select
-        value={chosen}
-        onChange={({ currentTarget }) => go(changedLink({ agent: currentTarget.value }))}
-      >
-        {Array.from(seen, (agent) => (
-          <option key={agent} value={agent}>
-            {agent === "" ? "All" : withoutControls(agent)}
-          </option>
-        ))}
-      </select>
-    </label>
-  );
+function chipsOfAddress(): Chip[] {
+  return Object.entries(chipLabels)
+    .filter(([name]) => parameter(name) !== "" && !(name === "feedback" && parameter(name) === "flagged"))
+    .map(([name, label]) => ({
+      name,
+      label: name === "day" && parameter(name).includes("..") ? "Time" : label,
+      text: chipText(name, parameter(name)),
+    }));
 }
 
 function chipText(name: string, value: string): string {
   if (name === "source") return sourceName(value);
+  if (name === "day") return periodName(value);
+  if (name === "finish") return finishLabel(value) ?? value;
   return value === "-" && ["tool", "model", "error"].includes(name) ? "not named" : value;
-}
-
-function Chips(): JSX.Element | null {
-  const chips = Object.entries(chipLabels)
-    .map(([name, label]) => ({ name, label, value: parameter(name) }))
-    .filter(({ name, value }) => value !== "" && !(name === "feedback" && value === "flagged"));
-  if (chips.length === 0) return null;
-  return (
-    <nav class="chips" aria-label="Filters">
-      {chips.map(({ name, label, value }) => (
-        <a class="chip chosen" href={changedLink({ [name]: "" })} title="Remove this filter">
-          <span>
-            <span class="unseen">Remove </span>
-            <span class="muted">{label}:</span> <Text of={chipText(name, value)} />
-          </span>
-          <span aria-hidden="true">×</span>
-        </a>
-      ))}
-    </nav>
-  );
 }

@@ -7,7 +7,7 @@
 import type { ConversationsOptions } from "../../src/client/conversations.ts";
 import { type FilterTable, filtersOf, type OfferedFilter } from "../../src/core/filters/filter.ts";
 import { conversationFilters, countFilters } from "../../src/core/filters/tables.ts";
-import { parameter, period, timeZone } from "../shell/router.ts";
+import { parameter, parameters, period, timeZone } from "../shell/router.ts";
 
 /** The labels of the parameters that are shown as chips. `day` takes the place of the period. */
 export const chipLabels = {
@@ -16,6 +16,7 @@ export const chipLabels = {
   tool: "Tool",
   model: "Model",
   error: "Error",
+  finish: "Answer",
   day: "Day",
   prefix: "Id begins with",
   source: "Source",
@@ -24,8 +25,8 @@ export const chipLabels = {
   until: "Changed before",
 } as const satisfies Partial<Record<keyof typeof conversationFilters | "day", string>>;
 
-/** The parameters that the page shows: as chips, as status tabs, and in the choice of an agent. */
-const shownNames = [...Object.keys(chipLabels), "failed", "waiting", "agent"];
+/** The parameters that the page shows: as chips, as status tabs, and in the row of filters. */
+const shownNames = [...Object.keys(chipLabels), "failed", "waiting", "agent", "label"];
 
 function shownFilters(table: FilterTable): OfferedFilter[] {
   return filtersOf(table, "javascript").filter(({ name }) => shownNames.includes(name));
@@ -34,7 +35,11 @@ function shownFilters(table: FilterTable): OfferedFilter[] {
 function optionsOf(table: FilterTable): ConversationsOptions {
   const given = shownFilters(table).map(({ name, kind }) => [
     name,
-    kind === "flag" ? parameter(name) !== "" : parameter(name) || undefined,
+    name === "label"
+      ? parameters(name)
+      : kind === "flag"
+        ? parameter(name) !== ""
+        : parameter(name) || undefined,
   ]);
   return {
     ...(Object.fromEntries(given) as ConversationsOptions),
@@ -52,9 +57,11 @@ export function listFilters(): ConversationsOptions {
   return optionsOf(conversationFilters);
 }
 
-/** True if anything but the period narrows the list. */
-export function isFiltered(): boolean {
-  return shownNames.some((name) => parameter(name) !== "");
+/** True if anything but the period and `exceptLabel` narrows the list. */
+export function isFiltered(exceptLabel = ""): boolean {
+  return shownNames.some((name) =>
+    parameters(name).some((value) => name !== "label" || value !== exceptLabel),
+  );
 }
 
 /** The server checks all other parameters. */

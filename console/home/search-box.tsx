@@ -4,7 +4,7 @@ import { pause } from "../../src/client/pause.ts";
 import { parseReference, referenceText } from "../../src/core/causes.ts";
 import { useAction, useLoaded } from "../shell/loading.ts";
 import { Problem, submitted, Text } from "../shell/parts.tsx";
-import { contextLink, entryLink, go, pageLink, searchLink } from "../shell/router.ts";
+import { contextLink, entryLink, environment, go, pageLink, searchLink } from "../shell/router.ts";
 import { ledger } from "../shell/server.ts";
 
 interface Shortcut {
@@ -34,7 +34,7 @@ export function SearchBox({ prefix }: { readonly prefix: string }): JSX.Element 
     run(async (signal) => {
       const q = field("q").trim();
       const named = /[/@]/.test(q) ? await shortcutsOf(q, prefix, signal) : [];
-      go(named.find(({ isMeant }) => isMeant)?.link ?? searchLink({ q, prefix }));
+      go(named.find(({ isMeant }) => isMeant)?.link ?? searchLink({ q, prefix, label: environment.value }));
     }),
   );
   return (

@@ -1,7 +1,7 @@
 import type { JSX } from "preact";
 import { useLoaded } from "../shell/loading.ts";
 import { Heading } from "../shell/parts.tsx";
-import { pageLink } from "../shell/router.ts";
+import { environment, pageLink } from "../shell/router.ts";
 import { ledger, may } from "../shell/server.ts";
 import { Senders } from "./senders.tsx";
 
@@ -12,7 +12,7 @@ export function MorePage(): JSX.Element {
   );
   const card = (page: string, name: string, text: string): JSX.Element => (
     <li class="card">
-      <a href={pageLink(page)}>{name}</a>
+      <a href={pageLink(page, page === "search" ? { label: environment.value } : {})}>{name}</a>
       <p class="muted">{text}</p>
     </li>
   );

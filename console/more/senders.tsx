@@ -8,7 +8,7 @@ import { Gaps } from "../home/gaps.tsx";
 import { Command } from "../shell/copy.tsx";
 import { count, counted } from "../shell/format.ts";
 import { Badge, Problem, Text, Time } from "../shell/parts.tsx";
-import { allTime, contextLink, conversationsLink, pageLink, tracesLink } from "../shell/router.ts";
+import { allTime, contextLink, pageLink, tracesLink } from "../shell/router.ts";
 import { ledger, serverUrl } from "../shell/server.ts";
 
 /** Who has sent what, and what their conversations lack, as the command `senders` tells it. */
@@ -75,7 +75,7 @@ function linkOf({ source, prefix, service, conversations, lacks }: Sender): stri
     return service === "" ? pageLink("contexts", { prefix }) : tracesLink({ service, prefix });
   // The filter `agent` does not know the service of a trace that names no conversation.
   const agent = lacks.some(({ kind }) => kind === "conversation-id") ? "" : service;
-  return conversationsLink({ during: allTime, prefix, source, agent });
+  return pageLink("conversations", { during: allTime, prefix, source, agent });
 }
 
 function Proposal({ of: { attributes, proposal } }: { readonly of: Sender }): JSX.Element | null {

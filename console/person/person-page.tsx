@@ -16,6 +16,7 @@ import {
   allTime,
   changedLink,
   conversationsLink,
+  environment,
   parameter,
   period,
   timeZone,
@@ -78,11 +79,12 @@ function PersonView({ person }: { readonly person: Person }): JSX.Element {
 
 function Activity({ person }: { readonly person: Person }): JSX.Element {
   const [during, sort] = [period.value, parameter("sort") || "time"];
-  const filters = { ...person, during, timeZone };
-  const usage = useLoaded<UsageReport>((signal) => ledger.usage({ ...filters, signal }), [during]);
+  const label = environment.value || undefined;
+  const filters = { ...person, during, label, timeZone };
+  const usage = useLoaded<UsageReport>((signal) => ledger.usage({ ...filters, signal }), [during, label]);
   const { value: list, problem } = useLoaded<ConversationPage>(
     (signal) => ledger.conversations({ ...filters, sort, limit: rowsMax, signal }),
-    [during, sort],
+    [during, label, sort],
   );
   if (problem !== undefined) return <Problem text={problem} />;
   if (list === undefined)
@@ -101,7 +103,8 @@ function Activity({ person }: { readonly person: Person }): JSX.Element {
       {list.conversations.length === 0 ? (
         <p class="card">
           {isWhole ? "No conversation names this person" : "No conversation was found so far"}
-          {during !== undefined && " in this period"}.
+          {during !== undefined && " in this period"}
+          {label !== undefined && " in this environment"}.
         </p>
       ) : (
         <>

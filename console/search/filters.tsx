@@ -1,6 +1,8 @@
 import type { JSX } from "preact";
 import { useRef, useState } from "preact/hooks";
 import type { Operator } from "../../src/core/filter-text.ts";
+import { useChoices } from "../filters/choices.ts";
+import { LabelMenu, labelText } from "../filters/label-menu.tsx";
 import { submitted, Text } from "../shell/parts.tsx";
 import { go, searchLink } from "../shell/router.ts";
 import { FieldOptions } from "./field-options.tsx";
@@ -28,6 +30,9 @@ export function Filters({ question, suggestions }: FiltersProps): JSX.Element {
   const toggle = useRef<HTMLButtonElement>(null);
   const isOpen = openFor === question;
   const filters = [...question].filter(([name]) => isField(name) || name === "context" || name === "where");
+  const labels = question.get("label") ?? [];
+  const linkWith = (label: readonly string[]): string => searchLink(changed(question, { label }));
+  const choices = useChoices({});
   // The control that was used leaves the page.
   const keepFocus = (): void => toggle.current?.focus();
   return (
@@ -47,6 +52,18 @@ export function Filters({ question, suggestions }: FiltersProps): JSX.Element {
             </a>
           )),
         )}
+        {labels.map((label) => (
+          <a
+            key={label}
+            class="chip chosen"
+            href={linkWith(labels.filter((other) => other !== label))}
+            onClick={keepFocus}
+          >
+            <span class="unseen">Remove </span>
+            <Text of={labelText(label)} />
+            <span aria-hidden="true">×</span>
+          </a>
+        ))}
         <button
           ref={toggle}
           type="button"
@@ -56,6 +73,9 @@ export function Filters({ question, suggestions }: FiltersProps): JSX.Element {
         >
           Add a filter
         </button>
+        {choices !== undefined && choices.labels.length > 0 && (
+          <LabelMenu choices={choices} linkWith={linkWith} />
+        )}
         {question.size > 0 && (
           <a href={searchLink()} onClick={keepFocus}>
             Clear all

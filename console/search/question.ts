@@ -34,7 +34,7 @@ export function questionOf(parameters: URLSearchParams): Question {
   const question = new Map<string, readonly string[]>();
   for (const [name, value] of parameters) {
     if (value === "") continue;
-    if (isField(name) || (name === "where" && parseFilter(value)))
+    if (isField(name) || name === "label" || (name === "where" && parseFilter(value)))
       question.set(name, [...new Set([...(question.get(name) ?? []), value])]);
     else if (name === "q" && idParts(value).length > 0) question.set(name, [`"${value}"`]);
     else if (scopeNames.includes(name) || viewNames.includes(name)) question.set(name, [value]);
@@ -91,6 +91,7 @@ export function selectionOf(question: Question): SelectionOptions {
     since: given("since"),
     until: given("until"),
     timeField: given("time"),
+    label: question.get("label"),
     where: whereOf(filtersOf(question)),
   };
 }

@@ -123,6 +123,8 @@ function summaryOf(question: Question, result: SearchResult | undefined): string
     if (question.has("page")) return "There are no more hits.";
     if (question.size === 0) return "There are no entries that you may read.";
     if (result.nextPageToken !== "") return "No hit among the newest entries. The next page has older ones.";
+    if (question.has("label"))
+      return "No message with these labels matches. Try other words or fewer filters.";
     if (filtersSteps(question))
       return "No step of a conversation matches. Try a longer time or fewer filters.";
     return isAboutSpans(question)

@@ -11,7 +11,7 @@ interface MenuProps extends Parent {
 
 const screenMarginPx = 8;
 
-/** A button that unfolds its children. A link or button among them closes it, unless that is nested in another element. */
+/** A button that unfolds its children. A link or button among them closes it, unless that is nested in another element. So does a form. */
 export function Menu({ label, name, children }: MenuProps): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const menu = useRef<HTMLDivElement>(null);
@@ -52,7 +52,7 @@ export function Menu({ label, name, children }: MenuProps): JSX.Element {
       >
         {label}
       </button>
-      <div ref={items} class="menu-items" hidden={!isOpen} onClick={onChoice}>
+      <div ref={items} class="menu-items" hidden={!isOpen} onClick={onChoice} onSubmit={close}>
         {children}
       </div>
     </div>

@@ -1,6 +1,7 @@
 /** The choices of the top bar, by their value in the address. */
 export const periodNames: ReadonlyMap<string, string> = new Map([
   ["1h", "Last hour"],
+  ["24h", "Last 24 hours"],
   ["today", "Today"],
   ["yesterday..", "Since yesterday"],
   ["7d", "Last 7 days"],
@@ -9,7 +10,26 @@ export const periodNames: ReadonlyMap<string, string> = new Map([
   ["all", "All time"],
 ]);
 
-/** Any other period is named as it is written. */
+const days = new Intl.DateTimeFormat("en", { month: "short", day: "numeric" });
+const times = new Intl.DateTimeFormat("en", {
+  month: "short",
+  day: "numeric",
+  hour: "2-digit",
+  minute: "2-digit",
+  hourCycle: "h23",
+});
+
+/** Returns `Mar 14`, `Mar 9 – 15` or `Mar 14, 18:00 – 19:00`, in the reader's zone. */
+export function timesText(since: Date, until: Date): string {
+  const isWholeDays = [since, until].every((date) => date.getHours() + date.getMinutes() === 0);
+  return isWholeDays && until > since
+    ? days.formatRange(since, until.getTime() - 1)
+    : times.formatRange(since, until);
+}
+
+/** Any other period is named as it is written, unless it is between two times in UTC, as the bars of a chart write it. */
 export function periodName(period: string): string {
+  const [, since = "", until = ""] = /^([\d:.T-]+Z)\.\.([\d:.T-]+Z)$/.exec(period) ?? [];
+  if (Date.parse(since) < Date.parse(until)) return timesText(new Date(since), new Date(until));
   return periodNames.get(period) ?? period.slice(0, 64);
 }

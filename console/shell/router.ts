@@ -57,6 +57,28 @@ export const periodChoice = computed(
 export const period = computed(() => (periodChoice.value === allTime ? undefined : periodChoice.value));
 export const { timeZone } = new Intl.DateTimeFormat().resolvedOptions();
 
+const takesLabels = computed(() => ["conversations", "usage", "person", "search"].includes(route.value.page));
+const lastEnvironment = signal("");
+/** The environment of the top bar as a label, such as `environment=staging`; empty for all. */
+export const environment = computed(() =>
+  takesLabels.value ? (parameters("label").find(isEnvironment) ?? "") : lastEnvironment.value,
+);
+/** The environment of links to other pages. Many links lead to a search of all entries, which does not end the choice. */
+export const keptEnvironment = computed(() =>
+  route.value.page === "search" ? environment.value || lastEnvironment.value : environment.value,
+);
+
+export function isEnvironment(label: string): boolean {
+  return label.startsWith("environment=");
+}
+
+/** On a page that has no labels, the choice is kept for the next one that has. */
+export function chooseEnvironment(label: string): void {
+  const others = parameters("label").filter((other) => !isEnvironment(other));
+  if (takesLabels.value) go(changedLink({ label: [label, ...others], page: "" }));
+  lastEnvironment.value = label;
+}
+
 function routeOf(rest: string): Route {
   if (rest === "") return { page: namesContexts.value ? "contexts" : "conversations" };
   const named = namedPages.find((page) => page === rest);
@@ -76,6 +98,11 @@ function routeOf(rest: string): Route {
 
 export function parameter(name: string): string {
   return address.value.searchParams.get(name) ?? "";
+}
+
+/** Returns the distinct values of a repeated parameter. */
+export function parameters(name: string): string[] {
+  return [...new Set(address.value.searchParams.getAll(name))].filter((value) => value !== "");
 }
 
 /** Returns the address of a page. Empty parameters are left out. */
@@ -112,23 +139,40 @@ export function searchLink(query: Query = {}): string {
   return pageLink("search", query);
 }
 
-/** Takes the filters of conversations/filters.ts. Like the next two links, it keeps the period unless `during` is given. */
+/** Takes the filters of conversations/filters.ts. Like the next two links, it keeps the period and the environment unless the query has others. */
 export function conversationsLink(query: Query = {}): string {
-  return pageLink("conversations", { during: periodChoice.value, ...query });
+  return pageLink("conversations", withTopBar(query));
 }
 
 export function usageLink(query: Query = {}): string {
-  return pageLink("usage", { during: periodChoice.value, ...query });
+  return pageLink("usage", withTopBar(query));
 }
 
 export function personLink(user: string, prefix = ""): string {
-  return pageLink("person", { user, prefix, during: periodChoice.value });
+  return pageLink("person", { user, prefix, ...withTopBar({}) });
+}
+
+function withTopBar(query: Query): Query {
+  const labels = [query["label"] ?? []].flat();
+  const label = labels.some(isEnvironment) ? labels : [keptEnvironment.value, ...labels];
+  return { during: periodChoice.value, ...query, label };
+}
+
+/** The filters that the list and Usage share, and pass on to each other. A search of entries passes on its labels. */
+export function carriedFilters(): Query {
+  const { page } = route.value;
+  if (page === "search") return { label: parameters("label") };
+  if (page !== "conversations" && page !== "usage") return {};
+  return Object.fromEntries(["agent", "user", "prefix", "label"].map((name) => [name, parameters(name)]));
 }
 
 /** Returns the present address with some parameters changed. An empty value removes one. */
 export function changedLink(changes: Query): string {
-  const present = Object.fromEntries(address.value.searchParams);
-  return pageLink(route.value.page, { ...present, during: periodChoice.value, ...changes });
+  const { page } = route.value;
+  const present = Object.fromEntries(
+    [...address.value.searchParams].map(([name]) => [name, parameters(name)]),
+  );
+  return pageLink(page, { ...present, ...(page !== "search" && { during: periodChoice.value }), ...changes });
 }
 
 export function tracesLink(query: Query = {}): string {
@@ -141,6 +185,7 @@ let hasAllPages = false;
 export function go(link: string, how: "pushState" | "replaceState" = "pushState"): void {
   if (!hasAllPages) return location.assign(link);
   lastPeriod.value = periodChoice.peek();
+  lastEnvironment.value = keptEnvironment.peek();
   history[how](null, "", link);
   if (location.pathname !== path.peek()) scrollTo(0, 0);
   address.value = new URL(location.href);

@@ -1,13 +1,29 @@
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
+import { EnvironmentChoice } from "./environment-choice.tsx";
 import { submitted } from "./parts.tsx";
 import { PeriodChoice } from "./period-choice.tsx";
-import { changedLink, conversationsLink, go, pageLink, parameter, path, route, usageLink } from "./router.ts";
+import {
+  carriedFilters,
+  changedLink,
+  conversationsLink,
+  go,
+  pageLink,
+  parameter,
+  path,
+  route,
+  usageLink,
+} from "./router.ts";
 import { caller } from "./server.ts";
 
-/** The three tabs, and for a caller who is let in, the search box and the period. */
+/** The three tabs, and for a caller who is let in, the search box, the environment and the period. */
 export function TopBar(): JSX.Element {
-  const links = { Conversations: conversationsLink(), Usage: usageLink(), More: pageLink("more") };
+  const filters = carriedFilters();
+  const links = {
+    Conversations: conversationsLink(filters),
+    Usage: usageLink(filters),
+    More: pageLink("more"),
+  };
   return (
     <>
       <nav aria-label="Pages">
@@ -20,6 +36,7 @@ export function TopBar(): JSX.Element {
       {caller.value !== undefined && (
         <div class="top-tools">
           <SearchField />
+          <EnvironmentChoice />
           <PeriodChoice />
         </div>
       )}
@@ -52,7 +69,8 @@ function SearchField(): JSX.Element {
     document.addEventListener("keydown", onKeyDown);
     return () => document.removeEventListener("keydown", onKeyDown);
   }, []);
-  const search = (text: string): void => go(isOnList ? changedLink({ text }) : conversationsLink({ text }));
+  const search = (text: string): void =>
+    go(isOnList ? changedLink({ text }) : conversationsLink({ ...carriedFilters(), text }));
   return (
     <form role="search" aria-label="All chats" onSubmit={submitted((field) => search(field("text").trim()))}>
       <input

@@ -15,10 +15,12 @@ import { contextLink, parameter, personLink } from "../shell/router.ts";
 import { failureLink, listLink, none } from "./links.ts";
 import { tokensText } from "./totals.tsx";
 
-type Columns = ComponentProps<typeof Table>["columns"];
+export type Columns = ComponentProps<typeof Table>["columns"];
 
 interface RankingProps<Row> {
   readonly name: string;
+  /** A control that completes the name. */
+  readonly choice?: ComponentChildren;
   /** What the order is. */
   readonly hint?: string;
   readonly whenEmpty: string;
@@ -114,10 +116,10 @@ export function Models({ of: models }: { readonly of: readonly CallUsage[] }): J
   );
 }
 
-export function DearestConversations({ of: spenders }: { readonly of: readonly Spender[] }): JSX.Element {
+export function ExpensiveConversations({ of: spenders }: { readonly of: readonly Spender[] }): JSX.Element {
   return (
     <Ranking
-      name="Dearest conversations"
+      name="Most expensive conversations"
       whenEmpty="No conversation has a known cost."
       columns={["Conversation", ...spendColumns]}
       rows={spenders}
@@ -136,10 +138,10 @@ export function DearestConversations({ of: spenders }: { readonly of: readonly S
   );
 }
 
-export function DearestUsers({ of: spenders }: { readonly of: readonly Spender[] }): JSX.Element {
+export function ExpensiveUsers({ of: spenders }: { readonly of: readonly Spender[] }): JSX.Element {
   return (
     <Ranking
-      name="Dearest users"
+      name="Most expensive users"
       whenEmpty="No conversation with a known cost names its user."
       columns={["User", ["Conversations", "number"], ...spendColumns]}
       rows={spenders}
@@ -156,8 +158,9 @@ export function DearestUsers({ of: spenders }: { readonly of: readonly Spender[]
   );
 }
 
-function Ranking<Row>({
+export function Ranking<Row>({
   name,
+  choice,
   hint,
   whenEmpty,
   columns,
@@ -170,6 +173,7 @@ function Ranking<Row>({
     <section class="titled ranking">
       <div class="heading">
         <h2>{name}</h2>
+        {choice}
         {rows.length > 1 && <small class="muted">{hint}</small>}
         {rows.length > shownAtFirst && (
           <button type="button" class="at-end" onClick={() => setShowsAll(!showsAll)}>
@@ -179,7 +183,7 @@ function Ranking<Row>({
         )}
       </div>
       {rows.length === 0 ? (
-        <p class="card muted">{whenEmpty}</p>
+        whenEmpty !== "" && <p class="card muted">{whenEmpty}</p>
       ) : (
         <Table name={name} columns={columns}>
           {(showsAll ? rows : rows.slice(0, shownAtFirst)).map((row) => (

@@ -5,46 +5,61 @@
  */
 
 import type { JSX } from "preact";
+import { useMemo } from "preact/hooks";
 import type { UsageReport } from "../../src/client/usage.ts";
+import { useChoices } from "../filters/choices.ts";
+import { Chips, FilterRow } from "../filters/filter-row.tsx";
 import { Remarks } from "../shell/lists.tsx";
 import { useLoaded } from "../shell/loading.ts";
-import { Heading, Problem, Text } from "../shell/parts.tsx";
-import { allTime, changedLink, conversationsLink, period, timeZone } from "../shell/router.ts";
+import { Heading, Problem } from "../shell/parts.tsx";
+import {
+  allTime,
+  changedLink,
+  conversationsLink,
+  pageLink,
+  parameter,
+  period,
+  periodChoice,
+  timeZone,
+} from "../shell/router.ts";
 import { ledger, may } from "../shell/server.ts";
-import { DayChart } from "./day-chart.tsx";
+import { Comparison } from "./comparison.tsx";
+import { Endings } from "./endings.tsx";
 import { reportFilters } from "./links.ts";
 import { MissingPrices } from "./missing-prices.tsx";
-import { DearestConversations, DearestUsers, Failures, Models, Tools } from "./tables.tsx";
+import { ExpensiveConversations, ExpensiveUsers, Failures, Models, Tools } from "./tables.tsx";
 import { Totals } from "./totals.tsx";
+import { UsageChart } from "./usage-chart.tsx";
 
 const filterNames = [
   ["user", "User"],
-  ["agent", "Agent"],
-  ["prefix", "In"],
+  ["prefix", "Id begins with"],
 ] as const;
 
 export function UsagePage(): JSX.Element {
   const options = { ...reportFilters(), during: period.value, timeZone };
-  const { value: report, problem } = useLoaded<UsageReport>(
-    (signal) => ledger.usage({ ...options, signal }),
-    Object.values(options),
+  const selection = JSON.stringify(options);
+  const compareBy = parameter("compare_by") || undefined;
+  const { value, problem } = useLoaded<UsageReport>(
+    (signal) => ledger.usage({ ...options, compareBy, signal }),
+    [selection, compareBy],
   );
+  // The report stays while another comparison loads, so that the page keeps its place and its focus.
+  const shown = useMemo<{ report?: UsageReport }>(() => ({}), [selection]);
+  if (value !== undefined) shown.report = value;
+  const { report } = shown;
+  const choices = useChoices({ prefix: options.prefix, user: options.user, during: period.value, timeZone });
+  const chips = filterNames
+    .map(([name, label]) => ({ name, label, text: parameter(name) }))
+    .filter(({ text }) => text !== "");
   return (
     <>
       <Heading title="Usage">
-        {filterNames.map(
-          ([name, label]) =>
-            options[name] !== undefined && (
-              <a class="button" href={changedLink({ [name]: "" })} title="Remove this filter">
-                {label}: <Text of={options[name]} /> ×
-              </a>
-            ),
-        )}
         {!may("read:*") && <small class="muted">of the conversations that your token may read</small>}
-        {report?.previous !== undefined && (
-          <small class="muted at-end">compared with the period before</small>
-        )}
+        {report?.previous !== undefined && <small class="muted">compared with the period before</small>}
+        <FilterRow choices={choices} />
       </Heading>
+      <Chips of={chips} />
       <Problem text={problem} />
       {report === undefined && problem === undefined && (
         <p role="status" class="muted">
@@ -52,13 +67,13 @@ export function UsagePage(): JSX.Element {
         </p>
       )}
       {report !== undefined && (
-        <>
+        <div class="page" aria-busy={value === undefined && problem === undefined}>
           <Remarks name="Gaps" tone="problem" texts={report.gaps.map((gap) => `Incomplete: ${gap}`)} />
           <Totals report={report} />
           {report.totals.conversations > 0 && <Details report={report} />}
           {report.totals.conversations === 0 && report.gaps.length === 0 && <Empty />}
           <Remarks name="Notices" tone="muted" texts={report.notices} />
-        </>
+        </div>
       )}
     </>
   );
@@ -67,20 +82,29 @@ export function UsagePage(): JSX.Element {
 function Details({ report }: { readonly report: UsageReport }): JSX.Element {
   return (
     <>
-      <DayChart report={report} />
+      <Endings of={report.totals.outcomes} />
+      <UsageChart report={report} />
+      <Comparison report={report} />
       <Failures of={report.failures} />
       <Tools of={report.tools} />
       <Models of={report.models} />
       <MissingPrices models={report.models} />
       <div class="sides">
-        <DearestConversations of={report.conversations} />
-        <DearestUsers of={report.users} />
+        <ExpensiveConversations of={report.conversations} />
+        <ExpensiveUsers of={report.users} />
       </div>
     </>
   );
 }
 
 function Empty(): JSX.Element {
+  if (Object.values(reportFilters()).flat().some(Boolean))
+    return (
+      <p class="card">
+        No turn {period.value !== undefined && "of this period "}matches the filters.{" "}
+        <a href={pageLink("usage", { during: periodChoice.value })}>Clear the filters</a>
+      </p>
+    );
   return period.value === undefined ? (
     <p class="card">
       There is no conversation yet. <a href={conversationsLink()}>Send the first one</a>

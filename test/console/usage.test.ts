@@ -101,7 +101,7 @@ describe.skipIf(lacksChromium)("Usage in Chromium", () => {
     await page.keyboard.press("ArrowRight");
     await page.getByRole("list", { name: "Legend" }).getByText("Mar 2").waitFor();
     expect(await daysBehind(page, page.locator(":focus"))).toEqual(["2026-03-02"]);
-    expect(await daysBehind(page, link("Dearest users", "C-2"))).toEqual(["2026-03-03"]);
+    expect(await daysBehind(page, link("Most expensive users", "C-2"))).toEqual(["2026-03-03"]);
   });
 
   test("many models and a long period fit", async () => {
