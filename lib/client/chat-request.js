@@ -36,7 +36,10 @@ export function flaggedAnswerOf(input, url) {
     };
 }
 function linkOf(url, { conversationId, answer }) {
-    const query = new URLSearchParams({ view: "conversation", input: `${answer?.context}@${answer?.sequence}` });
+    const query = new URLSearchParams({
+        view: "conversation",
+        input: `${answer?.context}@${answer?.sequence}`,
+    });
     if (answer?.index)
         query.set("index", String(answer.index));
     const address = `${url}/console/c/${encodeURIComponent(conversationId)}?${query.toString()}`;

@@ -12,6 +12,7 @@ import { counted } from "../core/counted.ts";
 import { finishLabel } from "../core/finish-text.ts";
 import { moneyText, spendNote } from "../core/money.ts";
 import { ratingText } from "./feedback/text.ts";
+import { labelLinesOf } from "./labels/label-lines.ts";
 
 /** Controls but the tab, separators of lines, overrides of the direction, and invisible tags. */
 const unsafe = /(?!\t)[\p{Cc}\p{Cs}\u{2028}-\u{202E}\u{2066}-\u{2069}\u{E0000}-\u{E007F}]/gu;
@@ -34,8 +35,16 @@ export interface TextOptions {
 }
 
 export function transcriptText(transcript: Transcript, options: TextOptions = {}): string {
-  const head = `${summaryLine(transcript, options)}\n${feedbackText(transcript.generalFeedback)}`;
-  return [head, ...transcript.messages.map((message) => messageText(message, options))].join("\n");
+  const labels = labelLinesOf(transcript.messages);
+  const head = `${summaryLine(transcript, options)}\n${lineText(labels.head)}${feedbackText(transcript.generalFeedback)}`;
+  const messages = transcript.messages.map(
+    (message) => lineText(labels.changes.get(message)) + messageText(message, options),
+  );
+  return [head, ...messages].join("\n");
+}
+
+function lineText(line = ""): string {
+  return line && `${safe(line)}\n`;
 }
 
 function summaryLine(summary: Transcript, { isPlain }: TextOptions): string {

@@ -98,6 +98,7 @@ function* responsesWith(
     if (turn !== undefined) message.feedback = feedbackOn(turn.message);
     message.spend = turn && spends(turn.message);
     response.messages.push(message);
+    for (const label of message.labels) length += label.length;
     for (const { note } of message.feedback) length += messageOverhead + note.length;
     for (const { text, result } of message.parts)
       length += messageOverhead + text.length + (result?.text.length ?? 0);
@@ -163,6 +164,7 @@ export function wireMessage(turn: Turn): ConversationMessage {
     finish: message.finish ?? "",
     tier: message.tokens?.tier ?? "",
     fromHistory: message.fromHistory ?? "",
+    labels: [...(message.labels ?? [])],
     sideCall: message.isSideCall === true,
     earlier: earlierWordingsOf(turn).map(({ contextId, sequence, parts }) => ({
       contextId,

@@ -3,6 +3,8 @@
 import { describe, expect, test } from "bun:test";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
+import { ReadProgress } from "../../src/readers/read-progress.ts";
+import { abridgersOf } from "../../src/readers/shared-reading.ts";
 import { type Step, stepsOf } from "../../src/readers/steps.ts";
 import { joinedChat, readHalves, stepsOfHalves } from "../../src/readers/twins/chat.ts";
 import { joinedSteps } from "../../src/readers/twins/step-pairs.ts";
@@ -17,8 +19,13 @@ const distinctLabels = (steps: readonly Pick<Step, "labels">[]): string[] => [
   ...new Set(steps.map(({ labels = [] }) => labels.join(" "))),
 ];
 
-async function stepsIn(contexts: Contexts, id: string): Promise<Step[]> {
-  return stepsOf((await readConversation(portOf(contexts), id)) ?? { source: "plain", messages: [] });
+async function stepsIn(contexts: Contexts, id: string, progress?: ReadProgress): Promise<Step[]> {
+  return stepsOf(
+    (await readConversation(portOf(contexts), id, progress && { progress })) ?? {
+      source: "plain",
+      messages: [],
+    },
+  );
 }
 
 /** Changes the JSON of the entries whose key matches. */
@@ -57,15 +64,32 @@ test.each([
 });
 
 test.each([
+  ["orders", "langgraph+langfuse", /^span$/, "attributes"],
   ["chat", "langgraph-python", /^checkpoint:/, "metadata"],
   ["chat", "adk-python", /^events?$/, "custom_metadata"],
   ["nursery", "pydantic-ai", /^record$/, "metadata"],
   ["nursery", "pydantic-ai-steps", /^run$/, "metadata"],
-])("each step of %s %s has the application's metadata", async (scenario, name, key, member) => {
-  const { head, contexts } = loadRecording({ scenario, name });
-  const labelled = edited(contexts, key, adding(member, { env: "qa", plan: "pro", api_key: "x" }));
-  expect(distinctLabels(await stepsIn(labelled, head.context))).toEqual(["environment=qa plan=pro"]);
-});
+])(
+  "each step of %s %s has the application's metadata, also if abridged",
+  async (scenario, name, key, member) => {
+    const metadata = { env: "qa", plan: "pro", api_key: "x" };
+    const { head, contexts } = loadRecording({ scenario, name });
+    const labelled = edited(
+      contexts,
+      key,
+      adding(member, member === "attributes" ? { metadata: JSON.stringify(metadata) } : metadata),
+    );
+    const abridging = new ReadProgress(abridgersOf.brief());
+    const beginning = new Map(
+      Array.from(labelled, ([id, all]) => [id, all.slice(0, Math.ceil(all.length / 2))]),
+    );
+    await stepsIn(beginning, head.context, abridging);
+    for (const progress of [undefined, abridging])
+      expect(distinctLabels(await stepsIn(labelled, head.context, progress))).toEqual([
+        "environment=qa plan=pro",
+      ]);
+  },
+);
 
 describe("plain messages", () => {
   const said = (role: string, content: string, more: Fields = {}): Fields => ({ role, content, ...more });

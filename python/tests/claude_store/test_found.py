@@ -26,3 +26,14 @@ async def test_the_user_is_recorded_and_a_line_is_still_stored_once(ledger, pref
     assert await store.load(key) == lines
     assert conversations_of(ledger, prefix, "garden-owner") == [f"garden/{SESSION}"]
     assert excerpts(ledger, prefix, "owner") == []
+
+
+async def test_the_release_of_a_store_replaces_the_version_of_claude_code(ledger, prefix):
+    key = {"project_key": "garden", "session_id": SESSION}
+    line = {"type": "user", "sessionId": SESSION, "version": "2.1.0", "message": {"role": "user", "content": "Dry?"}}
+    await LedgerSessionStore(ledger, prefix=prefix).append(key, [{**line, "uuid": "a"}])
+    store = LedgerSessionStore(ledger, prefix=prefix, labels={"release": "spring"})
+    await store.append(key, [{**line, "uuid": "b"}])
+    messages = ledger.conversation(store.context_of(key)).messages
+    assert [message.labels for message in messages] == [["release=2.1.0"], ["release=spring"]]
+    assert excerpts(ledger, prefix, "spring") == []

@@ -137,6 +137,7 @@ function forPerson(message: ConversationMessage, attachments: Attachments): Conv
   return {
     ...message,
     spend: undefined,
+    labels: [],
     parts: partsOf(message.parts),
     earlier: message.earlier.map((wording) => ({ ...wording, parts: partsOf(wording.parts) })),
     feedback: message.feedback.map((feedback) => ({ ...feedback, author: "" })),

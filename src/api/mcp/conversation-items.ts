@@ -7,6 +7,7 @@
 import type { Transcript, TranscriptMessage, TranscriptPart } from "../../client/conversations.ts";
 import type { Feedback } from "../../client/feedback.ts";
 import { flaggedFinishes } from "../../core/finish-text.ts";
+import { areSameLabels, type Labels } from "../../core/labels.ts";
 import { isCodingAgent } from "../../readers/formats/coding-agents.ts";
 import { refField } from "./refs.ts";
 import { shown } from "./shown-fields.ts";
@@ -34,10 +35,20 @@ export function allItemsOf({ messages, generalFeedback, source }: Transcript): I
   // The transcript of a subagent may be stored without its parent's.
   const hasMainLine = isCodingAgent(source) && messages.some(({ agent }) => agent === "");
   const firstAnswerAt = messages.findIndex(({ role }) => role === "assistant");
+  let known: Labels = [];
   const ofMessages = messages.flatMap((message, at) => {
     const isAside = message.sideCall || (hasMainLine && message.agent !== "");
     const layer = isAside ? "work" : layerOfTexts(message, firstAnswerAt < 0 || at < firstAnswerAt);
-    return [...itemsOf(message, layer), ...message.feedback.map(feedbackItemOf)];
+    const items = itemsOf(message, layer);
+    // A turn's labels stand at its question, or else at its first talk.
+    const talk = items.find((item) => item.layer === "talk" || item.layer === "answer");
+    const hasLabels =
+      talk !== undefined && (message.role === "user" || !areSameLabels(message.labels, known));
+    if (hasLabels) {
+      known = message.labels;
+      items[items.indexOf(talk)] = { ...talk, fields: { ...talk.fields, ...shown({ labels: known }) } };
+    }
+    return [...items, ...message.feedback.map(feedbackItemOf)];
   });
   return [...generalFeedback.map(feedbackItemOf), ...ofMessages].map((item, position) => ({
     ...item,

@@ -158,6 +158,8 @@ class TranscriptMessage:
     """The tier or mode that served that call, such as priority, flex, batch or fast. Empty for the standard one."""
     from_history: str = ""
     """`turn` or `example`, if only the input of a later call has the message."""
+    labels: list[str] = field(default_factory=list)
+    """Those of its turn, such as `release=1.5`, sorted."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { LabelPool } from "../../labels/label-pool.ts";
 import type { Message } from "../../message.ts";
 import type { Abridger } from "../abridger.ts";
 import { ContentsAbridger } from "./abridged-contents.ts";
@@ -13,6 +12,7 @@ import { copyOfData, hashOfData, isSameData, sizeOfData } from "./plain-data.ts"
 import { RepeatedItems } from "./repeated-items.ts";
 import { type Chunks, messagesIn, SharedMessages } from "./shared-messages.ts";
 import type { SpanContents } from "./span-contents.ts";
+import { SpanLabelReader } from "./span-labels.ts";
 import type { RecordHead } from "./trace-reader.ts";
 
 /** May build the lists of messages anew with each call, so the results for all spans must not be kept. */
@@ -26,7 +26,7 @@ export const unpackedLimit = { bytes: 384 * 1024 };
 export class SharedContents {
   readonly messages = new SharedMessages();
   readonly items = new RepeatedItems((message) => this.#repeated(message));
-  readonly labels = new LabelPool();
+  readonly labels = new SpanLabelReader();
   readonly abridger: ContentsAbridger | undefined;
   /** The log records that repeat a message, by all that they say besides their span and their time. */
   readonly repeatedLogs = new Map<string, { readonly head: RecordHead; readonly message: Message }>();

@@ -7,7 +7,7 @@
 import { asList, asObject, type JsonObject, scalarText } from "../../../core/json-values.ts";
 import type { Labels } from "../../../core/labels.ts";
 import { attributeValue, metadataPrefixes, propertyPrefixes } from "../../../core/span-conversation.ts";
-import type { LabelPool } from "../../labels/label-pool.ts";
+import { LabelPool } from "../../labels/label-pool.ts";
 import { isLabelKey, MetadataLabels } from "../../../core/metadata-labels.ts";
 import { decodedAttribute, factText } from "./attributes.ts";
 import { namesOf } from "./dialects.ts";
@@ -62,12 +62,36 @@ const spreadPrefixes = [
 ];
 const spreadMetadata = new RegExp(`^(?:${spreadPrefixes.map((prefix) => RegExp.escape(prefix)).join("|")})`);
 
-/** Returns undefined if the record has none. */
-export function labelsOfRecord(record: TelemetryRecord, pool: LabelPool): SpanLabels | undefined {
-  const ofAttributes = pool.shared(labelsOfAttributes(record.attributes));
-  const ofResource = pool.shared(labelsOfResource(record.resourceAttributes));
-  const ofMetadata = pool.shared(labelsOfRunMetadata(record));
-  return (ofAttributes ?? ofResource ?? ofMetadata) && { ofAttributes, ofResource, ofMetadata };
+/** Codex and Datadog name the environment so. */
+const envAttribute = "env";
+const resourceNames = [...namedAttributes.map(({ name }) => name), envAttribute];
+
+/** Equal labels of one conversation share their array. */
+export class SpanLabelReader {
+  readonly #pool = new LabelPool();
+  /** Each record repeats its resource. */
+  #resource: { readonly values: readonly unknown[]; readonly labels: Labels | undefined } | undefined;
+
+  get keptBytes(): number {
+    return this.#pool.keptBytes;
+  }
+
+  /** Returns undefined if the record has none. */
+  read(record: TelemetryRecord): SpanLabels | undefined {
+    const ofAttributes = this.#pool.shared(labelsOfAttributes(record.attributes));
+    const ofResource = this.#ofResource(record.resourceAttributes);
+    const ofMetadata = this.#pool.shared(labelsOfRunMetadata(record));
+    return (ofAttributes ?? ofResource ?? ofMetadata) && { ofAttributes, ofResource, ofMetadata };
+  }
+
+  #ofResource(attributes: JsonObject): Labels | undefined {
+    const known = this.#resource;
+    if (known?.values.every((value, at) => value === attributes[resourceNames[at] ?? ""]))
+      return known.labels;
+    const labels = this.#pool.shared(labelsOfResource(attributes));
+    this.#resource = { values: resourceNames.map((name) => attributes[name]), labels };
+    return labels;
+  }
 }
 
 function labelsOfAttributes(attributes: JsonObject): Labels | undefined {
@@ -81,8 +105,7 @@ function labelsOfAttributes(attributes: JsonObject): Labels | undefined {
 
 function labelsOfResource(attributes: JsonObject): Labels | undefined {
   const labels = namedLabelsIn(attributes);
-  // Codex and Datadog
-  labels.addMember("environment", attributes["env"]);
+  labels.addMember("environment", attributes[envAttribute]);
   return labels.labels();
 }
 

@@ -20,7 +20,7 @@ import { withRepeatedItems } from "./repeated-items.ts";
 import { type ReadContents, SharedContents } from "./shared-contents.ts";
 import { contentsOf, type SpanContents } from "./span-contents.ts";
 import { eventOf } from "./span-events.ts";
-import { labelsOfRecord, type SpanLabels } from "./span-labels.ts";
+import type { SpanLabels } from "./span-labels.ts";
 import { factsOf, requestUserOf, type SpanFacts, userOf } from "./span.ts";
 import { recordIn, type TelemetryRecord } from "./telemetry-record.ts";
 
@@ -174,7 +174,7 @@ export class TraceReader implements FormatReader {
   }
 
   #labelsOf(stored: TelemetryRecord, { facts, loggedCall }: RecordHead): SpanLabels | undefined {
-    return (facts ?? loggedCall) && labelsOfRecord(stored, this.#shared.labels);
+    return (facts ?? loggedCall) && this.#shared.labels.read(stored);
   }
 
   #keep(head: RecordHead, readContents: ReadContents, labels?: SpanLabels): void {

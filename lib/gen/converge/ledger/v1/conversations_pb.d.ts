@@ -1085,7 +1085,7 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
      */
     feedback: Feedback[];
     /**
-     * Why its call of a model ended: stop, tool_calls, length, filtered, refused, error or other. Empty if the source does not tell.
+     * Why its call of a model ended: stop, tool_calls, length, filtered, refused, empty, error or other. Not set if the source does not tell.
      *
      * @generated from field: string finish = 21;
      */
@@ -1102,6 +1102,12 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
      * @generated from field: string from_history = 23;
      */
     fromHistory: string;
+    /**
+     * Those of its turn, such as release=1.5, sorted.
+     *
+     * @generated from field: repeated string labels = 24;
+     */
+    labels: string[];
 };
 /**
  * Describes the message converge.ledger.v1.ConversationMessage.
