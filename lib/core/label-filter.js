@@ -1,5 +1,6 @@
 import { quote } from "./errors.js";
 import { splitLabel } from "./labels.js";
+import { limits } from "./limits.js";
 import { refused } from "./reasons.js";
 export const labelFieldPrefix = "step.label.";
 export const labelFiltersMax = 8;
@@ -29,6 +30,18 @@ export function checkLabelFilter(labels) {
                 remedy: "write it like release=1.5, or release= for turns without a release",
             });
     }
+}
+export function checkComparedName(name) {
+    const value = name.slice(0, limits.labelNameLengthMax);
+    const refusal = (fault, remedy) => refused("PARAMETER_INVALID", `compare_by ${quote(value)} ${fault}`, {
+        field: "compare_by",
+        value,
+        remedy,
+    });
+    if (name.includes("="))
+        throw refusal("has a value", "give only the label's name, such as release; the filter label takes NAME=VALUE");
+    if (name !== value)
+        throw refusal(`is longer than ${limits.labelNameLengthMax} characters`, "give a label's name, such as release");
 }
 export function labelFieldFilters(labels) {
     checkLabelFilter(labels);

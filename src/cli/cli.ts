@@ -15,7 +15,7 @@ import { parserOf } from "./grammar.ts";
 import { notify } from "./notices.ts";
 import type { Tools } from "./tools.ts";
 
-/** Runs a command and returns the exit code: 0 done, 1 failed, 2 wrong usage, 3 evidence that is read differently, 130 interrupted. */
+/** Runs a command and returns the exit code: 0 done, 1 failed, 2 wrong usage, 3 no verdict on evidence or a check, 130 interrupted. */
 export async function runCli(args: readonly string[], terminal: CliIo, tools: Tools): Promise<number> {
   const json = args.includes("--json");
   const io = json ? withSafeJson(terminal) : terminal;

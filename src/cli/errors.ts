@@ -22,6 +22,17 @@ export class Ended extends Error {
 /** What shells expect of a process that Ctrl-C ended: 128 and the number of SIGINT. */
 export const interruptedExitCode = 130;
 
+export const undecidedExitCode = 3;
+
+/** A check has failed to get its figures, because of `cause`. Its exit code differs from that of a condition that does not hold. */
+export class UndecidedError extends Error {
+  override readonly name = "UndecidedError";
+
+  constructor(cause: unknown) {
+    super("the conditions cannot be checked", { cause });
+  }
+}
+
 /** What is stored is not what was appended. */
 export class DamagedError extends Error {
   override readonly name = "DamagedError";

@@ -4,7 +4,15 @@ import { ConfigError } from "../system/config.ts";
 import { defined } from "../core/defined.ts";
 import { LedgerError } from "../core/errors.ts";
 import { ClosedPipeError } from "./cli-io.ts";
-import { AccessError, DamagedError, Ended, UnreachableError, UsageError } from "./errors.ts";
+import {
+  AccessError,
+  DamagedError,
+  Ended,
+  UndecidedError,
+  undecidedExitCode,
+  UnreachableError,
+  UsageError,
+} from "./errors.ts";
 import { isCallError } from "./session.ts";
 import { escapePaths } from "./text.ts";
 
@@ -26,6 +34,10 @@ export async function reportFailure(error: unknown, json: boolean): Promise<Fail
   if (error instanceof CommanderError) return reportCommander(error, json);
   if (error instanceof UsageError) return reportUsage(error.message, json);
   if (error instanceof ConfigError) return { exitCode: 2, text: textOf(describeConfig(error), json) };
+  if (error instanceof UndecidedError) {
+    const report = await reportFailure(error.cause, json);
+    return report.exitCode === 1 ? { ...report, exitCode: undecidedExitCode } : report;
+  }
   return { exitCode: 1, text: textOf(await describeFailure(error), json) };
 }
 
@@ -103,6 +115,7 @@ const habits: Readonly<Record<string, Readonly<Record<string, readonly string[]>
     "--input FILE": ["--file"],
     "tail CTX -n N": ["--last"],
     "--limit N": ["--count"],
+    "usage --compare-by LABEL, or count --group-by NAMES": ["--by", "--group-by"],
     "show CTX to read a conversation, or search --conversation CTX WORD to search it": ["--conversation"],
   },
 };

@@ -7,7 +7,7 @@
 import { isUnpricedProviderNotice } from "../core/parsed-sentences.ts";
 import { missingPrices, priceRemedy, shortModelName } from "../core/price-hints.ts";
 import type { LedgerClient } from "./ledger-client.ts";
-import type { UsageOptions, UsageReport } from "./usage.ts";
+import type { LabelComparison, UsageInterval, UsageOptions, UsageReport } from "./usage.ts";
 
 export interface UsageOverview {
   readonly report: UsageReport;
@@ -18,7 +18,7 @@ export interface UsageOverview {
 }
 
 export const allTime = "all";
-const defaultPeriod = "7d";
+export const defaultPeriod = "7d";
 const hintsMax = 5;
 
 /** Without `during`, it reports the last 7 days, or all time if those have nothing. */
@@ -31,10 +31,16 @@ export async function usageOverview(
   const report = await client.usage(during === allTime ? ofAllTime : { ...options, during });
   if (!isEmptyReport(report)) return { report, during };
 
+  const { compareBy: _, ...listFilters } = ofAllTime;
   const {
     conversations: [latest],
-  } = await client.conversations({ ...ofAllTime, sort: "time", limit: 1 });
+  } = await client.conversations({ ...listFilters, sort: "time", limit: 1 });
   if (latest?.ended === undefined) {
+    if ([options.label ?? []].flat().length > 0) {
+      const emptyNote =
+        'no conversation of any time matches; "converge-ledger conversations --count" lists the labels';
+      return { report, during, emptyNote };
+    }
     const isFiltered = [options.prefix, options.user, options.agent].some(Boolean);
     const cause = isFiltered ? "no conversation of any time matches" : "there is no conversation yet";
     return { report, during, emptyNote: `${cause}; "converge-ledger senders" tells what has arrived` };
@@ -49,6 +55,15 @@ export async function usageOverview(
 
 export function isEmptyReport({ totals, tools, models }: UsageReport): boolean {
   return totals.conversations + tools.length + models.length === 0;
+}
+
+/** Tells if any turn has the compared label. If not, the comparison has only a notice to give. */
+export function hasValues(comparison: LabelComparison | undefined): boolean {
+  return comparison?.values.some(({ value }) => value !== "") === true;
+}
+
+export function isEmptyInterval({ outcomes, spend }: UsageInterval): boolean {
+  return !outcomes?.turns && !spend?.calls;
 }
 
 /** Names the models whose calls lack a price or a rate, each with its remedy. It leaves out those that a notice of the report explains. */

@@ -6,6 +6,7 @@
 
 import { quote } from "./errors.ts";
 import { splitLabel } from "./labels.ts";
+import { limits } from "./limits.ts";
 import { refused } from "./reasons.ts";
 
 /** Begins the name of a label's field, such as `step.label.release`. */
@@ -48,6 +49,27 @@ export function checkLabelFilter(labels: readonly string[]): void {
         remedy: "write it like release=1.5, or release= for turns without a release",
       });
   }
+}
+
+/** Takes `compare_by` of a usage report. Throws INVALID_ARGUMENT. */
+export function checkComparedName(name: string): void {
+  const value = name.slice(0, limits.labelNameLengthMax);
+  const refusal = (fault: string, remedy: string): Error =>
+    refused("PARAMETER_INVALID", `compare_by ${quote(value)} ${fault}`, {
+      field: "compare_by",
+      value,
+      remedy,
+    });
+  if (name.includes("="))
+    throw refusal(
+      "has a value",
+      "give only the label's name, such as release; the filter label takes NAME=VALUE",
+    );
+  if (name !== value)
+    throw refusal(
+      `is longer than ${limits.labelNameLengthMax} characters`,
+      "give a label's name, such as release",
+    );
 }
 
 /** Each label gives a filter of its own, so that all must hold. Throws INVALID_ARGUMENT. */

@@ -9,7 +9,6 @@ import { compareCodePoints } from "../../core/entry.ts";
 import { quote } from "../../core/errors.ts";
 import { labelOf, type Labels } from "../../core/labels.ts";
 import { limits } from "../../core/limits.ts";
-import { refused } from "../../core/reasons.ts";
 import {
   type LabelComparison,
   LabelComparisonSchema,
@@ -33,27 +32,6 @@ const severalValuesNotice =
   "a turn with several values counts under each, so the rows add up to more than the totals";
 const hiddenPastNotice =
   '"first seen" is within the period, and a failure is new if no earlier value had it in this period or the one before; choose all time to look further back';
-
-/** Throws INVALID_ARGUMENT. */
-export function checkComparedName(name: string): void {
-  const value = name.slice(0, limits.labelNameLengthMax);
-  const refusal = (fault: string, remedy: string): Error =>
-    refused("PARAMETER_INVALID", `compare_by ${quote(value)} ${fault}`, {
-      field: "compare_by",
-      value,
-      remedy,
-    });
-  if (name.includes("="))
-    throw refusal(
-      "has a value",
-      "give only the label's name, such as release; the filter label takes NAME=VALUE",
-    );
-  if (name !== value)
-    throw refusal(
-      `is longer than ${limits.labelNameLengthMax} characters`,
-      "give a label's name, such as release",
-    );
-}
 
 export class Comparison {
   readonly #name: string;

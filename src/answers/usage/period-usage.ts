@@ -20,7 +20,7 @@ import {
   type UsageTotals,
   UsageTotalsSchema,
 } from "../../gen/converge/ledger/v1/usage_pb.ts";
-import type { Pricer } from "../../readers/prices/pricer.ts";
+import { type Pricer, reportedCostOf } from "../../readers/prices/pricer.ts";
 import type { ChatObserver, LineReader } from "../scan/chat-observer.ts";
 import type { DistributionMemory } from "../scan/distribution.ts";
 import { halvesOf } from "../../readers/rows/chat-pairing.ts";
@@ -61,6 +61,8 @@ export class PeriodUsage implements ChatObserver {
   #hasWantedLabels: boolean;
   #conversations = 0;
   #failedConversations = 0;
+  #failedCallsWithoutUsage = 0;
+  #callsWithoutTokens = 0;
 
   constructor(parts: PeriodParts) {
     this.period = parts.period;
@@ -108,6 +110,7 @@ export class PeriodUsage implements ChatObserver {
     const labels = this.#labels;
     this.#noteActivity(chat, step, false);
     chat.add(step);
+    if (step.tokens === undefined && step.kind === "model") this.#noteLackOfTokens(step);
     this.#turns.add(step, labels, false);
     this.#parts.breakdown?.addStep(step, labels, chat);
     if (step.status === "error" && !step.isRoutine)
@@ -149,6 +152,11 @@ export class PeriodUsage implements ChatObserver {
     if (hasOutcome(step)) this.#usage.addOutcome(step, isCopy);
   }
 
+  #noteLackOfTokens(step: StepRow): void {
+    if (step.status !== "error") this.#callsWithoutTokens += 1;
+    else if (reportedCostOf(step) === undefined) this.#failedCallsWithoutUsage += 1;
+  }
+
   #addTurn(turn: Turn): void {
     this.#usage.addTurn(turn);
     this.#parts.breakdown?.addTurn(turn);
@@ -172,6 +180,8 @@ export class PeriodUsage implements ChatObserver {
       untilNs: unsigned(this.period.untilNs),
       conversations: this.#conversations,
       failedConversations: this.#failedConversations,
+      failedCallsWithoutUsage: this.#failedCallsWithoutUsage,
+      callsWithoutTokens: this.#callsWithoutTokens,
       ...this.#usage.fields(),
       ...this.#usage.consumption.splitFields(),
     });

@@ -6,7 +6,7 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import { checkLabelFilter } from "../../core/label-filter.ts";
+import { checkComparedName, checkLabelFilter } from "../../core/label-filter.ts";
 import { limits } from "../../core/limits.ts";
 import { parsePeriod, type Period, periodBefore } from "../../core/period.ts";
 import {
@@ -28,7 +28,6 @@ import type { ScanSlot } from "../scan/scan-pool.ts";
 import type { ScanCall } from "../scan/scan.ts";
 import { type CountPlace, parseWholeToken } from "../scan/tokens.ts";
 import { Breakdown } from "./breakdown.ts";
-import { checkComparedName } from "./comparison.ts";
 import { PeriodUsage } from "./period-usage.ts";
 
 export type UsageRequest = Omit<GetUsageReportRequest, "$typeName">;

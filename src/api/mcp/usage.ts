@@ -4,10 +4,24 @@
  * @module
  */
 
-import { priceHints, type UsageOverview, usageOverview } from "../../client/usage-overview.ts";
-import type { CallUsage, Durations, UsageTotals } from "../../client/usage.ts";
+import {
+  hasValues,
+  isEmptyInterval,
+  priceHints,
+  type UsageOverview,
+  usageOverview,
+} from "../../client/usage-overview.ts";
+import type {
+  CallUsage,
+  Durations,
+  LabelValueUsage,
+  UsageInterval,
+  UsageTotals,
+} from "../../client/usage.ts";
 import { usageFilters } from "../../core/filters/tables.ts";
+import { labelOf } from "../../core/labels.ts";
 import { moneyText, type SpendFigures, spendNote } from "../../core/money.ts";
+import { percentText, spendPerTurn } from "../../core/turn-figures.ts";
 import { contentBytesMax, sentBytes } from "./answer-size.ts";
 import { notice } from "./conversations.ts";
 import { filterProperties, givenFilters } from "./filter-arguments.ts";
@@ -17,11 +31,13 @@ import { shown } from "./shown-fields.ts";
 import { reads, tool } from "./tool.ts";
 
 const notesBytesMax = 3000;
+const listHint =
+  "the tool conversations lists those behind a figure of the comparison: give it the same filters, the label as NAME=VALUE, and failed, feedback, finish or error";
 
 export const usageTool = tool(
   {
     name: "usage",
-    description: `Report on the stored chats of a period: totals against the period before, failures by tool and error, the slowest tools, models, days, and the dearest conversations and users. In a cost, ~ marks an estimate and + a partial sum. Unknown figures are left out. ${notice}`,
+    description: `Report on the stored chats of a period: totals against the period before, releases or another label compared, failures, the slowest tools, models, days, and the most expensive conversations and users. In a cost, ~ marks an estimate and + a partial sum. Unknown figures are left out. ${notice}`,
     annotations: reads,
     properties: {
       ...filterProperties(usageFilters),
@@ -45,10 +61,14 @@ export const usageTool = tool(
 );
 
 function answerOf({ report, during, emptyNote }: UsageOverview, rowsMax: number): object {
+  const { comparison } = report;
+  const intervals = report.timeline.filter((interval) => !isEmptyInterval(interval)).toReversed();
   const lists: [string, object[]][] = Object.entries({
+    comparison: comparison?.values.map((value) => valueOf(comparison.label, value, rowsMax)) ?? [],
     failures: report.failures,
     tools: report.tools.map(callOf),
     models: report.models.map(callOf),
+    timeline: intervals.length > 1 ? intervals.map(intervalOf) : [],
     days: report.days.toReversed().map(withCost),
     conversations: report.conversations.map((chat) => ({ ...withCost(chat), conversations: undefined })),
     users: report.users.map(withCost),
@@ -59,6 +79,8 @@ function answerOf({ report, during, emptyNote }: UsageOverview, rowsMax: number)
   const notes = [
     ...(emptyNote === undefined ? [] : [emptyNote]),
     ...omitted,
+    ...(comparison?.notices ?? []),
+    ...(hasValues(comparison) ? [listHint] : []),
     ...report.notices,
     ...priceHints(report),
   ];
@@ -67,18 +89,50 @@ function answerOf({ report, during, emptyNote }: UsageOverview, rowsMax: number)
     totals: totalsOf(report.totals),
     previous: report.previous && totalsOf(report.previous),
     ...Object.fromEntries(lists.map(([name, rows]) => [name, rows.slice(0, rowsMax).map(shown)])),
+    timelineUnit: intervals.length > 1 ? report.timelineUnit : "",
+    labelNames: firstRefs(report.labelNames, notesBytesMax),
     notes: firstRefs(notes, notesBytesMax),
     incomplete: report.gaps.length > 0,
     gaps: firstRefs(report.gaps, notesBytesMax),
   });
 }
 
-function totalsOf({ timeToAnswer, ...totals }: UsageTotals): object {
+function totalsOf({ timeToAnswer, outcomes, ...totals }: UsageTotals): object {
   return shown({
     ...withCost(totals),
+    ...outcomes,
+    failedCallsWithoutUsage: totals.failedCallsWithoutUsage || undefined,
+    callsWithoutTokens: totals.callsWithoutTokens || undefined,
     costNote: spendNote(totals.spend),
     timeToAnswer: percentilesOf(timeToAnswer),
   });
+}
+
+/** `label` is whole, so that a model can pass it on as a filter. */
+function valueOf(name: string, usage: LabelValueUsage, rowsMax: number): object {
+  const { value, outcomes, timeToAnswer, newFailures, ...others } = usage;
+  const perTurn = spendPerTurn(usage.spend, outcomes?.turns);
+  return {
+    label: labelOf(name, value),
+    ...withCost(others),
+    ...outcomes,
+    failureRate: outcomes?.turns ? percentText(outcomes.failedTurns, outcomes.turns) : undefined,
+    costPerTurn: perTurn && moneyText(perTurn),
+    timeToAnswer: percentilesOf(timeToAnswer),
+    newFailures: newFailures.slice(0, rowsMax).map(shown),
+  };
+}
+
+function intervalOf({ name, outcomes, spend, timeToAnswer }: UsageInterval): object {
+  const { turns, failedTurns, thumbsDown } = outcomes ?? {};
+  return {
+    from: name,
+    turns,
+    failedTurns,
+    thumbsDown,
+    ...withCost({ spend }),
+    ...percentilesOf(timeToAnswer),
+  };
 }
 
 function callOf({ durations, ...call }: CallUsage): object {

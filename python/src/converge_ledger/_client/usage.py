@@ -45,6 +45,10 @@ class UsageTotals:
     time_to_answer: Durations | None
     outcomes: Outcomes | None = None
     """None from servers up to 0.5.0."""
+    failed_calls_without_usage: int = 0
+    """Of the calls without a price, those that have failed without reporting tokens or a cost."""
+    calls_without_tokens: int = 0
+    """The calls that have not failed, and report no tokens."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -231,11 +231,23 @@ export type UsageTotals = Message<"converge.ledger.v1.UsageTotals"> & {
      */
     untilNs: bigint;
     /**
-     * Missing from servers up to version 0.5.0.
+     * Servers up to version 0.5.0 send none of the following.
      *
      * @generated from field: converge.ledger.v1.Outcomes outcomes = 9;
      */
     outcomes?: Outcomes | undefined;
+    /**
+     * Of the calls without a price, those that have failed without reporting tokens or a cost. Providers seldom bill them.
+     *
+     * @generated from field: uint32 failed_calls_without_usage = 10;
+     */
+    failedCallsWithoutUsage: number;
+    /**
+     * The calls that have not failed, and report no tokens.
+     *
+     * @generated from field: uint32 calls_without_tokens = 11;
+     */
+    callsWithoutTokens: number;
 };
 /**
  * Describes the message converge.ledger.v1.UsageTotals.

@@ -4,51 +4,59 @@
  * @module
  */
 
-import { allTime, type UsageOverview } from "../client/usage-overview.ts";
+import { allTime, isEmptyInterval, type UsageOverview } from "../../client/usage-overview.ts";
 import type {
   CallUsage,
   DayUsage,
-  FailureGroup,
   Spender,
+  UsageInterval,
   UsageReport,
   UsageTotals,
-} from "../client/usage.ts";
-import { moneyText, type SpendFigures, spendNote } from "../core/money.ts";
-import { roughDuration } from "../core/time-text.ts";
-import { zoneOffsetOf } from "../core/time-zone.ts";
-import { escapeText, table } from "./text.ts";
+} from "../../client/usage.ts";
+import { moneyText, spendNote } from "../../core/money.ts";
+import { escapeText, table } from "../text.ts";
+import {
+  type Cells,
+  clockOf,
+  costCells,
+  durationText,
+  failureCells,
+  flaggedAnswersText,
+  nameText,
+  numberText,
+  periodText,
+  sectionText,
+  shareText,
+} from "./cells.ts";
+import { comparisonText, type UsageLayout } from "./comparison-text.ts";
 
-export interface UsageLayout {
-  /** Empty for UTC. */
-  readonly timeZone: string;
-  /** Of each table. */
-  readonly rowsMax: number;
-}
-
-type Cells = readonly string[];
-type Clock = (time: Date | undefined) => string;
-
-const unknown = "–";
 const titleLengthMax = 60;
 
-export function usageText({ report, during }: UsageOverview, { timeZone, rowsMax }: UsageLayout): string {
+export function usageText(overview: UsageOverview, layout: UsageLayout): string {
+  const { report, during } = overview;
+  const { timeZone = "" } = layout.filters;
   const clock = clockOf(timeZone);
-  const section = (title: string, heading: Cells, rows: readonly Cells[]): string => {
-    if (rows.length === 0) return "";
-    const rest = rows.length > rowsMax ? `and ${rows.length - rowsMax} more, which --all shows\n` : "";
-    return `\n${title}\n${table([heading, ...rows.slice(0, rowsMax)])}${rest}`;
-  };
+  const section = (title: string, heading: Cells, rows: readonly Cells[]): string =>
+    sectionText(title, heading, rows, layout.rowsMax);
   const callHeading = ["CALLS", "FAILURES", "MEDIAN", "P95"];
   const period =
     during === allTime ? "all time" : `${escapeText(during)}: ${periodText(report.totals, clock)}`;
+  const intervals = report.timeline.filter((interval) => !isEmptyInterval(interval)).toReversed();
   return [
     `Usage of ${period} (${timeZone || "UTC"})\n`,
     report.previous === undefined ? "" : `Before: ${periodText(report.previous, clock)}\n`,
     `\n${totalsText(report)}`,
+    comparisonText(overview, layout),
     section(
       "Failures",
       ["COUNT", "FIRST SEEN", "LAST SEEN", "ERROR"],
       report.failures.map((group) => failureCells(group, clock)),
+    ),
+    section(
+      `Turns by ${escapeText(report.timelineUnit)}, the latest first`,
+      ["FROM", "TURNS", "FAILED", "THUMBS DOWN", "COST", "TOKENS", "MEDIAN", "P95"],
+      // A single one would repeat the totals.
+      intervals.length > 1 ? intervals.map(intervalCells) : [],
     ),
     section("Tools, the slowest first", ["TOOL", ...callHeading], report.tools.map(callCells)),
     section(
@@ -62,11 +70,11 @@ export function usageText({ report, during }: UsageOverview, { timeZone, rowsMax
       report.days.toReversed().map(dayCells),
     ),
     section(
-      "Dearest conversations",
+      "Most expensive conversations",
       ["CONVERSATION", "COST", "TOKENS", "USER", "TITLE"],
       report.conversations.map(conversationCells),
     ),
-    section("Dearest users", ["USER", "COST", "TOKENS", "CONVERSATIONS"], report.users.map(userCells)),
+    section("Most expensive users", ["USER", "COST", "TOKENS", "CONVERSATIONS"], report.users.map(userCells)),
   ].join("");
 }
 
@@ -80,7 +88,12 @@ function totalsText({ totals, previous }: UsageReport): string {
   const lines = table([
     ...(previous === undefined ? [] : [["", "THIS PERIOD", "BEFORE"]]),
     line("conversations", ({ conversations }) => numberText(conversations)),
-    line("failed", failedText),
+    line("failed", ({ conversations, failedConversations }) => shareText(failedConversations, conversations)),
+    line("turns", ({ outcomes }) => numberText(outcomes?.turns)),
+    line("failed turns", ({ outcomes }) => shareText(outcomes?.failedTurns, outcomes?.turns)),
+    line("thumbs up", ({ outcomes }) => numberText(outcomes?.thumbsUp)),
+    line("thumbs down", ({ outcomes }) => numberText(outcomes?.thumbsDown)),
+    line("answers that ended badly", ({ outcomes }) => flaggedAnswersText(outcomes)),
     line("cost", ({ spend }) => moneyText(spend)),
     line("input tokens", ({ inputTokens }) => numberText(inputTokens)),
     line("output tokens", ({ outputTokens }) => numberText(outputTokens)),
@@ -91,17 +104,17 @@ function totalsText({ totals, previous }: UsageReport): string {
   return note === "" ? lines : `${lines}Cost: ${note}.\n`;
 }
 
-function failedText({ conversations, failedConversations: failed }: UsageTotals): string {
-  if (conversations === 0) return unknown;
-  return `${numberText(failed)} (${Number(((100 * failed) / conversations).toPrecision(3))}%)`;
-}
-
-function failureCells(
-  { kind, name, error, count, firstSeen, lastSeen, routine }: FailureGroup,
-  clock: Clock,
-): Cells {
-  const text = `${name || kind}${routine ? " (routine)" : ""}: ${error || unknown}`;
-  return [numberText(count), clock(firstSeen), clock(lastSeen), escapeText(text)];
+function intervalCells(interval: UsageInterval): Cells {
+  const { name, outcomes, timeToAnswer } = interval;
+  return [
+    escapeText(name.slice(0, 16).replace("T", " ")),
+    numberText(outcomes?.turns),
+    shareText(outcomes?.failedTurns, outcomes?.turns),
+    numberText(outcomes?.thumbsDown),
+    ...costCells(interval),
+    durationText(timeToAnswer?.medianMs),
+    durationText(timeToAnswer?.p95Ms),
+  ];
 }
 
 function callCells({ name, calls, failures, durations }: CallUsage): Cells {
@@ -128,41 +141,4 @@ function conversationCells(chat: Spender): Cells {
 
 function userCells(user: Spender): Cells {
   return [nameText(user.id), ...costCells(user), numberText(user.conversations)];
-}
-
-function costCells({
-  spend,
-  tokens,
-}: {
-  readonly spend?: SpendFigures | undefined;
-  readonly tokens?: number | undefined;
-}): Cells {
-  return [moneyText(spend), numberText(tokens)];
-}
-
-function periodText({ since, until }: UsageTotals, clock: Clock): string {
-  const isRunning = until === undefined || until.getTime() > Date.now();
-  return `${since === undefined ? "the beginning" : clock(since)} to ${isRunning ? "now" : clock(until)}`;
-}
-
-function clockOf(timeZone: string): Clock {
-  const offsetAt = zoneOffsetOf(timeZone);
-  return (time) => {
-    if (time === undefined) return unknown;
-    return new Date(time.getTime() + offsetAt(time.getTime())).toISOString().slice(0, 16).replace("T", " ");
-  };
-}
-
-function durationText(ms: number | undefined): string {
-  if (ms === undefined) return unknown;
-  if (ms < 1) return "<1 ms";
-  return ms >= 1000 && ms < 120_000 ? `${(ms / 1000).toFixed(1)} s` : roughDuration(ms);
-}
-
-function numberText(value: number | undefined): string {
-  return value?.toLocaleString("en-US") ?? unknown;
-}
-
-function nameText(name: string): string {
-  return escapeText(name) || unknown;
 }
