@@ -7,6 +7,7 @@ import type { ScanSlot } from "../scan/scan-pool.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { CallGroups } from "./call-groups.ts";
 import { Comparison } from "./comparison.ts";
+import type { Consumption } from "./consumption.ts";
 import { DurationSet } from "./durations.ts";
 import { failureGroupKeyOf, FailureGroups } from "./failure-groups.ts";
 import { LabelNames } from "./label-names.ts";
@@ -101,21 +102,22 @@ export class Breakdown {
     return this.#providers.notices.concat(this.#hasSharedCalls ? sharedCallsNotice : []);
   }
 
-  addStep(step: StepRow, labels: Labels | undefined, chat: ChatUsage): void {
+  /** `call` is the step's consumption, if it is a call. */
+  addStep(step: StepRow, call: Consumption | undefined, labels: Labels | undefined, chat: ChatUsage): void {
     const values = this.#see(step, labels, chat, false);
     if (step.status === "error") {
       const key = failureGroupKeyOf(step);
       this.#failures.add(key, step);
       if (!step.isRoutine) this.comparison.addFailure(key, step, values);
     }
-    if (isCall(step)) {
-      this.#timeline.at(step.timeMs)?.consumption.add(step);
-      for (const { usage } of values) usage.consumption.add(step);
+    if (call !== undefined) {
+      this.#timeline.at(step.timeMs)?.consumption.merge(call);
+      for (const { usage } of values) usage.consumption.merge(call);
     }
     if (step.kind === "tool") this.#tools.add(step.tool ?? "", step);
-    else if (isCall(step)) {
+    else if (call !== undefined) {
       const { model = "" } = step;
-      if (this.#models.add(model, step)) this.#days.add(model, step);
+      if (this.#models.add(model, step)) this.#days.add(model, step, call);
       this.#providers.add(step);
     }
   }

@@ -29,12 +29,15 @@ export class Consumption {
     return this.#spend.neededRates;
   }
 
-  add(step: StepRow): void {
-    this.#spend.add(step);
-    if (step.tokens === undefined) return;
-    this.#input += step.tokens.input;
-    this.#output += step.tokens.output;
-    this.#hasTokens = true;
+  /** Becomes the consumption of one call. Several sums can then merge it, which takes less time than pricing the call for each. */
+  setTo(call: StepRow): this {
+    const { tokens } = call;
+    this.#spend.clear();
+    this.#spend.add(call);
+    this.#input = tokens?.input ?? 0;
+    this.#output = tokens?.output ?? 0;
+    this.#hasTokens = tokens !== undefined;
+    return this;
   }
 
   merge(other: Consumption): void {

@@ -43,10 +43,10 @@ export class ModelDays {
     ];
   }
 
-  add(model: string, step: StepRow): void {
+  add(model: string, step: StepRow, call: Consumption): void {
     this.#hasRunTotals ||= step.isCostInTotal === true;
     const day = this.#dayOf(step.timeMs) ?? "";
-    (this.#days.get(day)?.get(model) ?? this.#cellFor(day, model)).add(step);
+    (this.#days.get(day)?.get(model) ?? this.#cellFor(day, model)).merge(call);
   }
 
   totalsByModel(): ByModel {

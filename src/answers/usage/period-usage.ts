@@ -20,7 +20,7 @@ import {
   type UsageTotals,
   UsageTotalsSchema,
 } from "../../gen/converge/ledger/v1/usage_pb.ts";
-import { type Pricer, reportedCostOf } from "../../readers/prices/pricer.ts";
+import { isCall, type Pricer, reportedCostOf } from "../../readers/prices/pricer.ts";
 import type { ChatObserver, LineReader } from "../scan/chat-observer.ts";
 import type { DistributionMemory } from "../scan/distribution.ts";
 import { halvesOf } from "../../readers/rows/chat-pairing.ts";
@@ -28,6 +28,7 @@ import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { userOf, userValueOf } from "../../readers/rows/step-values.ts";
 import type { Breakdown } from "./breakdown.ts";
 import type { Comparison } from "./comparison.ts";
+import { Consumption } from "./consumption.ts";
 import { DurationSet } from "./durations.ts";
 import { ChatUsage } from "./spenders.ts";
 import { isTalk, type Turn, TurnFollower } from "./turn-follower.ts";
@@ -53,6 +54,8 @@ export class PeriodUsage implements ChatObserver {
   readonly #user: string;
   readonly #turns = new TurnFollower((turn) => this.#addTurn(turn));
   readonly #usage: TurnUsage;
+  /** Of the last call. */
+  readonly #call: Consumption;
   /** The chats whose steps do not tell if the list has them: they may have only embeddings, or messages that are no steps. */
   readonly #undecided: ChatUsage[] = [];
   #chat: ChatUsage | undefined;
@@ -76,6 +79,7 @@ export class PeriodUsage implements ChatObserver {
     this.#parts = parts;
     this.#user = userValueOf(parts.user);
     this.#usage = new TurnUsage(parts.pricer, new DurationSet(parts.memory));
+    this.#call = new Consumption(parts.pricer);
     this.#hasWantedLabels = hasLabels(undefined, parts.labels);
   }
 
@@ -109,10 +113,11 @@ export class PeriodUsage implements ChatObserver {
     if (chat === undefined || !this.#selects(step)) return;
     const labels = this.#labels;
     this.#noteActivity(chat, step, false);
-    chat.add(step);
+    const call = isCall(step) ? this.#call.setTo(step) : undefined;
+    chat.add(step, call);
     if (step.tokens === undefined && step.kind === "model") this.#noteLackOfTokens(step);
     this.#turns.add(step, labels, false);
-    this.#parts.breakdown?.addStep(step, labels, chat);
+    this.#parts.breakdown?.addStep(step, call, labels, chat);
     if (step.status === "error" && !step.isRoutine)
       this.#parts.laterComparison?.addEarlierFailure(step, labels);
   }

@@ -52,11 +52,13 @@ export class ChatUsage extends Consumption {
     return second === undefined && first !== noUser ? first : undefined;
   }
 
-  override add(step: StepRow): void {
-    super.add(step);
-    if (step.user === undefined) return;
+  /** `call` is the step's consumption, if it is a call. */
+  add({ user }: StepRow, call: Consumption | undefined): void {
+    if (call !== undefined) this.merge(call);
+    if (user === undefined) return;
     this.byUser ??= new Map();
-    this.byUser.getOrInsertComputed(step.user, () => new Consumption(this.#pricer)).add(step);
+    const own = this.byUser.getOrInsertComputed(user, () => new Consumption(this.#pricer));
+    if (call !== undefined) own.merge(call);
   }
 
   get halfIds(): string[] {

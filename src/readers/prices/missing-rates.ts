@@ -34,9 +34,15 @@ export class MissingRates {
   }
 
   merge(other: MissingRates): void {
-    for (const name of other.#base) this.#addBase(name);
+    if (other.#base !== this.#base) for (const name of other.#base) this.#addBase(name);
     this.#kinds |= other.#kinds;
-    for (const tier of other.#tiers) this.addTier(tier);
+    if (other.#tiers !== this.#tiers) for (const tier of other.#tiers) this.addTier(tier);
+  }
+
+  clear(): void {
+    this.#base = noRates;
+    this.#kinds = 0;
+    this.#tiers = noTiers;
   }
 
   addTier(tier: string): void {

@@ -60,6 +60,19 @@ export class SpendSum {
     this.#useList(other.#listDate);
   }
 
+  clear(): void {
+    this.#reported = 0;
+    this.#estimated = 0;
+    this.#calls = 0;
+    this.#estimatedCalls = 0;
+    this.#unpricedCalls = 0;
+    this.#callsInTotals = 0;
+    this.#listDate = "";
+    this.#neededKinds = 0;
+    this.#missing.clear();
+    this.#neededTiers = undefined;
+  }
+
   toSpend(): Spend {
     const { total } = this;
     return create(SpendSchema, {
