@@ -119,6 +119,7 @@ export const testsElsewhere: Readonly<Record<string, readonly string[]>> = {
   "src/cli/export": ["released/export"],
   "src/cli/{export/export-user.ts,commands/export*}": ["{client,conversations/servers}/export*"],
   "src/cli/{hook,import}": ["coding-agents"],
+  "src/cli/{usage,commands/usage.ts}": ["usage"],
   "src/cli/{verify-*,proofs.ts,commands/prove*,commands/verify*}": ["**/evidence*", "chains"],
   "src/cluster": ["sim", "e2e/{cluster*,groups,leave,lost-majority,membership-part,minority-dead,repair}"],
   "src/cluster/{membership,swim}": ["interop/{membership,memberlist,serf}", "fuzz/gossip"],

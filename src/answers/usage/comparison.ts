@@ -89,8 +89,11 @@ export class Comparison {
   valuesOf(labels: Labels | undefined): readonly ValueUsage[] {
     if (labels === this.#lastLabels) return this.#lastValues;
     let values = noValues;
+    const prefix = this.#prefix;
+    // The test of one character is much quicker, and mostly decides.
     for (const label of labels ?? [])
-      if (label.startsWith(this.#prefix)) values = unionOf(values, this.#valueOf(label).alone);
+      if (label.charCodeAt(0) === prefix.charCodeAt(0) && label.startsWith(prefix))
+        values = unionOf(values, this.#valueOf(label).alone);
     this.#lastLabels = labels;
     this.#lastValues = values === noValues ? this.#unlabelled.alone : values;
     return this.#lastValues;

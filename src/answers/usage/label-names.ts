@@ -7,6 +7,7 @@ export class LabelNames {
   readonly #names = new Set<string>();
   /** Each name with its `=`, at its position in the last labels. Most turns have the same names. */
   readonly #prefixes: string[] = [];
+  #last: Labels = [];
   #isCut = false;
 
   get notices(): string[] {
@@ -20,13 +21,14 @@ export class LabelNames {
   add(labels: Labels): void {
     for (let at = 0; at < labels.length; at += 1) {
       const label = labels[at] ?? "";
-      if (label.startsWith(this.#prefixes[at] ?? "=")) continue;
+      if (label === this.#last[at] || label.startsWith(this.#prefixes[at] ?? "=")) continue;
       const { name } = splitLabel(label);
       this.#prefixes[at] = `${name}=`;
       if (this.#names.size < limits.usageLabelNamesMax || builtInLabelNames.includes(name))
         this.#names.add(name);
       else this.#isCut ||= !this.#names.has(name);
     }
+    this.#last = labels;
   }
 
   /** The built-in ones come first. */
