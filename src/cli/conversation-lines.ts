@@ -8,41 +8,35 @@ import type { ConversationCounts, ConversationSummary } from "../client/conversa
 import { labelOf } from "../core/labels.ts";
 import { missingRatesOf, moneyText, spendNote } from "../core/money.ts";
 import { roughDuration } from "../core/time-text.ts";
+import { fileNameOf } from "../readers/files/paths.ts";
 import { escapeText, row, secondText, table, textOrDash } from "./text.ts";
 
-const heading = [
-  "CONVERSATION",
-  "STARTED",
-  "DURATION",
-  "SOURCE",
-  "USER",
-  "TURNS",
-  "TOKENS",
-  "FAILURES",
-  "COST",
+type Column = readonly [heading: string, cellOf: (summary: ConversationSummary) => string];
+
+const userColumn: Column = ["USER", ({ user }) => user];
+const projectColumn: Column = ["PROJECT", ({ project = "" }) => fileNameOf(project) || project];
+const sourceColumn: Column = ["SOURCE", ({ source }) => source];
+const countColumns: readonly Column[] = [
+  ["TURNS", ({ turns }) => String(turns)],
+  ["TOKENS", ({ inputTokens, outputTokens }) => String(inputTokens + outputTokens || "")],
+  ["FAILURES", ({ failures }) => String(failures)],
 ];
 
 /** Scripts rely on these columns. */
 export function pipedLineOf(summary: ConversationSummary): string {
   const { id, updated, firstQuestion, title, problem } = summary;
   const mark = problem === "" ? "" : `(incomplete: ${problem}) `;
-  return row([id, secondText(updated), ...factsOf(summary), mark + (firstQuestion || title)].map(textOrDash));
+  const facts = [sourceColumn, userColumn, ...countColumns].map(([, cellOf]) => cellOf(summary));
+  return row([id, secondText(updated), ...facts, mark + (firstQuestion || title)].map(textOrDash));
 }
 
 /** Each row has its texts below it. Each problem stands once below the table, and its rows have its number. */
 export function terminalTableOf(summaries: readonly ConversationSummary[]): string {
   const problems = [...new Set(summaries.map(({ problem }) => problem).filter(Boolean))];
   const markOf = (problem: string): string => (problem === "" ? "" : `[${problems.indexOf(problem) + 1}] `);
-  const cells = summaries.map((each) =>
-    [
-      each.id,
-      each.started ? secondText(each.started) : "",
-      roughDuration(each.durationMs),
-      ...factsOf(each),
-      each.spend?.total === undefined ? "" : moneyText(each.spend),
-    ].map(textOrDash),
-  );
-  const [head, ...rows] = table([heading, ...cells]).split("\n");
+  const columns = terminalColumnsOf(summaries);
+  const cells = summaries.map((each) => columns.map(([, cellOf]) => textOrDash(cellOf(each))));
+  const [head, ...rows] = table([columns.map(([heading]) => heading), ...cells]).split("\n");
   const blocks = summaries.map((each, at) => {
     const subject = markOf(each.problem) + (each.title || each.firstQuestion);
     const texts = [
@@ -98,15 +92,18 @@ function feedbackOf({ feedback }: ConversationSummary): string {
   return `feedback: ${given.map(([name, count]) => `${name} ${count}`).join(", ")}`;
 }
 
-function factsOf({
-  source,
-  user,
-  turns,
-  inputTokens,
-  outputTokens,
-  failures,
-}: ConversationSummary): string[] {
-  return [source, user, turns, inputTokens + outputTokens || "", failures].map(String);
+/** Projects take the place of users, unless there are both. */
+function terminalColumnsOf(summaries: readonly ConversationSummary[]): Column[] {
+  const owners = [userColumn, projectColumn].filter(([, cellOf]) => summaries.some((each) => cellOf(each) !== ""));
+  return [
+    ["CONVERSATION", ({ id }) => id],
+    ["STARTED", ({ started }) => (started ? secondText(started) : "")],
+    ["DURATION", ({ durationMs }) => roughDuration(durationMs)],
+    sourceColumn,
+    ...(owners.length === 0 ? [userColumn] : owners),
+    ...countColumns,
+    ["COST", ({ spend }) => (spend?.total === undefined ? "" : moneyText(spend))],
+  ];
 }
 
 function outcomeOf({ waitsFor, lastError, lastAnswer }: ConversationSummary): string {

@@ -94,6 +94,8 @@ export interface Conversation {
   readonly title?: string | undefined;
   /** The paths of the files that a coding agent's editing tools have changed. */
   readonly changedFiles?: readonly string[] | undefined;
+  /** The folder in which a coding agent was started. */
+  readonly project?: string | undefined;
 }
 
 /** What the entries of its members tell. */

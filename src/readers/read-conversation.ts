@@ -101,6 +101,7 @@ function toldByStore(id: string, format: Format, read: readonly MemberContents[]
       ...caveatsOfSubagents(read[0]?.subagents ?? [], contextIds),
     ]),
     title: read[0]?.title,
+    project: read[0]?.project,
     changedFiles: joinedFiles(read.map(({ changedFiles }) => changedFiles)),
     lacksBeginning: read.some(({ lacksBeginning }) => lacksBeginning),
   };

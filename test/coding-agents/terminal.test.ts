@@ -83,3 +83,19 @@ test("search keeps its page token if it has passed over no hit", async () => {
   );
   expect([...column(out, 0), ...column(next.out, 0)].map(String).toSorted()).toEqual(["notes@1", "notes@2"]);
 });
+
+test("the list has projects in place of users, and both if there are both", async () => {
+  await store("claude/-work-docs--worktrees-fix/2", [
+    { ...claudeLine("user", "Fix the link."), cwd: "/work/docs/.worktrees/fix" },
+    { ...claudeLine("assistant", "Done."), cwd: "/tmp" },
+  ]);
+  const { out } = await run(true, "conversations", "claude/");
+  expect(out).toMatch(/^CONVERSATION .* SOURCE +PROJECT +TURNS /);
+  expect(out.match(/(?<= claude +)\S+/g)).toEqual(["docs", "my-shop"]);
+  expect(column((await run(false, "conversations", "claude/")).out, 3)).toEqual(["-", "-"]);
+  expect((await client.conversation(chat)).project).toBe("/work/my-shop");
+
+  await client.append("chats/1", "message", { role: "user", content: "Hello", user_id: "user-1" });
+  expect((await run(true, "conversations")).out).toMatch(/^CONVERSATION .* USER +PROJECT +TURNS /);
+  expect((await run(true, "conversations", "chats/")).out).toMatch(/^CONVERSATION .* USER +TURNS /);
+});

@@ -48,6 +48,7 @@ describe.each([...agentNames])("the transcripts of %s", (name) => {
     expect(await cli("import", ...(await written()))).toContain(`\n0 entries added, ${lineCount} already`);
     const id = await mainContext(`${name}/-project-shop/`);
     expectConversation(name, await readConversation(clientPort(client), id), modelCalls);
+    expect((await client.conversation(id)).project).toBe("/project/shop");
   });
 
   test("give one hit for a prompt, an answer and a result, and none for instructions", async () => {

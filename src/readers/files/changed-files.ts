@@ -1,5 +1,5 @@
 /**
- * Collects the files that the tools of a coding agent have changed.
+ * Collects the files that the tools of a coding agent have changed, and the folder in which it was started.
  *
  * @module
  */
@@ -17,15 +17,21 @@ export class ChangedFiles {
   /** The working directories so far that are in worktrees, without those below an earlier one. */
   readonly #worktrees: string[] = [];
   #folder = "";
+  #firstFolder: string | undefined;
 
   get paths(): string[] {
     return [...this.#paths];
+  }
+
+  get project(): string | undefined {
+    return this.#firstFolder && projectOfFolder(this.#firstFolder);
   }
 
   /** Sets the working directory, if the value is one. */
   enter(folder: unknown): void {
     if (!isPath(folder) || folder === this.#folder) return;
     this.#folder = copyOfData(normalPath(folder));
+    this.#firstFolder ??= this.#folder;
     const isNew =
       repositoryAround(this.#folder) !== undefined && this.#worktreeOf(this.#folder) === undefined;
     if (isNew && this.#worktrees.length < worktreeFoldersMax) this.#worktrees.push(this.#folder);
@@ -50,6 +56,11 @@ export class ChangedFiles {
   #keep(path: string): void {
     if (this.#paths.size < changedFilesMax) this.#paths.add(copyOfData(path.toWellFormed()));
   }
+}
+
+/** Takes a normal path. A worktree within a repository stands for that repository. */
+export function projectOfFolder(folder: string): string {
+  return (repositoryAround(folder) ?? folder).toWellFormed();
 }
 
 export function isPath(value: unknown): value is string {

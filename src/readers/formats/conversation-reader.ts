@@ -33,6 +33,7 @@ export interface Conversation {
   readonly owner?: string | undefined;
   readonly title?: string | undefined;
   readonly changedFiles?: History["changedFiles"];
+  readonly project?: History["project"];
   readonly subagents?: History["subagents"];
   readonly relayedCalls?: History["relayedCalls"];
   readonly toolDurations?: History["toolDurations"];
@@ -173,6 +174,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
       owner,
       title,
       changedFiles: history.changedFiles,
+      project: history.project,
       subagents: history.subagents,
       relayedCalls: history.relayedCalls,
       toolDurations: history.toolDurations,

@@ -33,6 +33,8 @@ export interface History {
   readonly title?: string | undefined;
   /** The paths of the files that a coding agent's editing tools have changed. */
   readonly changedFiles?: readonly string[] | undefined;
+  /** The folder in which a coding agent was started. */
+  readonly project?: string | undefined;
   /** The ids of the subagents that should have transcripts of their own. */
   readonly subagents?: readonly string[] | undefined;
   /** Model calls of subagents. Each counts only if no context of the conversation has a message with its `originId`. */

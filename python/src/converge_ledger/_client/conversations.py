@@ -81,6 +81,8 @@ class ConversationSummary:
     """Unlike `cost`, it includes estimates."""
     changed_file: str | None = field(default=None, kw_only=True)
     """In a list with `changed_file`: the first path that matches."""
+    project: str | None = None
+    """The folder in which a coding agent was started."""
     feedback: FeedbackSummary | None = None
     match: ConversationMatch | None = None
 

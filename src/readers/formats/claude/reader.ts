@@ -120,6 +120,7 @@ class ClaudeReader implements FormatReader {
       relayedCalls: [...this.#relayedCalls.values()],
       title: this.#title(),
       changedFiles: this.#edits.files.paths,
+      project: this.#edits.files.project,
       caveats: [...caveatsOf(messages), ...this.#calls.caveats],
     };
   }

@@ -82,6 +82,7 @@ class CodexReader implements FormatReader {
       messages,
       title: this.#title,
       changedFiles: this.#patches.files.paths,
+      project: this.#patches.files.project,
       caveats: [...caveatsOf(messages), ...this.#caveats],
     };
   }

@@ -18,6 +18,7 @@ import { parseJson, timeNsOf } from "../values.ts";
 import { objectsIn } from "../words.ts";
 import { editedPathsOf } from "./edits.ts";
 import { isAcknowledgement, isSynthetic, messagesOf, reportedFinishOf } from "./messages.ts";
+import { projectIn } from "./project.ts";
 import { geminiEntry, geminiKey } from "./words.ts";
 
 class GeminiReader implements FormatReader {
@@ -35,6 +36,7 @@ class GeminiReader implements FormatReader {
   #hasAnswer = false;
   #agent: string | undefined;
   #title: string | undefined;
+  #project: string | undefined;
   readonly #abridger: Abridger | undefined;
   #abridgedBytes = 0;
 
@@ -80,6 +82,7 @@ class GeminiReader implements FormatReader {
       subagents: [...this.#subagents],
       title: this.#title,
       changedFiles: this.#files.paths,
+      project: this.#project,
       caveats: caveatsOf(messages),
     };
   }
@@ -89,6 +92,7 @@ class GeminiReader implements FormatReader {
     if (typeof id !== "string") return;
     for (const { agentId } of objectsIn(record["toolCalls"]))
       if (typeof agentId === "string") this.#subagents.add(agentId);
+    this.#project ??= projectIn(record);
     for (const path of editedPathsOf(record)) this.#files.add(path);
     const before = this.#messages.get(id);
     const facts = { agent: this.#agent, timeNs: timeNsOf(timestamp), originId: globalId(id) };

@@ -565,6 +565,12 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
      * @generated from field: optional string changed_file = 29;
      */
     changedFile?: string | undefined;
+    /**
+     * The folder in which a coding agent was started, with forward slashes. For a worktree within a repository, the repository.
+     *
+     * @generated from field: optional string project = 30;
+     */
+    project?: string | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.ConversationSummary.
