@@ -98,26 +98,41 @@ export class Unpacker {
 
   /** Takes one below 2^31, so that it is computed in integers. */
   varint(): number {
-    let value = 0;
-    for (let shift = 0; ; shift += 7) {
-      const byte = this.bytes[this.at++] ?? 0;
+    const { bytes } = this;
+    let { at } = this;
+    let byte = bytes[at++] ?? 0;
+    let value = byte & 127;
+    for (let shift = 7; byte >= 128; shift += 7) {
+      byte = bytes[at++] ?? 0;
       value |= (byte & 127) << shift;
-      if (byte < 128) return value;
     }
+    this.at = at;
+    return value;
   }
 
   number(): number {
-    const { at } = this;
-    const packed = this.varint();
-    return (packed & (forms - 1)) === numberForms.whole && this.at - at <= 4
-      ? packed >> 2
-      : this.#numberFrom(at);
+    const { bytes } = this;
+    let { at } = this;
+    let byte = bytes[at++] ?? 0;
+    const form = byte & (forms - 1);
+    let magnitude = (byte & 127) >> 2;
+    for (let unit = 32; byte >= 128; unit *= 128) {
+      byte = bytes[at++] ?? 0;
+      magnitude += (byte & 127) * unit;
+    }
+    this.at = at;
+    return form === numberForms.whole ? magnitude : this.#rareNumber(form, magnitude);
   }
 
   int32(): number {
-    let value = 0;
-    for (let shift = 0; shift < 32; shift += 8) value |= (this.bytes[this.at++] ?? 0) << shift;
-    return value;
+    const { bytes, at } = this;
+    this.at = at + 4;
+    return (
+      (bytes[at] ?? 0) |
+      ((bytes[at + 1] ?? 0) << 8) |
+      ((bytes[at + 2] ?? 0) << 16) |
+      ((bytes[at + 3] ?? 0) << 24)
+    );
   }
 
   double(): number {
@@ -176,13 +191,7 @@ export class Unpacker {
     return this.at - length;
   }
 
-  /** Decodes the number whose varint has just been passed. */
-  #numberFrom(start: number): number {
-    let packed = 0;
-    for (let at = this.at - 1; at >= start; at -= 1) packed = packed * 128 + ((this.bytes[at] ?? 0) & 127);
-    const form = (this.bytes[start] ?? 0) & (forms - 1);
-    const magnitude = (packed - form) / forms;
-    if (form === numberForms.whole) return magnitude;
+  #rareNumber(form: number, magnitude: number): number {
     if (form === numberForms.negative) return -magnitude;
     return form === numberForms.millionths ? magnitude / 1e6 : this.double();
   }
