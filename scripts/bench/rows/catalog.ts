@@ -12,6 +12,8 @@ import { postgresLine } from "./catalog/against-postgres.ts";
 import { erasureMs } from "./catalog/erasure.ts";
 import { type FilledMonth, filledMonth, startOn } from "./catalog/filled-month.ts";
 import { firstScreenLine } from "./catalog/first-screen.ts";
+import { intakeLines } from "./catalog/intake.ts";
+import { labelLines } from "./catalog/labels.ts";
 import type { CatalogPart } from "./catalog/options.ts";
 import { ask, type Question, questions, questionsAboutUser } from "./catalog/questions.ts";
 
@@ -26,8 +28,12 @@ const parts: Readonly<Record<CatalogPart, (bench: Bench) => AsyncIterable<Line>>
   async *postgres(bench) {
     yield await postgresLine(await currentMonth(bench));
   },
+  async *labels(bench) {
+    yield* labelLines(await currentMonth(bench));
+  },
   memory: memoryLines,
   disk: diskLines,
+  intake: (bench) => intakeLines(bench, withOlderServer(bench), olderName),
   appends: appendLines,
   erasure: erasureLines,
   async *"first-screen"(bench) {

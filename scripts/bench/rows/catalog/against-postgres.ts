@@ -39,7 +39,7 @@ export async function postgresLine(month: FilledMonth): Promise<Line> {
     what: `CPU among ${month.conversations.toLocaleString("en")}, warm: ${tokensByDay.what}`,
     ours: { value: ours, unit: "ms" },
     against: { name: "PostgreSQL, without its client", value: theirs, unit: "ms" },
-    bar: { score: { value: ratio, unit: "x" }, better: "less", atLeast: 5, aim: 1 },
+    bar: { score: { value: ratio, unit: "x" }, better: "less", atLeast: 3, aim: 1 },
   };
 }
 

@@ -45,6 +45,8 @@ export interface Chat {
   readonly source: Source;
   /** The session of a coding agent does not store it. */
   readonly user: string;
+  /** Only the threads and traces of a month have them. */
+  readonly labels?: { readonly environment: string; readonly release: string } | undefined;
   /** Each begins with the user's step. */
   readonly turns: readonly (readonly Step[])[];
   readonly newId: () => string;
@@ -76,6 +78,8 @@ const sources = Object.entries(sourceShares).flatMap(([source, share]) =>
 );
 const models = ["mini-1", "mini-2", "max-1", "max-2"];
 const tools = ["get_invoice", "cancel_plan", "search_help", "send_message", "open_file", "run_report"];
+export const releases: readonly string[] = ["1.3", "1.4", "1.5"];
+const stagingShare = 1 / 16;
 const conversationsOfUser = 5;
 const toolFailureRate = 0.03;
 const proseMessages = 20_000;
@@ -103,7 +107,15 @@ export function* chatsOf({ conversations, todayMs }: Month): Generator<Chat, voi
         ? 0
         : Math.round(86_400 * (31 - (30 * number) / conversations));
     const newId = (): string => uuidOf(random);
-    yield { name: newId(), source, user, turns: turnsOf(random, source, todayMs - 1000 * ageSeconds), newId };
+    const labels = source === "coding" || source === "imported" ? undefined : labelsOf(number, conversations);
+    yield {
+      name: newId(),
+      source,
+      user,
+      labels,
+      turns: turnsOf(random, source, todayMs - 1000 * ageSeconds),
+      newId,
+    };
   }
 }
 
@@ -136,6 +148,13 @@ export function endlessChat(number: number, source: Source, startMs: number): En
 
 export function isoTime(timeMs: number): string {
   return new Date(timeMs).toISOString();
+}
+
+function labelsOf(number: number, conversations: number): Chat["labels"] {
+  return {
+    environment: Number.isInteger(number * stagingShare) ? "staging" : "production",
+    release: releases[Math.floor((number * releases.length) / conversations)] ?? "",
+  };
 }
 
 function turnsOf(random: SeededRandom, source: Source, startMs: number, count?: number): Step[][] {

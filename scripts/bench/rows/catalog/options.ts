@@ -8,8 +8,10 @@ export const catalogParts = [
   "questions",
   "growth",
   "postgres",
+  "labels",
   "memory",
   "disk",
+  "intake",
   "appends",
   "erasure",
   "first-screen",
@@ -33,7 +35,7 @@ interface Flags {
 }
 
 const conversationsMin = 100;
-const partsWithOlder: readonly CatalogPart[] = ["disk", "appends"];
+const partsWithOlder: readonly CatalogPart[] = ["disk", "intake", "appends"];
 
 /** Returns a refusal as text. */
 export function catalogOptionsOf(flags: Flags): CatalogOptions | string {
@@ -46,7 +48,7 @@ export function catalogOptionsOf(flags: Flags): CatalogOptions | string {
   const names: readonly string[] = flags["catalog-parts"]?.split(",") ?? possible;
   const wrong = names.find((name) => !possible.some((part) => part === name));
   if (wrong !== undefined)
-    return `--catalog-parts has "${wrong}": give some of ${catalogParts.join(",")}, and --older-server for ${partsWithOlder.join(" and ")}`;
+    return `--catalog-parts has "${wrong}": give some of ${catalogParts.join(",")}, and --older-server for ${partsWithOlder.join(",")}`;
   const parts = possible.filter((part) => names.includes(part));
   return {
     conversations,

@@ -8,7 +8,7 @@ import { cpuSeconds } from "../../measure/cpu-seconds.ts";
 import type { Ledger } from "../../peers/ledger.ts";
 import { runMeasuredChild } from "../../run/child.ts";
 import type { FilledMonth } from "./filled-month.ts";
-import { askedUser, type Chat, chatsOf, isoTime, type Month, type Step } from "./month.ts";
+import { askedUser, type Chat, chatsOf, isoTime, type Month, releases, type Step } from "./month.ts";
 
 /** An answer is a sum for each name. */
 type Summand = readonly [name: string, value: number];
@@ -85,6 +85,63 @@ export const questions: readonly Question[] = [
   },
 ];
 
+interface Report {
+  readonly totals: { readonly inputTokens: number; readonly outputTokens: number };
+  readonly comparison: { readonly values: readonly { readonly value: string; readonly tokens: number }[] };
+}
+
+const [, askedRelease] = releases;
+const usage: Question = {
+  what: "usage",
+  command: "usage --during all",
+  truthOf: ({ turns }) => turns.flat().map((step) => ["", tokensOf(step)]),
+  answerOf: ([line]) => [["", (line as Report).totals.inputTokens + (line as Report).totals.outputTokens]],
+};
+
+export const labelQuestions: readonly { plain: Question; withLabel: readonly Question[] }[] = [
+  {
+    plain: tokensByDay,
+    withLabel: [
+      ofAskedRelease(tokensByDay),
+      {
+        what: "tokens by day, model and release",
+        command: tokensByDay.command.replace("step.model", "step.model,step.label.release"),
+        truthOf: (chat, month) =>
+          tokensByDay
+            .truthOf(chat, month)
+            .map(([name, tokens]) => [`${name} ${chat.labels?.release ?? null}`, tokens]),
+        answerOf: ([line], month) =>
+          (line as Counted).groups.map(({ group, sums }) => [
+            `${dayAndModel(month, group["day"] ?? "", group["step.model"] ?? "")} ${group["step.label.release"]}`,
+            sums["step.total_tokens"],
+          ]),
+      },
+    ],
+  },
+  {
+    plain: usage,
+    withLabel: [
+      ofAskedRelease(usage),
+      {
+        what: "usage compared by environment",
+        command: `${usage.command} --compare-by environment`,
+        truthOf: ({ labels, turns }) =>
+          turns.flat().map((step) => [labels?.environment ?? "", tokensOf(step)]),
+        answerOf: ([line]) => (line as Report).comparison.values.map(({ value, tokens }) => [value, tokens]),
+      },
+    ],
+  },
+];
+
+function ofAskedRelease(plain: Question): Question {
+  return {
+    ...plain,
+    what: `${plain.what} of one release`,
+    command: `${plain.command} --label release=${askedRelease}`,
+    truthOf: (chat, month) => (chat.labels?.release === askedRelease ? plain.truthOf(chat, month) : []),
+  };
+}
+
 /** Its answer has the conversations whose main context was erased. */
 export const userErasure: Question = {
   what: "erase one user",
@@ -136,8 +193,9 @@ export function tokensOf(step: Step): number {
 }
 
 function truthsOf(month: Month): Map<Question, Map<string, number>> {
+  const aboutLabels = labelQuestions.flatMap(({ plain, withLabel }) => [plain, ...withLabel]);
   const answers = new Map(
-    [...questions, userErasure].map((question) => [question, new Map<string, number>()]),
+    [...questions, ...aboutLabels, userErasure].map((question) => [question, new Map<string, number>()]),
   );
   for (const chat of chatsOf(month))
     for (const [question, answer] of answers) addTo(answer, question.truthOf(chat, month));

@@ -74,7 +74,7 @@ export class Thread {
   }
 
   #addCheckpoint({ timeMs }: Step, source: string, values: object): ChatEntry[] {
-    const { name, user, newId } = this.#chat;
+    const { name, user, labels, newId } = this.#chat;
     const number = this.#checkpointIds.length;
     const parent = this.#checkpointIds.at(-1);
     const id = (0x1f20_0000 + number).toString(16) + newId().slice(8);
@@ -91,7 +91,7 @@ export class Thread {
         versions_seen: { __input__: {}, model: versions },
         updated_channels: ["messages"],
       },
-      metadata: { source, step: number - 1, parents: {}, user_id: user },
+      metadata: { source, step: number - 1, parents: {}, user_id: user, ...labels },
       values: parent === undefined ? {} : { messages: this.#pieces.map(({ key }) => key) },
       text_versions: true,
     };

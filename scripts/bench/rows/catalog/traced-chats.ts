@@ -8,7 +8,6 @@
 import type { JsonObject } from "../../../../src/core/json-values.ts";
 import type { Chat, ModelStep, Step, ToolStep } from "./month.ts";
 
-const resource = { attributes: { "service.name": "desk" } };
 const instructions = "Answer questions about plans and invoices, and use a tool for every fact. ".repeat(8);
 const spanMs = 500;
 
@@ -22,9 +21,15 @@ export function spansOf(chat: Chat): JsonObject[] {
 export class Tracer {
   readonly #history: object[] = [{ role: "system", parts: [{ type: "text", content: instructions }] }];
   readonly #rootAttributes: JsonObject;
+  readonly #resource: JsonObject;
   #question: Step | undefined;
 
-  constructor({ name, user }: Pick<Chat, "name" | "user">) {
+  constructor({ name, user, labels }: Pick<Chat, "name" | "user" | "labels">) {
+    const deployment = labels && {
+      "deployment.environment.name": labels.environment,
+      "service.version": labels.release,
+    };
+    this.#resource = { attributes: { "service.name": "desk", ...deployment } };
     this.#rootAttributes = { "session.id": name, "user.id": user };
   }
 
@@ -33,8 +38,8 @@ export class Tracer {
     const question = this.#question ?? step;
     this.#question = endsTurn ? undefined : question;
     const traceId = question.id.replaceAll("-", "");
-    const root = { traceId, ...spanOver(question, step) };
-    const child = { traceId, parentSpanId: root.spanId, ...spanOver(step) };
+    const root = { resource: this.#resource, traceId, ...spanOver(question, step) };
+    const child = { resource: this.#resource, traceId, parentSpanId: root.spanId, ...spanOver(step) };
     const spans: JsonObject[] = [];
     if (step.kind === "model") spans.push({ ...child, ...modelCall(step, this.#history) });
     if (step.kind === "tool") spans.push({ ...child, ...toolCall(step) });
@@ -46,7 +51,6 @@ export class Tracer {
 
 function spanOver(first: Step, last: Step = first): JsonObject & { spanId: string } {
   return {
-    resource,
     spanId: first.id.replaceAll("-", "").slice(16),
     startTimeUnixNano: `${first.timeMs}000000`,
     endTimeUnixNano: `${last.timeMs + spanMs}000000`,
