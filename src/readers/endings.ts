@@ -7,8 +7,7 @@
 
 import { finishExplanation, finishLabel } from "../core/finish-text.ts";
 import type { Conversation, PlacedMessage } from "./conversation.ts";
-import { asRejected } from "./formats/parts.ts";
-import { finishOfFailure, isCancellation } from "./formats/response/failure-texts.ts";
+import { finishOfFailure, isCancellation, stopNoticeOf } from "./formats/response/failure-texts.ts";
 import type { Finish, Message, Notice, Part } from "./message.ts";
 import { type Step, stepsOf } from "./steps.ts";
 
@@ -141,9 +140,9 @@ class Endings {
 
   #markStopped(step: Step): void {
     const stopped = (part: Part): Part => {
-      if (part === step.result) return asRejected(part);
+      if (part === step.result) return { ...part, isError: false };
       const isOwn = step.kind !== "tool" && part.kind === "notice" && part.isError === true;
-      return isOwn ? { kind: "notice", text: `Stopped: ${part.text}` } : part;
+      return isOwn ? { kind: "notice", text: stopNoticeOf(part.text) } : part;
     };
     for (const piece of piecesOf(step)) this.#change(piece, ({ parts }) => ({ parts: parts.map(stopped) }));
   }

@@ -22,13 +22,14 @@ import {
   run,
 } from "./span-trees.ts";
 import { entriesOf, type Line } from "./stored-lines.ts";
+import { conversationIn, storedSpans, type WrittenSpan } from "./written-traces.ts";
 
 /** One word for each step but the questions: its mark or its kind, with `!` if it has failed. */
 function outcomeOf(conversation: Conversation): string {
   return stepsOf(conversation)
     .filter(({ kind }) => kind !== "user")
     .map(({ kind, finish, status }) => {
-      const word = isFlagged(finish) ? finish : status === "rejected" ? status : kind;
+      const word = isFlagged(finish) ? finish : kind;
       return status === "error" ? `${word}!` : word;
     })
     .join(" ");
@@ -110,7 +111,7 @@ describe("plain messages", () => {
     ["a filter after a whole answer", [answer(forBike, "stop"), answer("", "safety")], "model filtered"],
     ["an abort", [answer("Bikes", undefined, { error: "AbortError: The user aborted a request." })], "model"],
     ["a timeout", [answer("Bikes", undefined, { error: "AbortError: aborted due to timeout" })], "model!"],
-    ["an aborted tool", [calling(null), result("CancelledError()", true)], "model rejected"],
+    ["an aborted tool", [calling(null), result("CancelledError()", true)], "model tool"],
     [
       "a tool that aborts its request",
       [calling(null), result("AbortError", true), answer("Sorry.")],
@@ -176,6 +177,14 @@ describe("coding agents", () => {
       "Codex: an interruption",
       codex(["response_item", reasoning], ["event_msg", { type: "turn_aborted" }]),
       "model",
+    ],
+    [
+      "Codex: an aborted tool",
+      codex(
+        ["response_item", { type: "function_call", call_id: "1", name: "book", arguments: "{}" }],
+        ["response_item", { type: "function_call_output", call_id: "1", output: "aborted by user after 1.5s" }],
+      ),
+      "model tool",
     ],
     [
       "Codex: an incomplete response",
@@ -338,4 +347,15 @@ test("only the words of a library make an error a stop or an ending", () => {
       expect([isCancellation(text), finishOfFailure(text)]).toEqual([false, undefined]);
     }),
   );
+});
+
+test("Claude Code's telemetry joins a refusal with its call", async () => {
+  const record = (id: number, name: string, attributes: object): WrittenSpan => ({
+    id,
+    name: `claude_code.${name}`,
+    attributes: { "session.id": "chat", model: "claude-sonnet-4-6", request_id: "req_1", ...attributes },
+  });
+  const spans = [record(1, "api_refusal", {}), record(2, "llm_request", { input_tokens: 9, output_tokens: 0 })];
+  const conversation = await conversationIn(await storedSpans(spans), "otel/shop/chat");
+  expect([outcomeOf(conversation), stepsOf(conversation)[0]?.tokens?.input]).toEqual(["refused!", 9]);
 });

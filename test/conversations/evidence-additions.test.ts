@@ -42,6 +42,7 @@ test.each<[string, Partial<Reading>, boolean]>([
   ["other notices", { caveats: ["a new notice"] }, true],
   ["a model", withQuestion({ model: "small-1" }), true],
   ["the mark of a history", withQuestion({ marks: ["history"] }), true],
+  ["the mark of a cut answer", withQuestion({ marks: ["length"] }), true],
   ["a further message", { messages: [question, answer, call, answer] }, true],
   [
     "a result",
@@ -65,6 +66,18 @@ test.each<[string, Partial<Reading>, boolean]>([
   ["other members", { members: [] }, false],
 ])("a reading with %s", (_, change, isAddition) => {
   expect(isExtendedBy(listed, { ...listed, ...change })).toBe(isAddition);
+});
+
+test.each([
+  ["Stopped: CancelledError()", true],
+  ["Stopped: another error", false],
+])("a failure that is read as %s", (text, isAddition) => {
+  const ending = (notice: string, failed: boolean): Reading => ({
+    ...listed,
+    messages: [question, message("system", part(notice, { kind: "notice", failed }))],
+  });
+  const [before, now] = [ending("CancelledError()", true), ending(text, false)];
+  expect([isExtendedBy(before, now), isExtractExtendedBy(before, now)]).toEqual([isAddition, isAddition]);
 });
 
 test("another user or result contradicts a reading", () => {

@@ -20,6 +20,7 @@ export interface WrittenSpan {
   /** Also its start, in milliseconds. */
   readonly id: number;
   readonly end?: number;
+  readonly name?: string;
   readonly parent?: number;
   readonly service?: string;
   readonly resource?: Record<string, unknown>;
@@ -42,6 +43,7 @@ export async function storedSpans(
       trace = 1,
       id,
       end = id,
+      name = "span",
       parent,
       service = "shop",
       scope = "app",
@@ -55,7 +57,7 @@ export async function storedSpans(
         traceId: hex(trace, 32),
         spanId: hex(id, 16),
         parentSpanId: parent && hex(parent, 16),
-        name: "span",
+        name,
         startTimeUnixNano: `${id}000000`,
         endTimeUnixNano: `${end}500000`,
         status: error && { code: 2, message: error },

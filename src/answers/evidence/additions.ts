@@ -4,7 +4,8 @@
  * @module
  */
 
-import { extractDifferencesOf, statementsOf } from "./differences.ts";
+import { isCancellation, stopNoticeOf } from "../../readers/formats/response/failure-texts.ts";
+import { extractDifferencesOf, resultStatementOf, statementOf, statementsOf } from "./differences.ts";
 import {
   endingMarks,
   isStockPhrase,
@@ -28,24 +29,39 @@ export function isExtendedBy(listed: Reading, later: Reading): boolean {
     listed.lacksBeginning === later.lacksBeginning &&
     partsOf(listed) === partsOf(later) &&
     later.missing.every((contextId) => listed.missing.includes(contextId)) &&
-    isSubsequence(listed.messages, later.messages, isMessageKept)
+    isSubsequence(withStopsOf(later, listed).messages, later.messages, isMessageKept)
   );
 }
 
 /** For an extract: true if the only differences are further texts in `later`. */
-export function isExtractExtendedBy(listed: Reading, later: Reading): boolean {
+export function isExtractExtendedBy(original: Reading, later: Reading): boolean {
+  const listed = withStopsOf(later, original);
   const keys = new Set(statementsOf(listed).map(({ key }) => key));
   const further = statementsOf(later).filter(({ key, isStock }) => !isStock && !keys.has(key));
   return extractDifferencesOf(listed, later).length === further.length;
 }
 
-/** Readers may take the same message from another entry that repeats it. */
+/** Earlier readers call a stop by the user a failure. That it was a stop adds to the error that they quote. */
+function withStopsOf(later: Reading, listed: Reading): Reading {
+  const keys = new Set(statementsOf(later).map(({ key }) => key));
+  const partOf = (message: ReadingMessage, part: ReadingPart): ReadingPart => {
+    const error = typeof part.result === "object" ? part.result.text : part.text;
+    const text = part.kind === "notice" ? stopNoticeOf(error.replace(/^The run failed: /, "")) : part.text;
+    const stopped = { ...part, failed: false, text };
+    const { key = "" } = resultStatementOf(stopped) ?? statementOf(message, stopped) ?? {};
+    return part.failed && keys.has(key) && (part.kind === "notice" || isCancellation(error)) ? stopped : part;
+  };
+  const messages = listed.messages.map((each) => ({ ...each, parts: each.parts.map((part) => partOf(each, part)) }));
+  return { ...listed, messages };
+}
+
+/** Readers may take the same message from another entry that repeats it. A stand-in has the time of its span, and not of its copy. */
 function isMessageKept(listed: ReadingMessage, later: ReadingMessage): boolean {
   return (
     listed.role === later.role &&
     listed.agent === later.agent &&
     isKept(listed.model, later.model) &&
-    isKept(listed.timeS, later.timeS) &&
+    (isKept(listed.timeS, later.timeS) || !listed.parts.some(saysSomething)) &&
     listed.marks.every((mark) => later.marks.includes(mark)) &&
     later.marks.every((mark) => listed.marks.includes(mark) || addedMarks.has(mark)) &&
     isSubsequence(listed.parts.filter(saysSomething), later.parts, isPartKept)

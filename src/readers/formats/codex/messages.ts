@@ -21,11 +21,11 @@ const requestHeading = "\n## My request for Codex:";
 /** These may have nothing to show. */
 const silentType = /^(?:message|reasoning|ghost_snapshot|(?:context_)?compaction\w*)$/;
 const refusal =
-  /^(?:\w+ failed.*?\bRejected\(|(?:exec command|patch) rejected|(?:Wall time.*\n)?aborted by user|user (?:rejected|cancelled) |(?:Command|Tool call) blocked by )/;
+  /^(?:\w+ failed.*?\bRejected\(|(?:exec command|patch) rejected|user (?:rejected|cancelled) |(?:Command|Tool call) blocked by )/;
 const failures = [
   /^(?:(?:Chunk ID: .*\n)?Wall time.*\nProcess exited with code|Exit code:) -?[1-9]/,
   /^(?:Script|\w+_\w+(?: verification)?) failed\b/,
-  /^(?:unsupported call|failed to parse function arguments|failed in sandbox|execution error)/,
+  /^(?:aborted by user|unsupported call|failed to parse function arguments|failed in sandbox|execution error)/,
   /^\{"output":.*"metadata":\{"exit_code":-?[1-9]/,
 ];
 

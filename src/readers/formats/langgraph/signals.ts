@@ -8,7 +8,7 @@ import { asList, asObject, firstText } from "../../../core/json-values.ts";
 import { jsonOf, type Message, noticeOf, type ToolCall } from "../../message.ts";
 import { contentKeyOf } from "../history-order.ts";
 import { pairsOf } from "../../pairs.ts";
-import { isCancellation } from "../response/failure-texts.ts";
+import { isCancellation, stopNoticeOf } from "../response/failure-texts.ts";
 import type { Slot } from "./slots.ts";
 import { graphTask, nodeOf, sendIndexOf, signals, type Step, type Write } from "./steps.ts";
 import type { Event } from "./timeline.ts";
@@ -58,7 +58,7 @@ export class Signals {
 
   #newNotice(stepId: string, write: Write): Message {
     const { channel, task, signal } = write;
-    if (isCancelled(write)) return noticeOf(`Stopped: ${textOf(errorOf(signal))}`);
+    if (isCancelled(write)) return noticeOf(stopNoticeOf(textOf(errorOf(signal))));
     if (channel === signals.error) return noticeOf(`The run failed: ${textOf(errorOf(signal))}`, true);
     if (channel === signals.resume) {
       // A task writes all the answers that it has got. The graph writes the new one.

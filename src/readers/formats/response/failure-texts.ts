@@ -17,6 +17,7 @@ const cancellationClasses =
   );
 const cancellationSentences = [
   /(?:(?:This|The) operation|Request|Invocation) (?:was )?(?:aborted|cancell?ed)(?: by (?:the )?(?:user|client))?/,
+  /aborted by user(?: after [\d.]+s)?/,
   /The user aborted a request/,
   /signal is aborted without reason/,
   /context canceled/,
@@ -46,6 +47,11 @@ const reasons: readonly (readonly [RegExp, Finish])[] = [
 export function isCancellation(error: string): boolean {
   const [line = ""] = error.slice(0, headLength).split("\n", 1);
   return cancellation.test(line) && !timeout.test(line);
+}
+
+/** The notice that stands in place of such an error. */
+export function stopNoticeOf(error: string): string {
+  return `Stopped: ${error}`;
 }
 
 /** Returns the end of an answer that an error reports, if it reports one. */
