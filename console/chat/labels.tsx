@@ -15,7 +15,7 @@ import { conversationsLink } from "../shell/router.ts";
 import { type LabelChange, labelledTurnsOf, labelValuesOf } from "./turn-labels.ts";
 
 /** Of a name with more values, the newest are shown. */
-const bounds = { folded: { labels: 6, values: 2 }, unfolded: { labels: 200, values: 20 } };
+const bounds = { folded: { labels: 8, values: 2 }, unfolded: { labels: 200, values: 20 } };
 const changesMax = 3;
 
 export function HeadLabels({ of: messages }: { readonly of: readonly Message[] }): JSX.Element | null {

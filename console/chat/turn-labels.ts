@@ -6,6 +6,7 @@
 
 import { builtInLabelNames, type Labels, splitLabel, valuesOfLabel } from "../../src/core/labels.ts";
 import type { Message } from "../../src/readers/message.ts";
+import { beginsTurn } from "../../src/readers/turns.ts";
 
 export interface LabelledTurn {
   readonly messages: readonly Message[];
@@ -29,10 +30,10 @@ const requestIdValuesMin = 3;
 
 /** Messages before the first question belong to its turn. */
 export function labelledTurnsOf(messages: readonly Message[]): LabelledTurn[] {
-  const first = messages.findIndex(({ role }) => role === "user");
+  const first = messages.findIndex(beginsTurn);
   const turns: Message[][] = [];
   for (const [at, message] of messages.entries())
-    if (at === 0 || (message.role === "user" && at > first)) turns.push([message]);
+    if (at === 0 || (beginsTurn(message) && at > first)) turns.push([message]);
     else turns.at(-1)?.push(message);
   return turns.map((own) => ({
     messages: own,

@@ -1,9 +1,11 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
+import { finishLabel } from "../../src/core/finish-text.ts";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { jsonOf } from "../../src/readers/message.ts";
 import { Messages } from "../conversation/messages.tsx";
+import { FinishMark } from "../conversation/turn.tsx";
 import { Fold, LongText } from "../payload/bounded.tsx";
 import { duration } from "../payload/spans.ts";
 import { Tree } from "../payload/tree.tsx";
@@ -49,6 +51,7 @@ export function SpanDetail({ contextId, span, logs }: DetailProps): JSX.Element 
           <Text of={span.name} />
         </h2>
         {span.isError && <Badge tone="bad">failed</Badge>}
+        <FinishMark of={[contents.finish, span.facts.finish].find(finishLabel)} />
         <EntrySource contextId={contextId} entry={span.entry} />
       </div>
       <Facts span={span} />

@@ -63,3 +63,7 @@ export function messagesOfTurn({ message, answers }: Turn): Message[] {
 export function isFailure(part: Part): boolean {
   return (part.kind === "result" || part.kind === "notice") && part.isError === true;
 }
+
+export function beginsTurn({ role, opensTurn }: Message): boolean {
+  return role === "user" || opensTurn === true;
+}

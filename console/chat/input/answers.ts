@@ -5,17 +5,14 @@
  */
 
 import type { MessagePlace } from "../../../src/client/feedback.ts";
-import { isFailure } from "../../../src/readers/turns.ts";
 import { parseSequence } from "../../context/jump.ts";
 import type { Row } from "../../context/rows.ts";
 import { placeOfRow } from "../message-place.ts";
 
-/** True for an answer of a model, and for the notice of a call that has failed. */
+/** True for an answer, also of a call that has failed, and for a summary that a model has written. */
 export function hasInput({ turn }: Row): boolean {
-  if (turn === undefined) return false;
-  const { role, hasNoCall, fromHistory, model, parts } = turn.message;
-  if (role === "assistant") return hasNoCall !== true && fromHistory === undefined;
-  return model !== undefined && parts.some((part) => part.kind === "notice" && isFailure(part));
+  const { role, tokens, fromHistory } = turn?.message ?? {};
+  return role === "assistant" ? fromHistory !== "example" : role === "summary" && tokens !== undefined;
 }
 
 /** Reads the parameters `input`, as CONTEXT@SEQUENCE, and `index`. Returns undefined if they are malformed. */

@@ -17,6 +17,7 @@ import {
 import { frameworks } from "../../readers/formats/formats.ts";
 import { conversationIdOf, unlessDenied } from "../../readers/members.ts";
 import { responseLength } from "../../readers/transcript.ts";
+import { beginsTurn } from "../../readers/turns.ts";
 import { checkToken, digestBytes, digestOf, type Piece, piecesOf, tokenOf } from "./list-changes.ts";
 import { latestOf, rangesOf, readView, type View, type ViewCall } from "./read-view.ts";
 import { sourceOf } from "./source-of.ts";
@@ -108,8 +109,8 @@ export async function viewResponses(
 function withoutRepeatedLabels(messages: readonly ViewMessage[]): ViewMessage[] {
   let ofQuestion: Labels | undefined;
   return messages.map((message) => {
-    if (message.role === "user") ofQuestion = message.labels;
-    const isRepeated = message.role !== "user" && ofQuestion && areSameLabels(message.labels, ofQuestion);
+    if (beginsTurn(message)) ofQuestion = message.labels;
+    const isRepeated = !beginsTurn(message) && ofQuestion && areSameLabels(message.labels, ofQuestion);
     return isRepeated ? { ...message, labels: undefined } : message;
   });
 }
