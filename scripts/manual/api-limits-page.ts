@@ -65,6 +65,7 @@ converge-ledger append demo facts "hello" --idempotency-key "$(printf '%0129d' 0
 | a request in JSON | ${count(limits.jsonValuesMax)} values (MESSAGE_TOO_MANY_PARTS), and ${count(limits.jsonDepthMax)} levels (MESSAGE_MALFORMED) |
 | WalkCauses | see [Asking why](../guide/causes.md#asking-why) |
 | ListConversations, ReadConversation, SealExtract | see [Limits of conversations](conversations.md#limits) |
+| ReadInputs | see [Limits of inputs](../guide/debugging.md#limits) |
 | CountConversations | see [Counts](conversations.md#counts) |
 | GetUsageReport | see [Limits of usage](../guide/usage.md#limits) |
 | AddFeedback, ListFeedback | see [Limits of feedback](../guide/feedback.md#limits) |

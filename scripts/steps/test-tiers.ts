@@ -15,6 +15,7 @@ export const timingsFile = "test/timings.json";
 const longFolders = [
   "coding-agents",
   "console",
+  "conversations/inputs",
   "conversations/servers",
   "demo",
   "deploy",

@@ -52,6 +52,10 @@ export function costLineOf({ answer, costTerms }: ModelInput): string {
   return `${countText(inputTokens)} in + ${countText(outputTokens)} out, ${cost ?? "no price"}, ${tier}`;
 }
 
+export function changedSinceOf({ changes }: ModelInput): string {
+  return changes?.sinceEarlierTurn === true ? "since the turn before" : "since the last call";
+}
+
 /** Such as `instructions`, `temperature 0.2 → 1.3` and `tool refund removed`. Empty if nothing has changed. */
 export function changeLinesOf({ changes }: ModelInput): string[] {
   if (changes === undefined) return [];

@@ -150,7 +150,7 @@ function durationText(ms: number | undefined): string {
   return ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
 }
 
-function indented(text: string): string {
+export function indented(text: string): string {
   const lines = text === "" ? [] : text.trimEnd().split(/\r?\n/);
   return lines.map((line) => `    ${safe(line)}\n`).join("");
 }
@@ -159,6 +159,6 @@ function joined(cells: readonly string[]): string {
   return safe(cells.filter(Boolean).join("  "));
 }
 
-function safe(text: string): string {
+export function safe(text: string): string {
   return text.replaceAll(unsafe, (char) => `\\u{${(char.codePointAt(0) ?? 0).toString(16)}}`);
 }

@@ -31,7 +31,7 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
   public: /^Health\//,
   caller: /^ServerReflection\/|\/(WhoAmI|ListConsumers|SealAttributes)$/,
   "read:c":
-    /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses|ReadConversation|ListHalves|(Add|List)Feedback|SealExtract|ListAttributes)$/,
+    /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses|ReadConversation|ReadInputs|ListHalves|(Add|List)Feedback|SealExtract|ListAttributes)$/,
   "read:*":
     /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|(List|Count|Erase)Conversations|ExportUser|ListSenders|GetUsageReport|Search|GetLatest|(Scan|Count)Entries)$/,
   "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast|(Get|Save|Delete)Consumer)$/,
@@ -94,6 +94,7 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "DELETE /v1/conversations": { "DELETE /v1/conversations?user=nobody": "read:*" },
   "DELETE /v1/conversations/{context}": { "DELETE /v1/conversations/c-none": "read:*" },
   "GET /v1/conversation-counts": { "GET /v1/conversation-counts": "read:*" },
+  "GET /v1/inputs/{context}": { "GET /v1/inputs/c": "read:c" },
   "GET /v1/export": { "GET /v1/export?user=u": "read:*" },
   "GET /v1/usage": { "GET /v1/usage": "read:*" },
   "ALL /api/public/scores": { "POST /api/public/scores": "caller" },

@@ -16,6 +16,7 @@ test.each<[string, RequestInit, boolean]>([
   ["/v1/conversations/a", {}, true],
   ["/v1/conversations", { method: "DELETE" }, true],
   ["/v1/conversations/a", { method: "DELETE" }, true],
+  ["/v1/inputs/a", {}, true],
   ["/v1/export", {}, true],
   ["/v1/senders", {}, true],
   ["/v1/usage", {}, true],

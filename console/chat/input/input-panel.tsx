@@ -6,7 +6,7 @@
 
 import type { JSX } from "preact";
 import { chatRequestOf } from "../../../src/client/chat-request.ts";
-import { changeLinesOf, costLineOf, headlineOf } from "../../../src/client/input-lines.ts";
+import { changedSinceOf, changeLinesOf, costLineOf, headlineOf } from "../../../src/client/input-lines.ts";
 import type { ModelInput } from "../../../src/client/inputs.ts";
 import { shortened } from "../../../src/core/json-view.ts";
 import { splitLabel } from "../../../src/core/labels.ts";
@@ -114,7 +114,7 @@ function Changes({ of: input }: Props): JSX.Element | null {
   if (lines.length === 0) return null;
   return (
     <div class="notice warn input-changes">
-      <b>Changed since the last call</b>
+      <b>Changed {changedSinceOf(input)}</b>
       <ul>
         {lines.slice(0, changesMax).map((line) => (
           <li>

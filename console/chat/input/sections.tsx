@@ -7,7 +7,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import type { TranscriptPart } from "../../../src/client/conversations.ts";
-import { messagesLineOf } from "../../../src/client/input-lines.ts";
+import { changedSinceOf, messagesLineOf } from "../../../src/client/input-lines.ts";
 import type { ModelInput } from "../../../src/client/inputs.ts";
 import { shortened } from "../../../src/core/json-view.ts";
 import { unlessThrown } from "../../../src/core/unless-thrown.ts";
@@ -53,7 +53,8 @@ export function Section({ name, gist, isNotable = false, children }: SectionProp
   );
 }
 
-export function Instructions({ of: { instructions, changes } }: Props): JSX.Element {
+export function Instructions({ of: input }: Props): JSX.Element {
+  const { instructions, changes } = input;
   const passages = useMemo(() => passagesOf(changes?.instructions ?? []), [changes]);
   const whole = instructions !== "" && <PlainText of={instructions} />;
   if (passages.length === 0)
@@ -63,7 +64,7 @@ export function Instructions({ of: { instructions, changes } }: Props): JSX.Elem
       </Section>
     );
   return (
-    <Section name="Instructions" gist="changed since the last call" isNotable>
+    <Section name="Instructions" gist={`changed ${changedSinceOf(input)}`} isNotable>
       <Paged
         of={passages}
         step={itemsStep}

@@ -39,6 +39,20 @@ from ._client.erasure_report import (
 from ._client.export_user import ExportReport, IncompleteExportError
 from ._client.feedback import Feedback, MessagePlace
 from ._client.feedback_summary import FeedbackSummary, ScoreRange
+from ._client.inputs import (
+    ChangedValue,
+    CostTerm,
+    DifferenceLine,
+    InputChanges,
+    InputDocument,
+    InputHistory,
+    InputMessage,
+    InputParameter,
+    InputTool,
+    MissingInput,
+    ModelInput,
+    UnsentMessage,
+)
 from ._client.latest import LatestPage
 from ._client.ledger import Ledger
 from ._client.named_causes import Causes, EntryLike
@@ -78,6 +92,7 @@ __all__ = [
     "CauseGraph",
     "Causes",
     "ChainEvidence",
+    "ChangedValue",
     "Consumer",
     "ConsumerLag",
     "ContextInfo",
@@ -85,9 +100,11 @@ __all__ = [
     "ConversationMatch",
     "ConversationMember",
     "ConversationSummary",
+    "CostTerm",
     "CountGroup",
     "Counts",
     "DayUsage",
+    "DifferenceLine",
     "Durations",
     "EarlierWording",
     "Entry",
@@ -105,6 +122,12 @@ __all__ = [
     "FoundEntry",
     "IncompleteErasureError",
     "IncompleteExportError",
+    "InputChanges",
+    "InputDocument",
+    "InputHistory",
+    "InputMessage",
+    "InputParameter",
+    "InputTool",
     "Instrumentation",
     "LabelComparison",
     "LabelValueUsage",
@@ -115,6 +138,8 @@ __all__ = [
     "LinkedEntry",
     "LoadedPriceList",
     "MessagePlace",
+    "MissingInput",
+    "ModelInput",
     "NewEntry",
     "Notice",
     "Outcomes",
@@ -146,6 +171,7 @@ __all__ = [
     "Transcript",
     "TranscriptMessage",
     "TranscriptPart",
+    "UnsentMessage",
     "UsageInterval",
     "UsageReport",
     "UsageTotals",

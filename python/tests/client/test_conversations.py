@@ -116,3 +116,20 @@ def test_feedback(ledger: Ledger, prefix: str) -> None:
     [erasure] = ledger.erase_value(chat, 1)
     assert erasure.attachments == [("feedback", chat + "/@feedback", range(1, 2), "")]
     assert ledger.feedback(chat) == [thumb]
+
+
+def test_input_of_an_answer(ledger: Ledger, prefix: str) -> None:
+    for instructions, question in ("Be brief.", "Is it ripe?"), ("Be rude.", "When will it be?"):
+        messages = [{"role": "system", "content": instructions}, {"role": "user", "content": question}]
+        answer = {"message": {"role": "assistant", "content": f"No idea. {instructions}"}}
+        ledger.append(prefix + "chat", "call", {"model": "m", "seed": 7, "messages": messages, "choices": [answer]})
+    question_message, answer_message = ledger.conversation(prefix + "chat").messages[-2:]
+    given = ledger.input(answer_message)
+    assert given == ledger.input(prefix + "chat")
+    assert (given.instructions, given.missing, given.parameters[0].value) == ("Be rude.", None, "7")
+    assert given.changes is not None
+    assert [line.kind for line in given.changes.instructions] == ["removed", "added"]
+    assert given.history is not None
+    assert [each.role for each in given.history.unsent] == ["user", "assistant"]
+    with pytest.raises(LedgerError, match="no answer"):
+        ledger.input(question_message)

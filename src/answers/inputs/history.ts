@@ -37,9 +37,11 @@ export function historyOf(earlier: readonly PlacedMessage[], request: Request): 
   if (talk.length < 2) return { count: talk.length, unsent: [], areFirst: false };
   if (request.unknownHistory !== undefined) return unknown(request.unknownHistory);
   const spoken = earlier.filter((message) => wordingsOf(message).length > 0);
-  const copies = exactCopies(spoken, request.messages);
+  // A reader keeps equal messages as one object.
+  const sent = request.messages.map((message) => ({ ...message }));
+  const copies = exactCopies(spoken, sent);
   const copied = new Set(talk.map((message) => copies.get(message)));
-  const rest = request.messages.filter((message) => !copied.has(message));
+  const rest = sent.filter((message) => !copied.has(message));
   const ofMessages = rest.map(allLettersOf).join(" ");
   const ofInstructions = lettersOf(request.instructions);
   const open = talk.filter((message) => !copies.has(message));
@@ -56,8 +58,8 @@ export function historyOf(earlier: readonly PlacedMessage[], request: Request): 
   );
   lacking.delete(talk.findLast(({ role }) => role === "user") as PlacedMessage);
   acceptAlternatives(talk, lacking);
-  acceptReworded(talk, lacking, request.messages, copies);
-  const unsent = withCalls(talk, lacking, request.messages, ofMessages);
+  acceptReworded(talk, lacking, sent, copies);
+  const unsent = withCalls(talk, lacking, sent, ofMessages);
   return {
     count: talk.length,
     unsent,

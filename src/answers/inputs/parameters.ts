@@ -63,7 +63,7 @@ const nests = [
 ];
 /** As instrumentations write a parameter that was not given. */
 const unset = /^(?:null|""|\[]|\{}|"(?:null|None|Infinity|NOT_GIVEN|<openai\.\w+ object.*)")$/;
-const scalar = /^(?:true|false|-?\d+(?:\.\d+)?)$/;
+const scalar = /^(?:true|false|-?(?:0|[1-9]\d*)(?:\.\d+)?)$/;
 
 /** The first holder that has a parameter counts. */
 export function parametersIn(holders: readonly JsonObject[]): Map<string, string> {

@@ -13,36 +13,63 @@ import { type ChatAnswers, isAnswer } from "./chat-answers.ts";
 import { findRequest } from "./find-request.ts";
 import type { Request } from "./request.ts";
 
+interface EarlierCall extends ComparedCall {
+  readonly answer: PlacedMessage;
+}
+
 /** The earlier calls whose records are read. */
 const earlierCallsMax = 8;
 
-/** Returns undefined for an agent's first call. It passes over calls whose records have too little to be compared. */
+type Changes = Omit<MessageInitShape<typeof InputChangesSchema>, "$typeName" | "$unknown">;
+
+/** Returns undefined for an agent's first call. A change that came with the first call of a turn is told for its later calls too. */
 export async function changesSincePrevious(
   port: ConversationPort,
   answers: ChatAnswers,
   answer: PlacedMessage,
   request: Request,
-): Promise<MessageInitShape<typeof InputChangesSchema> | undefined> {
-  const comparedOf = (message: PlacedMessage, own: Request): ComparedCall => ({
+): Promise<Changes | undefined> {
+  const callOf = (message: PlacedMessage, own: Request): EarlierCall => ({
+    answer: message,
     request: own,
     model: answers.stepOf(message)?.model,
     labels: message.labels,
   });
-  let previous: { readonly answer: PlacedMessage; readonly request: Request } | undefined;
-  for (const each of earlierAnswersOf(answers, answer)) {
-    const found = { answer: each, request: await findRequest(port, answers, each) };
+  const call = callOf(answer, request);
+  const changesSince = async (earlier: readonly PlacedMessage[]): Promise<Changes | undefined> => {
+    const previous = await comparableAmong(earlier, call, async (each) =>
+      callOf(each, await findRequest(port, answers, each)),
+    );
+    return previous && { previous: answers.addressOf(previous.answer), ...changesBetween(previous, call) };
+  };
+  const earlier = earlierAnswersOf(answers, answer);
+  const changes = await changesSince(earlier);
+  const turn = new Set(answers.turnBefore(answer));
+  if (hasChanges(changes) || answer.isSideCall === true || !earlier.some((each) => turn.has(each)))
+    return changes;
+  const ofTurn = await changesSince(earlier.filter((each) => !turn.has(each)));
+  return ofTurn !== undefined && hasChanges(ofTurn) ? { ...ofTurn, sinceEarlierTurn: true } : changes;
+}
+
+/** Passes over calls whose records have too little to be compared, unless all are such. */
+async function comparableAmong(
+  earlier: readonly PlacedMessage[],
+  { answer, request }: EarlierCall,
+  read: (answer: PlacedMessage) => Promise<EarlierCall>,
+): Promise<EarlierCall | undefined> {
+  let latest: EarlierCall | undefined;
+  for (const each of earlier.slice(0, earlierCallsMax)) {
+    const found = await read(each);
     // Side calls for different jobs may have one name, such as that of their model's class.
     const isSameJob = answer.isSideCall !== true || found.request.instructions === request.instructions;
-    const isComparable = isSameJob && (isWhole(found.request) || !isWhole(request));
-    if (isComparable || previous === undefined) previous = found;
-    if (isComparable) break;
+    if (isSameJob && (isWhole(found.request) || !isWhole(request))) return found;
+    latest ??= found;
   }
-  return (
-    previous && {
-      previous: answers.addressOf(previous.answer),
-      ...changesBetween(comparedOf(previous.answer, previous.request), comparedOf(answer, request)),
-    }
-  );
+  return latest;
+}
+
+function hasChanges(changes: Changes | undefined): boolean {
+  return Object.values(changes ?? {}).some((list) => Array.isArray(list) && list.length > 0);
 }
 
 /** The latest first. */
@@ -55,7 +82,6 @@ function earlierAnswersOf(answers: ChatAnswers, answer: PlacedMessage): PlacedMe
     .filter(
       ({ kind, message }) => kind === "model" && isAnswer(message) && speakerOf(answers, message) === speaker,
     )
-    .slice(-earlierCallsMax)
     .map(({ message }) => message)
     .reverse();
 }

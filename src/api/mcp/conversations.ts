@@ -17,6 +17,7 @@ import { contentBytesMax, Page, sentBytes } from "./answer-size.ts";
 import { allItemsOf, type Detail, details, type Item, itemsInDetail } from "./conversation-items.ts";
 import { excerptOf } from "./excerpt.ts";
 import { filterProperties, givenFilters } from "./filter-arguments.ts";
+import { answerPlaceOf, badAnswersField, inputHeadOf, inputItemsOf } from "./input-items.ts";
 import { prefixesOf } from "./project.ts";
 import { readingTurn } from "./reading-turns.ts";
 import { checkRef, firstRefs, refField } from "./refs.ts";
@@ -70,7 +71,7 @@ export const conversationsTool = tool(
 export const conversationTool = tool(
   {
     name: "conversation",
-    description: `Read a stored chat in order: each message, tool call and result once. An item is one part of a message; its ref names the entry for why and prove. A coding agent's chat comes as talk alone: an item with calls stands for that many tool calls and has the remarks between them. To see those, give its skip with a detail. If the answer has next, call again with those arguments for the rest, which may begin within a long text. ${notice}`,
+    description: `Read a stored chat in order: each message, tool call and result once. An item is one part of a message; its ref names the entry for why, prove and input. A coding agent's chat comes as talk alone: an item with calls stands for that many tool calls and has the remarks between them. To see those, give its skip with a detail. If the answer has next, call again with those arguments for the rest, which may begin within a long text. ${notice}`,
     annotations: reads,
     properties: {
       id: {
@@ -83,6 +84,11 @@ export const conversationTool = tool(
           "talk, calls (also short tool calls) or all (also tool output, reasoning and subagents). Empty: talk for coding agents, else all.",
       },
       from: { type: "string", description: "In place of skip: the ref of the entry to begin at." },
+      input: {
+        type: "string",
+        description:
+          "An answer's ref: shows what the model was given for it, what changed since its last call, and which messages were not sent. Add #INDEX to choose among an entry's messages.",
+      },
       skip: {
         type: "integer",
         default: 0,
@@ -93,43 +99,66 @@ export const conversationTool = tool(
     },
     required: ["id"],
   },
-  async ({ id, offset, limit, ...given }, call) => {
+  async ({ id, input, offset, limit, ...given }, call) => {
     const asked = checkedDetail(given.detail);
+    const answer = input === undefined ? undefined : answerPlaceOf(input);
     using _ = await readingTurn(call);
+    if (answer !== undefined) {
+      const read = await call.client.input(answer, { conversation: id, signal: call.signal });
+      const all = inputItemsOf(read);
+      checkSkip(given.skip, all, "input");
+      const head = { ...inputHeadOf(read), total_items: all.length };
+      return pageOf(head, all.slice(given.skip), offset, { id, input, limit });
+    }
     const transcript = await call.client.conversation(id, { signal: call.signal });
     const { messages: _messages, members: _members, generalFeedback: _feedback, ...summary } = transcript;
     const detail = asked ?? (isCodingAgent(summary.source) ? "talk" : "all");
     const items = allItemsOf(transcript);
     const skip = given.from === undefined ? given.skip : positionOf(items, given.from);
-    if (skip > items.length)
-      throw wrongArgument("skip", `is ${skip}`, `the conversation has ${items.length} items`);
+    checkSkip(skip, items, "conversation");
     const head = {
       ...shownSummary(summary),
+      ...badAnswersField(transcript),
       total_items: items.length,
       ...(detail !== "all" && { detail }),
     };
-    const page = new Page<object>(Math.max(1, limit), { head, id });
-    for (const [at, { text, fields, position }] of itemsInDetail(items.slice(skip), detail).entries()) {
-      const bytes = encodeUtf8(text);
-      const from = at === 0 ? offset : 0;
-      if (from > bytes.length)
-        throw wrongArgument("offset", `is ${from}`, `the item has ${bytes.length} bytes`);
-      const { start, end, content } = excerptOf(bytes, from, textBytes);
-      const isAdded = page.add({
-        ...fields,
-        ...(end - start < bytes.length && { bytes: bytes.length, offset: start }),
-        ...content,
-      });
-      if (!isAdded || end < bytes.length)
-        return {
-          ...head,
-          items: page.items,
-          next: defined({ id, detail: asked, skip: position, offset: isAdded ? end : from, limit }),
-        };
-    }
-    return { ...head, items: page.items };
+    return pageOf(head, itemsInDetail(items.slice(skip), detail), offset, { id, detail: asked, limit });
   },
 );
+
+function checkSkip(skip: number, { length }: readonly Item[], whole: string): void {
+  if (skip > length) throw wrongArgument("skip", `is ${skip}`, `the ${whole} has ${length} items`);
+}
+
+/** `repeated` has the arguments that each page is asked for with. */
+function pageOf<Repeated extends { readonly limit: number }>(
+  head: object,
+  items: readonly Item[],
+  offset: number,
+  repeated: Repeated,
+): object {
+  const { limit, ...named } = repeated;
+  const page = new Page<object>(Math.max(1, limit), { head, ...named });
+  for (const [at, { text, fields, position }] of items.entries()) {
+    const bytes = encodeUtf8(text);
+    const from = at === 0 ? offset : 0;
+    if (from > bytes.length)
+      throw wrongArgument("offset", `is ${from}`, `the item has ${bytes.length} bytes`);
+    const { start, end, content } = excerptOf(bytes, from, textBytes);
+    const isAdded = page.add({
+      ...fields,
+      ...(end - start < bytes.length && { bytes: bytes.length, offset: start }),
+      ...content,
+    });
+    if (!isAdded || end < bytes.length)
+      return {
+        ...head,
+        items: page.items,
+        next: defined({ ...named, skip: position, offset: isAdded ? end : from, limit }),
+      };
+  }
+  return { ...head, items: page.items };
+}
 
 function checkedDetail(given: string | undefined): Detail | undefined {
   const detail = details.find((each) => each === given);

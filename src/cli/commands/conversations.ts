@@ -11,7 +11,7 @@ import { countsTextOf, pipedLineOf, terminalTableOf } from "../conversation-line
 import { UsageError } from "../errors.ts";
 import { filterOptions, givenFilters } from "../filter-options.ts";
 import { namesTextSetting, notify, notRecordedTextFor } from "../notices.ts";
-import { countUpTo } from "../options.ts";
+import { countUpTo, outputOptions } from "../options.ts";
 import { BarLine } from "../progress.ts";
 import type { Session } from "../session.ts";
 import { escapeText } from "../text.ts";
@@ -25,12 +25,16 @@ const grammar = {
     "--count": "print the numbers of all, failed, waiting and flagged ones, and the agents and labels",
     ...filterOptions(conversationOrders),
     "-n, --limit <N>": {
-      help: "at most this many",
+      help: `at most this many (default: ${limits.conversationsDefault}, and all with --download)`,
       parse: countUpTo("--limit", limits.conversationsMax),
-      default: limits.conversationsDefault,
     },
     "--all": "list all, whatever the limit",
     "--page-token <TOKEN>": "continue a list",
+    "--download": {
+      help: "print the flagged answers of the list with their inputs, as JSON Lines",
+      conflicts: ["count", "pageToken"],
+    },
+    ...outputOptions,
   },
   examples: `
 Examples:
@@ -38,12 +42,15 @@ Examples:
   converge-ledger conversations --failed --during today
   converge-ledger conversations --during 2026-03 --sort cost -n 10
   converge-ledger conversations --label release=1.5 --finish length
+  converge-ledger conversations --label release=1.5 --failed --download -o bad.jsonl
   converge-ledger conversations --waiting
   converge-ledger conversations --project . --changed-file src/main.ts
   converge-ledger conversations otel/ --user user-7 --all --json
 
 Piped text has these columns, separated by tabs: conversation, last change, source, user, turns, tokens, failures,
 first question. A terminal and --json also have the title, start, duration, cost, last answer or error, and open requests.
+--download has a line for each answer with a thumb down or a note, and for those that --feedback, --failed, --error or --finish
+select. An erasure cannot reach such a file.
 "converge-ledger show CTX" prints a conversation. "converge-ledger senders" tells why one is missing or incomplete.`,
 } as const satisfies Grammar;
 
@@ -57,6 +64,8 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
     throw new UsageError("--flagged is short for --feedback flagged; give only one of them");
   if (flags.count === true && Object.entries(chosen).some(([key, value]) => value && !(key in countFilters)))
     throw new UsageError("--count has a line each for failed, waiting and flagged; leave out those filters");
+  if (flags.download !== true && (flags.output ?? flags.force) !== undefined)
+    throw new UsageError("--output and --force are for --download; add it, or redirect the list");
   if (during !== undefined) checkPeriod(during, timeZone);
   if (since !== undefined && until !== undefined && since > until)
     throw new UsageError("--since is later than --until; give the earlier time as --since");
@@ -65,6 +74,11 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
   const filters = { ...plain, prefix, feedback, ...(await repositoryFilters(session, chosen)), signal };
   if (flags.count === true) return await printCounts(session, defined(filters));
   const order = givenFilters(conversationOrders, flags);
+  if (flags.download === true) {
+    const { downloadAnswers } = await import("../download-answers.ts");
+    const wanted = { ...filters, ...order, limit: flags.all === true ? undefined : flags.limit };
+    return await downloadAnswers(session, wanted, flags);
+  }
   const limit = flags.all === true ? limits.conversationsMax : flags.limit;
   let { pageToken = "" } = flags;
   let isEmpty = true;

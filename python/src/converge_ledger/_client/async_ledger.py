@@ -49,6 +49,7 @@ from .erase_conversations import conversation_subject, declared_namespaces, eras
 from .erasure_report import ErasureReport, incomplete_error
 from .export_user import ExportReport, WriteFile, export_user
 from .feedback import Feedback, MessagePlace, Thumb, add_feedback, list_feedback, rating_of, subject_of
+from .inputs import ModelInput, read_input
 from .latest import LatestPage, latest
 from .local_memory import LocalMemory
 from .named_causes import Causes, EntryLike, cause_of
@@ -484,6 +485,12 @@ class AsyncLedger:
     async def conversation(self, context: str) -> Transcript:
         """Returns the conversation that a context belongs to, each message once. Raises NOT_FOUND if there is none."""
         return await read_conversation(self._transport, context)
+
+    async def input(
+        self, answer: MessagePlace | TranscriptMessage | str, *, conversation: str | None = None
+    ) -> ModelInput:
+        """Returns what the model was given for an answer, or for the last answer of the conversation with this id."""
+        return await read_input(self._transport, answer, conversation)
 
     async def usage(
         self,

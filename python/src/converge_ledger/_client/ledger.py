@@ -108,6 +108,7 @@ class Ledger:
     conversations = _iterator(AsyncLedger.conversations)
     count_conversations = _call(AsyncLedger.count_conversations)
     conversation = _call(AsyncLedger.conversation)
+    input = _call(AsyncLedger.input)
     usage = _call(AsyncLedger.usage)
     prices = _call(AsyncLedger.prices)
     set_price = _call(AsyncLedger.set_price)

@@ -183,6 +183,12 @@ export type InputChanges = Message<"converge.ledger.v1.InputChanges"> & {
      * @generated from field: repeated string changed_tools = 6;
      */
     changedTools: string[];
+    /**
+     * True if nothing has changed within the answer's own turn, and previous is the agent's last call before that turn.
+     *
+     * @generated from field: bool since_earlier_turn = 7;
+     */
+    sinceEarlierTurn: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.InputChanges.

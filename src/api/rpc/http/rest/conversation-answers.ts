@@ -1,5 +1,6 @@
 import { readable } from "../../../../client/conversations.ts";
 import { countConversations } from "../../../../answers/count/count-conversations.ts";
+import { streamInputs } from "../../../../answers/inputs/stream-inputs.ts";
 import { listConversations } from "../../../../answers/list.ts";
 import { parseListToken } from "../../../../answers/list/page-token.ts";
 import type { ListRequest } from "../../../../answers/list/question.ts";
@@ -13,6 +14,7 @@ import { streamOf } from "../../large/in-pieces.ts";
 import { listedPrefix } from "../context-pattern.ts";
 import { jsonAnswer, jsonHeaders } from "./answers.ts";
 import { queriedFilters } from "./filter-parameters.ts";
+import { wrongParameter } from "./parameters.ts";
 import type { Asked } from "./routes.ts";
 import { timeOf } from "./selection-parameters.ts";
 import { transcriptEnd } from "../../../../answers/transcript/response-forms.ts";
@@ -64,6 +66,21 @@ export async function answerSenders({ query, ledger, scanCall }: Asked): Promise
   const sinceNs = timeOf(query, "since") ?? 0n;
   const prefix = await listedPrefix(ledger, query.text("prefix") ?? "");
   return jsonAnswer(readable(await listSenders(scanCall(), { prefix, sinceNs })));
+}
+
+export async function answerInput({ query, scanCall, contextId }: Asked): Promise<Response> {
+  const [sequence, index] = [query.text("sequence"), query.number("index")];
+  if (sequence === undefined && index !== undefined)
+    throw wrongParameter(
+      "index",
+      String(index),
+      "is given without sequence",
+      "add the sequence of the answer",
+    );
+  const message = sequence === undefined ? undefined : { contextId, sequence: BigInt(sequence), index };
+  const request = { contextId: query.text("conversation") ?? contextId, message };
+  const [response] = await Array.fromAsync(streamInputs(scanCall(), request));
+  return jsonAnswer(readable(response?.input ?? {}));
 }
 
 /** The conversation is read before the answer begins, so a failure has its status. */

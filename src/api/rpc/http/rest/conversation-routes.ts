@@ -1,5 +1,5 @@
 /**
- * `GET /v1/conversations`, its counts, one conversation, and `GET /v1/senders`.
+ * `GET /v1/conversations`, its counts, one conversation, the input of an answer, and `GET /v1/senders`.
  *
  * @module
  */
@@ -57,6 +57,30 @@ export const conversationRoutes: readonly Route[] = [
     parameters: [],
     answers: answersJson("Transcript", "The whole conversation."),
     answer: async (asked) => await (await import("./conversation-answers.ts")).answerTranscript(asked),
+  },
+  {
+    method: "GET",
+    template: "/v1/inputs/{context}",
+    operation: "ReadInputs",
+    runsLong: true,
+    name: "readInput",
+    summary: "Read what the model was given for an answer, by default the last of the conversation",
+    parameters: [
+      {
+        name: "sequence",
+        guesses: ["seq"],
+        schema: upTo(limits.sequenceMax),
+        description: "of the answer, in this context",
+      },
+      {
+        name: "index",
+        schema: { type: "integer", minimum: 0, maximum: 2 ** 32 - 1 },
+        description: "as in the transcript; by default the last answer of the entry",
+      },
+      { name: "conversation", description: "its id, for a trace that several conversations share" },
+    ],
+    answers: answersJson("ModelInput", "The input, from the record of the answer's own call."),
+    answer: async (asked) => await (await import("./conversation-answers.ts")).answerInput(asked),
   },
   {
     method: "GET",

@@ -179,6 +179,7 @@ export const schemas = {
     required: ["id", "source", "members", "messages"],
     properties: { ...readableFields(wire.ConversationSummarySchema), members, generalFeedback, messages },
   },
+  ModelInput: { type: "object", required: ["answer"], properties: readableFields(wire.ModelInputSchema) },
   Activity: object({ counts: list(whole), gaps: list(text) }),
   Folders: object({
     folders: list(ref("Folder")),
