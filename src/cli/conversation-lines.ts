@@ -94,7 +94,9 @@ function feedbackOf({ feedback }: ConversationSummary): string {
 
 /** Projects take the place of users, unless there are both. */
 function terminalColumnsOf(summaries: readonly ConversationSummary[]): Column[] {
-  const owners = [userColumn, projectColumn].filter(([, cellOf]) => summaries.some((each) => cellOf(each) !== ""));
+  const owners = [userColumn, projectColumn].filter(([, cellOf]) =>
+    summaries.some((each) => cellOf(each) !== ""),
+  );
   return [
     ["CONVERSATION", ({ id }) => id],
     ["STARTED", ({ started }) => (started ? secondText(started) : "")],

@@ -10,7 +10,7 @@ import type { Feedback } from "../client/feedback.ts";
 import { shortened } from "../core/json-view.ts";
 import { counted } from "../core/counted.ts";
 import { finishLabel } from "../core/finish-text.ts";
-import { moneyText, spendNote } from "../core/money.ts";
+import { dollarText, moneyText, spendNote } from "../core/money.ts";
 import { ratingText } from "./feedback/text.ts";
 import { labelLinesOf } from "./labels/label-lines.ts";
 
@@ -30,6 +30,8 @@ const historyLabels: Readonly<Record<string, string>> = {
 export interface TextOptions {
   /** Leaves out the addresses of entries and the counts of tokens, which only an operator can use. */
   readonly isPlain?: boolean;
+  /** Writes the total cost as other screens do, such as `~$0.0046`. Programs read the exact figure. */
+  readonly isForTerminal?: boolean;
   /** Stands after the role. */
   readonly speakerNote?: string | undefined;
 }
@@ -47,7 +49,7 @@ function lineText(line = ""): string {
   return line && `${safe(line)}\n`;
 }
 
-function summaryLine(summary: Transcript, { isPlain }: TextOptions): string {
+function summaryLine(summary: Transcript, { isPlain, isForTerminal = false }: TextOptions): string {
   const { id, source, title, user, turns, toolCalls, failures, problem } = summary;
   const counts = [counted(turns, "turn"), counted(toolCalls, "tool call"), counted(failures, "failure")];
   const facts = [
@@ -56,17 +58,19 @@ function summaryLine(summary: Transcript, { isPlain }: TextOptions): string {
     user && `user ${user}`,
     counts.join(", "),
     isPlain ? "" : tokensText(summary),
-    costText(summary),
+    costText(summary, isForTerminal),
   ];
   return joined([id, source, ...facts, problem && `incomplete: ${problem}`]);
 }
 
 /** Servers up to version 0.4.0 send no `spend`. */
-function costText({ cost, spend }: Transcript): string {
+function costText({ cost, spend }: Transcript, isForTerminal: boolean): string {
   const total = spend?.total ?? cost;
   if (total === undefined) return "";
   const note = spendNote(spend);
-  return `cost ${Number(total.toPrecision(6))} USD${note && ` (${note})`}`;
+  const rounded = spend?.total === undefined ? dollarText(total) : moneyText(spend);
+  const amount = isForTerminal ? rounded : `${Number(total.toPrecision(6))} USD`;
+  return `cost ${amount}${note && ` (${note})`}`;
 }
 
 export function messageText(message: TranscriptMessage, options: TextOptions = {}): string {

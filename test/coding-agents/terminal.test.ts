@@ -99,3 +99,10 @@ test("the list has projects in place of users, and both if there are both", asyn
   expect((await run(true, "conversations")).out).toMatch(/^CONVERSATION .* USER +PROJECT +TURNS /);
   expect((await run(true, "conversations", "chats/")).out).toMatch(/^CONVERSATION .* USER +TURNS /);
 });
+
+test("show has the cost in dollars, and as an exact figure for a pipe", async () => {
+  const usage = { input_tokens: 1000, output_tokens: 123 };
+  await client.append("chats/2", "message", { role: "assistant", content: "Hi", model: "gpt-4.1", usage });
+  expect((await run(true, "show", "chats/2")).out).toContain("  cost ~$0.0030 (estimated");
+  expect((await run(false, "show", "chats/2")).out).toContain("  cost 0.002984 USD (estimated");
+});
