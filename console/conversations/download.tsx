@@ -35,7 +35,7 @@ export function Download({ filters, onClose }: DownloadProps): JSX.Element {
     [],
   );
   return (
-    <Dialog title="Download flagged answers" onClose={onClose}>
+    <Dialog title="Flagged answers" onClose={onClose}>
       <p class="muted">
         The file has the answers of this list with a thumb down or a note, and those that its filters ask for,
         such as failed or cut ones. Each line is JSON, with the input, the answer, the feedback and a link.

@@ -74,7 +74,7 @@ export function isAboutSpans(question: Question): boolean {
 
 /** True if the hits are entries that bring steps. */
 export function filtersSteps(question: Question): boolean {
-  return filtersOf(question).some(({ field }) => isStepField(field));
+  return question.has("label") || filtersOf(question).some(({ field }) => isStepField(field));
 }
 
 /** `agents/*` means `agents/`. */

@@ -60,8 +60,8 @@ export function SearchPage(): JSX.Element {
   if (result !== undefined && (result.hits.length > 0 || !result.complete)) counted.current = selection;
   // Totals and downloads would include the conversations.
   const hasMatches = counted.current === selection && !isOutside;
-  // Merely opening the page does not make the server read the whole ledger.
-  const isAsked = question.size > 0;
+  // Merely opening the page does not make the server read the whole ledger, also if it brings an environment along.
+  const isAsked = question.keys().some((name) => name !== "label");
 
   // A bar or a link that changes the question leaves the page, and the keyboard would lose its place.
   const summary = useRef<HTMLParagraphElement>(null);
@@ -104,7 +104,7 @@ export function SearchPage(): JSX.Element {
             <a href={searchLink(changed(question, { q: parts.join(" ") }))}>Match any part</a>
           </p>
         )}
-        {hasMatches && !isAsked && <a href={searchLink({ group_by: "day" })}>Count all entries</a>}
+        {hasMatches && !isAsked && <a href={searchLink(changed(question, { group_by: "day" }))}>Count all {question.size > 0 ? "steps" : "entries"}</a>}
         {hasMatches && <Downloads question={question} />}
       </div>
       <Gaps title="Some entries were not searched" gaps={result?.gaps ?? []} />

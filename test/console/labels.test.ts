@@ -146,11 +146,13 @@ describe.skipIf(lacksChromium)("labels in the console (needs Chromium)", () => {
     await link("More").click();
     await link("Search entries").click();
     await link("Remove environment: production").waitFor();
+    await link("Count all steps").waitFor();
     await page.getByLabel("Words").fill("trial");
     await page.keyboard.press("Enter");
     await page.getByText("No message with these labels matches.").waitFor();
     await choice("Environment").selectOption({ label: "staging" });
     await page.getByText(/^\d hits?, best first/).waitFor();
+    await page.getByRole("toolbar", { name: /^Steps per/ }).waitFor();
     await expectAccessible(page, "search-labels");
     await link("Conversations").click();
     await expectRows("trial");
