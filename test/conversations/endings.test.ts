@@ -182,7 +182,10 @@ describe("coding agents", () => {
       "Codex: an aborted tool",
       codex(
         ["response_item", { type: "function_call", call_id: "1", name: "book", arguments: "{}" }],
-        ["response_item", { type: "function_call_output", call_id: "1", output: "aborted by user after 1.5s" }],
+        [
+          "response_item",
+          { type: "function_call_output", call_id: "1", output: "aborted by user after 1.5s" },
+        ],
       ),
       "model tool",
     ],
@@ -355,7 +358,10 @@ test("Claude Code's telemetry joins a refusal with its call", async () => {
     name: `claude_code.${name}`,
     attributes: { "session.id": "chat", model: "claude-sonnet-4-6", request_id: "req_1", ...attributes },
   });
-  const spans = [record(1, "api_refusal", {}), record(2, "llm_request", { input_tokens: 9, output_tokens: 0 })];
+  const spans = [
+    record(1, "api_refusal", {}),
+    record(2, "llm_request", { input_tokens: 9, output_tokens: 0 }),
+  ];
   const conversation = await conversationIn(await storedSpans(spans), "otel/shop/chat");
   expect([outcomeOf(conversation), stepsOf(conversation)[0]?.tokens?.input]).toEqual(["refused!", 9]);
 });

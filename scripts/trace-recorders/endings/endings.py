@@ -1,4 +1,4 @@
-"""One chat in which each answer ends in another way. The first argument names the library, and the others are options."""
+"""One chat in which each answer ends in another way. The arguments are the library and its options."""
 
 import asyncio
 import json
@@ -23,10 +23,11 @@ def name_chat() -> None:
 
 
 def langchain() -> Turn:
-    from converge_ledger.langgraph import LedgerSaver
     from langchain.agents import create_agent
     from langchain_core.tracers.langchain import wait_for_all_tracers
     from langchain_openai import ChatOpenAI
+
+    from converge_ledger.langgraph import LedgerSaver
 
     model = ChatOpenAI(model=MODEL, use_responses_api="responses" in OPTIONS)
     agent = create_agent(model, system_prompt=INSTRUCTIONS, checkpointer=LedgerSaver())
@@ -53,18 +54,22 @@ def langchain() -> Turn:
 
 def openai_agents() -> Turn:
     from agents import Agent, RunConfig, Runner
-    from converge_ledger.openai_agents import LedgerSession
     from openinference.instrumentation.openai_agents import OpenAIAgentsInstrumentor
+
+    from converge_ledger.openai_agents import LedgerSession
 
     OpenAIAgentsInstrumentor().instrument(tracer_provider=export_traces())
     name_chat()
     agent, session = Agent("support", instructions=INSTRUCTIONS, model=MODEL), LedgerSession(CHAT)
-    return lambda question: Runner.run(agent, question, session=session, max_turns=2, run_config=RunConfig(group_id=CHAT))
+    return lambda question: Runner.run(
+        agent, question, session=session, max_turns=2, run_config=RunConfig(group_id=CHAT)
+    )
 
 
 def pydantic_ai() -> Turn:
-    from converge_ledger.pydantic_ai import LedgerConversationStore
     from pydantic_ai import Agent, Conversation
+
+    from converge_ledger.pydantic_ai import LedgerConversationStore
 
     export_traces()
     Agent.instrument_all()
@@ -79,10 +84,11 @@ def pydantic_ai() -> Turn:
 
 
 def adk() -> Turn:
-    from converge_ledger.adk import LedgerSessionService
     from google.adk.agents import Agent
     from google.adk.runners import Runner
     from google.adk.telemetry.setup import maybe_set_otel_providers
+
+    from converge_ledger.adk import LedgerSessionService
 
     maybe_set_otel_providers()
     agent = Agent(name="support", model="gemini-2.5-flash", instruction=INSTRUCTIONS)

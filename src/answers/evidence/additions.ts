@@ -51,7 +51,10 @@ function withStopsOf(later: Reading, listed: Reading): Reading {
     const { key = "" } = resultStatementOf(stopped) ?? statementOf(message, stopped) ?? {};
     return part.failed && keys.has(key) && (part.kind === "notice" || isCancellation(error)) ? stopped : part;
   };
-  const messages = listed.messages.map((each) => ({ ...each, parts: each.parts.map((part) => partOf(each, part)) }));
+  const messages = listed.messages.map((each) => ({
+    ...each,
+    parts: each.parts.map((part) => partOf(each, part)),
+  }));
   return { ...listed, messages };
 }
 

@@ -171,8 +171,8 @@ class CodexReader implements FormatReader {
 
   /** Codex logs no reasons, but a turn that is complete without a message has ended normally. */
   #endSilently(): void {
-    const { role, parts = [] } = this.#messages.at(-1) ?? {};
-    if (role === "assistant" && parts.every(({ kind }) => kind === "reasoning"))
+    const last = this.#messages.at(-1);
+    if (last?.role === "assistant" && last.parts.every(({ kind }) => kind === "reasoning"))
       this.#amend(this.#messages.length - 1, { finish: "stop" });
   }
 
