@@ -72,6 +72,7 @@ converge-ledger append demo facts "hello" --idempotency-key "$(printf '%0129d' 0
 | ListSenders | see [the sample of senders](../guide/senders.md#the-sample) |
 | Search | see [Limits of search](search.md#limits) |
 | [own attribute names](../guide/attributes.md) | for ${limits.namedServicesMax} services; a name of ${limits.attributeNameBytesMax} bytes; ${limits.combinedAttributesMax} attributes in the id of a conversation |
+| [the labels of a turn](../guide/labels.md#limits) | ${limits.turnLabelsMax}; a name of ${limits.labelNameLengthMax} and a value of ${limits.labelValueLengthMax} characters |
 | [own prices](../guide/costs.md) | ${count(limits.ownPricesMax)} in a ledger; a model's name of ${limits.pricedModelLengthMax} characters |
 | [a loaded price list](../guide/costs.md#renew-the-price-list) | ${size(limits.priceListBytesMax)} and ${count(limits.priceListModelsMax)} models; a sum names ${limits.unratedTiersMax} tiers without a rate |
 | [consumers](../guide/consumers.md) | ${count(limits.consumersMax)} in a ledger, and ${limits.consumersPerScopeMax} for one scope; a cursor of ${size(limits.consumerCursorBytesMax)} |
