@@ -72,7 +72,7 @@ function findingOf({ condition, value, result, doubt }: Verdict, { totals }: Che
   const found = value === undefined ? `${figure} has no value` : `${figure} is ${figureText(figure, totals)}`;
   if (result === "holds") return found;
   if (result === "unknown")
-    return `${found}, but ${doubt}, so ${text} is not certain (--allow-gaps accepts that)`;
+    return `${text} is not certain, since ${doubt}: ${found} (--allow-gaps accepts that)`;
   return `${found}, which breaks ${text}${doubt === undefined ? "" : ` (${doubt})`}`;
 }
 

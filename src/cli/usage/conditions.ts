@@ -6,7 +6,7 @@
 
 import type { Outcomes, UsageTotals } from "../../client/usage.ts";
 import { quote } from "../../core/errors.ts";
-import { amountIn, moneyText } from "../../core/money.ts";
+import { amountIn, dollarText, moneyText, type SpendFigures } from "../../core/money.ts";
 import { parseDuration } from "../../core/time-text.ts";
 import { percentText, spendPerTurn } from "../../core/turn-figures.ts";
 import { UsageError } from "../errors.ts";
@@ -69,13 +69,13 @@ export const figures = {
   cost: {
     unit: "dollars",
     valueOf: ({ spend }) => spend?.total ?? 0,
-    textOf: ({ spend }) => moneyText(spend && { ...spend, total: spend.total ?? 0 }),
+    textOf: ({ spend }) => (spend?.calls ? costText(spend) : dollarText(0)),
   },
   "cost-per-turn": {
     unit: "dollars",
     valueOf: ({ spend, outcomes: { turns } }) =>
       turns === 0 ? undefined : withoutNoise((spend?.total ?? 0) / turns),
-    textOf: ({ spend, outcomes: { turns } }) => moneyText(spendPerTurn(spend, turns)),
+    textOf: ({ spend, outcomes: { turns } }) => costText(spendPerTurn(spend, turns)),
   },
   tokens: { unit: "count", valueOf: ({ inputTokens = 0, outputTokens = 0 }) => inputTokens + outputTokens },
   conversations: { unit: "count", valueOf: ({ conversations }) => conversations },
@@ -129,6 +129,10 @@ export function figureText(name: FigureName, totals: CheckedTotals): string {
 
 function isFigureName(name: string): name is FigureName {
   return Object.hasOwn(figures, name);
+}
+
+function costText(spend: SpendFigures | undefined): string {
+  return spend?.total === undefined ? "unknown" : moneyText(spend);
 }
 
 function outcome(name: keyof Outcomes): Figure {

@@ -21,11 +21,13 @@ async function answersOf(client: LedgerClient): Promise<object> {
   const { conversations } = await client.conversations({ label });
   const { labels } = await client.countConversations();
   const { totals } = await client.usage({ label });
+  const { comparison } = await client.usage({ label, compareBy: "environment" });
   const { hits } = await client.search({ label, text: "toaster hot" });
   return {
     listed: conversations.map(({ id }) => id).toSorted(),
     environments: labels.find(({ name }) => name === "environment")?.values,
     tokens: totals.inputTokens,
+    compared: comparison?.values.map(({ value }) => value).toSorted(),
     thumbsUp: totals.outcomes?.thumbsUp,
     found: [...new Set(hits.map(({ conversation }) => conversation ?? ""))].toSorted(),
   };
@@ -35,6 +37,7 @@ const both = [longChat, stagingChat];
 const whole = {
   listed: both,
   environments: ["production", "staging"],
+  compared: ["production", "staging"],
   tokens: 500,
   thumbsUp: 1,
   found: both,
@@ -50,6 +53,7 @@ async function eraseStaging(firstUrl: string, lastUrl = firstUrl): Promise<void>
   const left = {
     listed: [longChat],
     environments: ["production"],
+    compared: ["production"],
     tokens: 200,
     thumbsUp: 1,
     found: [longChat],
