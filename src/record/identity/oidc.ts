@@ -17,7 +17,7 @@ import { decodeJwt } from "jose/jwt/decode";
 import { jwtVerify } from "jose/jwt/verify";
 import type { Caller } from "../access/caller.ts";
 import { knownScopes, type Scopes } from "../access/scopes.ts";
-import { LedgerError, quote } from "../../core/errors.ts";
+import { type LedgerError, quote } from "../../core/errors.ts";
 import type { Log } from "../../core/log.ts";
 import { refused } from "../../core/reasons.ts";
 import { throttle } from "../../core/throttle.ts";
