@@ -45,7 +45,11 @@ export const showCommand = serverCommand(grammar, async (session, given, { input
   }
   const transcript = await client.conversation(entry?.contextId ?? given, { signal });
   const { transcriptText } = await import("../../readers/transcript-text.ts");
-  await io.stdout.write(json ? `${JSON.stringify(transcript)}\n` : transcriptText(transcript, { isForTerminal: io.stdout.isTerminal }));
+  await io.stdout.write(
+    json
+      ? `${JSON.stringify(transcript)}\n`
+      : transcriptText(transcript, { isForTerminal: io.stdout.isTerminal }),
+  );
   if (io.stdout.isTerminal && !json && io.memory === undefined)
     await io.stdout.write(
       `\nIn the console: ${consoleLink(session.url, `in/${encodeURIComponent(transcript.id)}`)}\n`,
