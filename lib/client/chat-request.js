@@ -17,7 +17,7 @@ export function chatRequestOf(input) {
 }
 export function flaggedAnswerOf(input, url) {
     const { context = "", sequence = 0n, time, parts = [], finish, feedback = [] } = input.answer ?? {};
-    const error = parts.find(({ kind, failed }) => kind === "notice" && failed)?.text;
+    const error = input.error || parts.find(({ kind, failed }) => kind === "notice" && failed)?.text;
     return {
         conversation: input.conversationId,
         address: `${context}@${sequence}`,

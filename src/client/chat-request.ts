@@ -82,7 +82,7 @@ export function chatRequestOf(input: ModelInput): ChatRequest | undefined {
 /** `url` is the address of the server. */
 export function flaggedAnswerOf(input: ModelInput, url: string): FlaggedAnswer {
   const { context = "", sequence = 0n, time, parts = [], finish, feedback = [] } = input.answer ?? {};
-  const error = parts.find(({ kind, failed }) => kind === "notice" && failed)?.text;
+  const error = input.error || parts.find(({ kind, failed }) => kind === "notice" && failed)?.text;
   return {
     conversation: input.conversationId,
     address: `${context}@${sequence}`,

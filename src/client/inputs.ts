@@ -77,10 +77,14 @@ export function inputCalls(service: Service, call: SendCall, url: string): Input
       const byId = options.byId ?? (limit === Infinity && !options.sort);
       const filters = { ...options, byId, ...(!isSelected && { feedback: "flagged" }) };
       const flaggedIn = filterFields(listFilters, filters);
-      const { conversations } = conversationCalls(service, call);
+      const lists = conversationCalls(service, call);
       let [pageToken, read] = ["", 0];
       do {
-        const page = await conversations({ ...filters, pageToken, limit: Math.min(pageSize, limit - read) });
+        const page = await lists.conversations({
+          ...filters,
+          pageToken,
+          limit: Math.min(pageSize, limit - read),
+        });
         for (const gap of page.gaps) onGap?.(gap);
         for (const { id } of page.conversations) {
           try {

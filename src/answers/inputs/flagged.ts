@@ -25,30 +25,39 @@ export interface AnswerFilters {
   readonly during: { readonly firstMs: number; readonly lastMs: number } | undefined;
 }
 
-/** Returns the flags by the first message of each answer, in the order of the chat. */
+export interface Flagged {
+  /** The first message of the answer. */
+  readonly answer: PlacedMessage;
+  readonly flags: Set<string>;
+  error: string;
+}
+
+/** In the order of the chat. */
 export function flaggedAnswersOf(
   answers: ChatAnswers,
   feedback: ReadonlyMap<PlacedMessage, readonly StoredFeedback[]>,
   filters: AnswerFilters,
-): [answer: PlacedMessage, flags: string[]][] {
-  const flags = new Map<PlacedMessage, Set<string>>();
-  const add = (answer: PlacedMessage | undefined, names: readonly string[]): void => {
+): Flagged[] {
+  const all = new Map<PlacedMessage, Flagged>();
+  const add = (answer: PlacedMessage | undefined, names: readonly string[], error = ""): void => {
     if (answer === undefined) return;
     const [first = answer] = answers.piecesOf(answer);
-    for (const name of names) flags.getOrInsert(first, new Set()).add(name);
+    const flagged = all.getOrInsert(first, { answer: first, flags: new Set(), error: "" });
+    for (const name of names) flagged.flags.add(name);
+    flagged.error ||= error;
   };
   const isWanted = parseFeedbackFilter(filters.feedback || "flagged");
   for (const [answer, items] of feedback) if (isWanted(feedbackSummaryOf(items))) add(answer, flagsOf(items));
   for (const step of answers.steps) {
     if (!isDuring(step, filters)) continue;
-    if (isWantedFailure(step, filters)) add(answerOfStep(answers, step), ["failed"]);
+    if (isWantedFailure(step, filters)) add(answerOfStep(answers, step), ["failed"], step.error);
     if (step.finish !== undefined && step.finish === filters.finish) add(step.message, [step.finish]);
   }
   const isSelected = ({ user = filters.user, labels }: PlacedMessage): boolean =>
     (filters.user === "" || user === filters.user) && hasLabels(labels, filters.labels);
-  return Array.from(flags, ([answer, names]): [PlacedMessage, string[]] => [answer, [...names]])
-    .filter(([answer]) => isSelected(answer))
-    .sort(([one], [other]) => answers.positionOf(one) - answers.positionOf(other));
+  return [...all.values()]
+    .filter(({ answer }) => isSelected(answer))
+    .sort((one, other) => answers.positionOf(one.answer) - answers.positionOf(other.answer));
 }
 
 /** Feedback on another message counts for the answer of its turn, and that on the whole chat for the last answer. */

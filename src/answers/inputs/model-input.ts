@@ -36,6 +36,7 @@ interface Further {
   readonly changes?: MessageInitShape<typeof InputChangesSchema> | undefined;
   readonly history?: MessageInitShape<typeof InputHistorySchema> | undefined;
   readonly flags?: string[];
+  readonly error?: string;
 }
 
 const listedUnsentMax = 200;
@@ -57,8 +58,8 @@ export class ChatInputs {
   /** Without an address it is the last answer. Rejects with MESSAGE_NOT_FOUND or NOT_AN_ANSWER. */
   async inputAt(address: Address | undefined): Promise<ModelInput> {
     const answers = this.#answers;
-    const found = address === undefined ? [this.#lastAnswer()] : answers.answersAt(address);
-    const answer = found.at(-1) as PlacedMessage;
+    const found = address === undefined ? [] : answers.answersAt(address);
+    const answer = found.at(-1) ?? this.#lastAnswer();
     const called = originalOf(answers, answer) ?? answer;
     const request = await findRequest(this.#port, answers, called);
     const input = this.#inputOf(answer, called, request, {
@@ -78,9 +79,10 @@ export class ChatInputs {
 
   /** Reads each input when it is asked for. */
   async *flaggedInputs(filters: AnswerFilters): AsyncGenerator<ModelInput, void> {
-    for (const [answer, flags] of flaggedAnswersOf(this.#answers, this.#feedback, filters)) {
+    for (const { answer, flags, error } of flaggedAnswersOf(this.#answers, this.#feedback, filters)) {
       const called = originalOf(this.#answers, answer) ?? answer;
-      yield this.#inputOf(answer, called, await findRequest(this.#port, this.#answers, called), { flags });
+      const request = await findRequest(this.#port, this.#answers, called);
+      yield this.#inputOf(answer, called, request, { flags: [...flags], error });
     }
   }
 

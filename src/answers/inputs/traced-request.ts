@@ -66,7 +66,7 @@ export async function tracedRequestOf(port: ConversationPort, call: Call<Span>):
   const echoes = holders.map((holder) => asObject(factValue(holder, "output"))).filter(isEcho);
   const { input, caveats } = source.contents;
   const { instructions, messages } = splitInstructions(source.agentEvent === undefined ? input.messages : []);
-  const hasDropped = records.every(({ record }) => Number(record["droppedAttributesCount"]) > 0);
+  const hasDropped = Number(records[0]?.record["droppedAttributesCount"]) > 0;
   const isCut = input.isCut === true || Number(records[0]?.record["droppedEventsCount"]) > 0;
   const isHeld = continuesAtProvider([...settings, ...echoes]);
   const isPart = !isHeld && beginsWithResults(messages);

@@ -131,11 +131,11 @@ function checkSkip(skip: number, { length }: readonly Item[], whole: string): vo
 }
 
 /** `repeated` has the arguments that each page is asked for with. */
-function pageOf<Repeated extends { readonly limit: number }>(
+function pageOf(
   head: object,
   items: readonly Item[],
   offset: number,
-  repeated: Repeated,
+  repeated: { readonly limit: number; readonly [name: string]: unknown },
 ): object {
   const { limit, ...named } = repeated;
   const page = new Page<object>(Math.max(1, limit), { head, ...named });

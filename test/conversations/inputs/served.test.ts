@@ -293,6 +293,19 @@ test("the download has the answers that the list's filters select", async () => 
   ]);
 });
 
+test("a failed tool flags the answer that has called it, with the tool's error", async () => {
+  const call = { id: "c1", type: "function", function: { name: "track", arguments: "{}" } };
+  await client.append("tools/failed", "chat", [
+    { role: "user", content: "Where is it?" },
+    { role: "assistant", tool_calls: [call] },
+    { role: "tool", tool_call_id: "c1", status: "error", content: "no such order" },
+    { role: "assistant", content: "I cannot tell." },
+  ]);
+  expect(await download({ prefix: "tools/", failed: true })).toMatchObject([
+    { flags: ["failed"], answer: { tool_calls: [call] }, error: "no such order" },
+  ]);
+});
+
 test("the command downloads all pages, and marks inputs that were never stored", async () => {
   const ids = Array.from({ length: 105 }, (_, at) => `many/${at}`);
   await Promise.all(

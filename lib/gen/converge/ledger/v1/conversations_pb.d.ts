@@ -784,6 +784,12 @@ export type ModelInput = Message<"converge.ledger.v1.ModelInput"> & {
      * @generated from field: repeated string flags = 17;
      */
     flags: string[];
+    /**
+     * With the flag failed: the beginning of the error, which may be that of a tool or of the run.
+     *
+     * @generated from field: string error = 18;
+     */
+    error: string;
 };
 /**
  * Describes the message converge.ledger.v1.ModelInput.
