@@ -2,6 +2,7 @@ import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { ConversationSummary } from "../../src/client/conversations.ts";
 import { withoutControls } from "../../src/core/utf8.ts";
+import { fileNameOf } from "../../src/readers/files/paths.ts";
 import { count, counted } from "../shell/format.ts";
 import { Money } from "../shell/money.tsx";
 import { moveFocus } from "../shell/move-focus.ts";
@@ -44,7 +45,7 @@ export function ConversationRows({ of: conversations, sort, words = "" }: RowsPr
           <tr>
             <th scope="col">Conversation</th>
             <th scope="col" class="row-user">
-              User
+              {ownerHeading(conversations)}
             </th>
             {Object.entries(sortNames).map(([order, name]) => (
               <th
@@ -68,6 +69,12 @@ export function ConversationRows({ of: conversations, sort, words = "" }: RowsPr
   );
 }
 
+/** A coding agent's conversation seldom names a user, so its project stands in that column. */
+function ownerHeading(conversations: readonly ConversationSummary[]): string {
+  if (!conversations.some(({ user, project }) => user === "" && project)) return "User";
+  return conversations.some(({ user }) => user !== "") ? "User / project" : "Project";
+}
+
 interface RowProps {
   readonly summary: ConversationSummary;
   readonly words: string;
@@ -75,7 +82,7 @@ interface RowProps {
 }
 
 function Row({ summary, words, copy }: RowProps): JSX.Element {
-  const { id, user } = summary;
+  const { id } = summary;
   // Messages that were stored together, without times of their own, tell no duration.
   const durationMs = summary.durationMs || undefined;
   const tokens = summary.inputTokens + summary.outputTokens;
@@ -103,13 +110,7 @@ function Row({ summary, words, copy }: RowProps): JSX.Element {
         </button>
       </th>
       <td class="row-user">
-        {user === "" ? (
-          <Unknown />
-        ) : (
-          <a href={personLink(user, parameter("prefix"))} title={withoutControls(user)}>
-            <Text of={user} />
-          </a>
-        )}
+        <Owner of={summary} />
       </td>
       <td class="number muted">
         <Time of={summary.ended ?? summary.updated} relative />
@@ -124,6 +125,21 @@ function Row({ summary, words, copy }: RowProps): JSX.Element {
         <Money of={summary.spend} />
       </td>
     </tr>
+  );
+}
+
+function Owner({ of: { user, project } }: { readonly of: ConversationSummary }): JSX.Element {
+  if (user !== "")
+    return (
+      <a href={personLink(user, parameter("prefix"))} title={withoutControls(user)}>
+        <Text of={user} />
+      </a>
+    );
+  if (!project) return <Unknown />;
+  return (
+    <span title={withoutControls(project)}>
+      <Text of={fileNameOf(project) || project} />
+    </span>
   );
 }
 

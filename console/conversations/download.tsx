@@ -73,7 +73,7 @@ async function saveFlagged(
   // The browser can keep blobs on disk.
   const lines: Blob[] = [];
   const gaps = new Set<string>();
-  const onGap = (gap: string): void => void gaps.add(gap);
+  const onGap = (gap: string): unknown => gaps.add(gap);
   for await (const answer of ledger.flaggedAnswers({ ...filters, signal, onProgress, onGap }))
     lines.push(new Blob([`${JSON.stringify(answer)}\n`]));
   signal.throwIfAborted();

@@ -104,7 +104,11 @@ export function SearchPage(): JSX.Element {
             <a href={searchLink(changed(question, { q: parts.join(" ") }))}>Match any part</a>
           </p>
         )}
-        {hasMatches && !isAsked && <a href={searchLink(changed(question, { group_by: "day" }))}>Count all {question.size > 0 ? "steps" : "entries"}</a>}
+        {hasMatches && !isAsked && (
+          <a href={searchLink(changed(question, { group_by: "day" }))}>
+            Count all {question.size > 0 ? "steps" : "entries"}
+          </a>
+        )}
         {hasMatches && <Downloads question={question} />}
       </div>
       <Gaps title="Some entries were not searched" gaps={result?.gaps ?? []} />

@@ -11,6 +11,8 @@ export const periodNames: ReadonlyMap<string, string> = new Map([
 ]);
 
 const days = new Intl.DateTimeFormat("en", { month: "short", day: "numeric" });
+const daysWithYear = new Intl.DateTimeFormat("en", { dateStyle: "medium" });
+const twoWeeksMs = 14 * 86_400_000;
 const times = new Intl.DateTimeFormat("en", {
   month: "short",
   day: "numeric",
@@ -19,8 +21,10 @@ const times = new Intl.DateTimeFormat("en", {
   hourCycle: "h23",
 });
 
-/** Returns `Mar 14`, `Mar 9 – 15` or `Mar 14, 18:00 – 19:00`, in the reader's zone. */
+/** Returns `Mar 14`, `Mar 9 – 15` or `Mar 14, 18:00 – 19:00`, in the reader's zone. Long periods have their year. */
 export function timesText(since: Date, until: Date): string {
+  if (until.getTime() - since.getTime() > twoWeeksMs)
+    return daysWithYear.formatRange(since, until.getTime() - 1);
   const isWholeDays = [since, until].every((date) => date.getHours() + date.getMinutes() === 0);
   return isWholeDays && until > since
     ? days.formatRange(since, until.getTime() - 1)

@@ -103,6 +103,12 @@ function Empty(): JSX.Element {
       <p class="card">
         No turn {period.value !== undefined && "of this period "}matches the filters.{" "}
         <a href={pageLink("usage", { during: periodChoice.value })}>Clear the filters</a>
+        {period.value !== undefined && (
+          <>
+            {" "}
+            or <a href={changedLink({ during: allTime })}>show all time</a>
+          </>
+        )}
       </p>
     );
   return period.value === undefined ? (

@@ -195,6 +195,17 @@ describe.skipIf(lacksChromium)("on recorded data", () => {
     expect(await command.locator(".tool-output").innerText()).toMatch(/^cat: missing.txt: .*exit code 1$/s);
   });
 
+  test("a coding agent's project stands in place of a user", async () => {
+    await replay(admin, { scenario: "ferry", name: "claude", prefix: "mixed/coding/", hoursAgo: 1 });
+    await storeOrder("mixed", "vase", "user-44", 2);
+    await using _ = await openFirstScreen("read:mixed/*");
+    const column = (): Promise<string[]> => page.locator(".row-user").allInnerTexts();
+    expect(await column()).toEqual(["User / project", "shop", "user-44"]);
+    await page.goto(`${url}/console/conversations?prefix=mixed/coding/`);
+    await rowsOf("Conversations").first().waitFor();
+    expect(await column()).toEqual(["Project", "shop"]);
+  });
+
   test("markup and control characters stay text on every screen", async () => {
     const marked = (text: string): string => `<img src=x>${text}\u202e`;
     const texts = ["user-42", "orders 7 and 8", "refund_order", "ask_expert", "claude-sonnet-4-6", "Shall I"];

@@ -128,6 +128,10 @@ describe.skipIf(lacksChromium)("labels in the console (needs Chromium)", () => {
     await expectBehind(day.and(link("Mar 2: Median 1 s, 95% within 1 s")), "fine");
     await day.first().waitFor();
     await expectAccessible(page, "time-by-day");
+
+    await page.goto(`${server.url}/console/usage?during=2024-01..2026-04&by=failures`);
+    await link(/^Mar 1.+31, 2026: Failed 4,/).click();
+    await expectRows("trial", "outage again", "lost", "outage");
   });
 
   test("the environment holds from page to page, and is in the address", async () => {
