@@ -3,8 +3,9 @@
 import { afterAll, describe, expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { sampleOf, storeSample } from "../recordings/samples.ts";
-import { startServerProcess } from "../support/server-process.ts";
+import { runExecutable, startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
+import { choose } from "./chat-menus.ts";
 import { sendCalls } from "./model-calls.ts";
 
 const open = useChromium();
@@ -69,7 +70,7 @@ describe.skipIf(lacksChromium)("the page of a conversation (needs Chromium)", ()
     await page.getByRole("region", { name: "Output" }).getByText(text).waitFor();
   });
 
-  test("marks the answers that have ended badly, also in their spans", async () => {
+  test("marks the answers that have ended badly, also in their spans and in evidence", async () => {
     const id = await sendCalls(server.url, "endings", [
       { answer: "Whole." },
       { answer: "The first ha", finish: "length" },
@@ -83,9 +84,29 @@ describe.skipIf(lacksChromium)("the page of a conversation (needs Chromium)", ()
     await marks.first().waitFor();
     expect(await marks.allTextContents()).toEqual(["cut at the token limit", "filtered", "refused", "empty"]);
     await expectAccessible(page, "endings");
+    await choose(page, "Save as evidence", "Share");
+    await page.getByText("Beyond its page").waitFor();
+    const [evidence] = await Promise.all([
+      page.waitForEvent("download"),
+      page.getByRole("button", { name: "Save the file" }).click(),
+    ]);
+    await page.keyboard.press("Escape");
+
     await page.locator(".message", { hasText: "The first ha" }).getByRole("link", { name: "Trace" }).click();
     await page.getByText("In the conversation").waitFor();
     await page.getByText("cut at the token limit", { exact: true }).waitFor();
+
+    await page.goto(`${server.url}/console/verify`);
+    await page.getByLabel("File of the evidence").setInputFiles(await evidence.path());
+    await page
+      .getByLabel("Verifier key")
+      .fill((await runExecutable(["key", "--url", server.url])).stdout.trim());
+    await page
+      .locator(".record .said", { hasText: "The first ha" })
+      .getByText("cut at the token limit")
+      .waitFor();
+    await page.locator(".record .said").last().scrollIntoViewIfNeeded();
+    await expectAccessible(page, "endings-verified");
   });
 
   test("has few labels in its head, as text, shows a change above its turn, and filters the list", async () => {

@@ -67,6 +67,7 @@ function Input({ of: input }: Props): JSX.Element {
         <Parameters of={input} />
         {cost !== "" && <Section name="Cost" gist={cost} />}
       </div>
+      <Actions of={input} />
       {labels.length > 0 && (
         <div class="chat-labels" role="group" aria-label="Labels of this turn">
           {labels.map((label) => (
@@ -74,7 +75,6 @@ function Input({ of: input }: Props): JSX.Element {
           ))}
         </div>
       )}
-      <Actions of={input} />
     </>
   );
 }

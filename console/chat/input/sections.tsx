@@ -13,6 +13,7 @@ import { shortened } from "../../../src/core/json-view.ts";
 import { unlessThrown } from "../../../src/core/unless-thrown.ts";
 import { jsonOf, type Part } from "../../../src/readers/message.ts";
 import { Messages } from "../../conversation/messages.tsx";
+import { plainLine } from "../../home/plain-line.ts";
 import { Fold, Paged, PlainText } from "../../payload/bounded.tsx";
 import { unquoted } from "../../payload/json.ts";
 import { count, counted, roughly } from "../../shell/format.ts";
@@ -69,7 +70,9 @@ export function Instructions({ of: input }: Props): JSX.Element {
         of={passages}
         step={itemsStep}
         show={(from, to) => [
-          <div class="diff">{passages.slice(from, to).map(drawnPassage)}</div>,
+          <div class="diff" role="group" aria-label="Difference" tabIndex={0}>
+            {passages.slice(from, to).map(drawnPassage)}
+          </div>,
           passages.length,
         ]}
       />
@@ -120,7 +123,7 @@ export function SentMessages({ of: input }: Props): JSX.Element {
             <b>
               <Text of={shortened(role)} />
             </b>{" "}
-            <Text of={excerpt} />
+            <Text of={plainLine(excerpt)} />
           </li>
         ))}
         {unsentCount > shown.length && <li class="muted">and {count(unsentCount - shown.length)} more</li>}
