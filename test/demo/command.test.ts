@@ -119,8 +119,10 @@ describe("a demo among the settings of a real ledger", () => {
   });
 
   test("each failure of the usage report leads to conversations", async () => {
-    for (const { name: tool, error } of (await ledger.usage()).failures)
-      expect((await ledger.conversations({ tool, error })).conversations, error).not.toEqual([]);
+    for (const { kind, name, error } of (await ledger.usage()).failures) {
+      const filter = kind === "model" ? { model: name, error } : { tool: name, error };
+      expect((await ledger.conversations(filter)).conversations, error).not.toEqual([]);
+    }
   });
 
   test("the refund leads across three agents to a wrong fact, which has other effects", async () => {
