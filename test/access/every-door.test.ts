@@ -280,7 +280,9 @@ test.each(Object.values(routeNeeds).flatMap((needs) => Object.entries(needs)))(
         const answer = await fetch(`${server.url}${path}`, { method, headers, ...content });
         await answer.body?.cancel();
         // This server has no witnesses, is none, and has no conversation.
-        const allowed = /add-checkpoint|witness|cosigned|feedback|export|conversations\/c/.test(request)
+        const allowed = /add-checkpoint|witness|cosigned|feedback|inputs|export|conversations\/c/.test(
+          request,
+        )
           ? 404
           : 200;
         expect(answer.ok ? 200 : answer.status).toBe({ allowed, SCOPE_MISSING: 403 }[expected] ?? 401);

@@ -175,6 +175,7 @@ const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
     onEach("read"),
   ],
   [/^\/v1\/conversations(?:$|\/)/, onEach("read")],
+  [/^\/v1\/inputs\//, onEach("read")],
   // These reach contexts through `GuardedLedger` alone.
   [/^\/(?:v1\/contexts(?:$|\/)|tlog\/)/, anyCaller],
   // `readers/prices/prices.ts` asks for the scopes of PriceService.
