@@ -89,13 +89,13 @@ function toldByStore(id: string, format: Format, read: readonly MemberContents[]
   const contextIds = read.map(({ member }) => member.contextId);
   const owner = read[0]?.owner ?? (format === "plain" ? undefined : frameworks[format].userOf?.(id));
   const messages = withTurnUsers(
-    withTurnLabels(withToolDurations(merged(read), read)),
+    withToolDurations(merged(read), read),
     read,
     frameworkFormatOf(format)?.namesUserAtEachStep === true,
   );
   return {
     users: named.length > 0 || owner === undefined ? named : [owner],
-    messages: withEndings({ source: format, messages }),
+    messages: withEndings({ source: format, messages: withTurnLabels(messages) }),
     caveats: distinctCaveats([
       ...read.flatMap(caveatsOfMember),
       ...caveatsOfSubagents(read[0]?.subagents ?? [], contextIds),

@@ -96,6 +96,30 @@ describe("plain messages", () => {
   const labelsOf = async (...lines: Line[]): Promise<string[]> =>
     (await stepsIn(new Map([["chat", entriesOf(lines)]]), "chat")).map(({ labels = [] }) => labels.join(" "));
 
+  const [one, yes, two] = [said("user", "One"), said("assistant", "Yes"), said("user", "Two")];
+  const under = (prompt: string, json: Fields): Fields => ({ ...json, labels: { prompt } });
+  const [oldRules, newRules] = [said("system", "Be kind."), said("system", "Be brief.")];
+
+  test.each<[string, Fields[]]>([
+    ["instructions", [under("1", oldRules), one, yes, under("2", newRules), two]],
+    ["a request", [under("1", { messages: [one] }), under("2", { messages: [one, yes, two] })]],
+    [
+      "a request with new instructions",
+      [under("1", { messages: [oldRules, one] }), yes, under("2", { messages: [newRules, one, yes, two] })],
+    ],
+  ])("do not give the labels of %s to the turn before", async (_, all) => {
+    const lines = all.map((json) => ({ key: "message", json }));
+    expect(await labelsOf(...lines)).toEqual(["prompt=1", "prompt=1", "prompt=2"]);
+  });
+
+  test("keep the labels of two users apart, if their turns overlap", async () => {
+    const lines = [one, two, yes, said("assistant", "No")].map((json, at) => ({
+      key: "message",
+      json: under(`${at % 2}`, { ...json, user_id: `${at % 2}` }),
+    }));
+    expect(await labelsOf(...lines)).toEqual(["prompt=0", "prompt=1", "prompt=0", "prompt=1"]);
+  });
+
   test("have the labels of any message or entry of their turn", async () => {
     expect(
       await labelsOf(
