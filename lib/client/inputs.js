@@ -28,7 +28,11 @@ export function inputCalls(service, call, url) {
             const lists = conversationCalls(service, call);
             let [pageToken, read] = ["", 0];
             do {
-                const page = await lists.conversations({ ...filters, pageToken, limit: Math.min(pageSize, limit - read) });
+                const page = await lists.conversations({
+                    ...filters,
+                    pageToken,
+                    limit: Math.min(pageSize, limit - read),
+                });
                 for (const gap of page.gaps)
                     onGap?.(gap);
                 for (const { id } of page.conversations) {

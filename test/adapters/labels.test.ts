@@ -69,6 +69,16 @@ test.each(["async", "exit"] as const)(
   },
 );
 
+test("a copy of `configurable` in the metadata is not stored", async () => {
+  const configurable = { thread_id: "copied", phone: "555-0100" };
+  await graphOf(new LedgerSaver({ url })).invoke(
+    { messages: ["One"] },
+    { configurable, metadata: { ...configurable, plan: "pro" } },
+  );
+  expect(await stepsIn("langgraph/copied")).toEqual(["user plan=pro", "model plan=pro"]);
+  expect(await storedText("langgraph/copied")).not.toContain("555-0100");
+});
+
 test("a prune does not give old turns the newest release", async () => {
   const checkpointer = new LedgerSaver({ url });
   for (const release of ["1.4", "1.5"])
