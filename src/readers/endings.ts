@@ -15,6 +15,8 @@ type Told = Pick<Conversation, "source" | "messages">;
 
 /** Claude Code stores this in place of an empty answer. */
 const blankText = /^\s*(?:\(no content\))?$/;
+/** The Claude Agent SDK takes a structured result through this tool, and then calls the model again. */
+const resultTool = "StructuredOutput";
 /** The AI SDK's parts that an application or a search sends ahead of the answer. */
 const sideData = /^(?:data|source)-/;
 
@@ -197,6 +199,7 @@ function isContent(part: Part): boolean {
 }
 
 function isSpeech(part: Part): boolean {
+  if (part.kind === "call") return part.name === resultTool;
   return (part.kind === "text" || part.kind === "file") && isContent(part);
 }
 

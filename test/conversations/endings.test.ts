@@ -86,6 +86,12 @@ describe("plain messages", () => {
       ],
       "length!",
     ],
+    [
+      "a response that asks for an approval",
+      [{ object: "response", status: "completed", output: [{ type: "mcp_approval_request", id: "1" }] }],
+      "",
+    ],
+    ["the beginning of a stream", [answer([], undefined, { stop_reason: null, ...usage(1) })], "model"],
     ["a refusal", [answer(null, "stop", { refusal: "No." })], "refused"],
     ["a refusal without text", [answer([], undefined, { stop_reason: "refusal" })], "refused!"],
     ["no tokens of text", [answer("", undefined, usage(1))], "empty!"],
@@ -103,6 +109,15 @@ describe("plain messages", () => {
       "model tool model",
     ],
     ["silence after only a tool", [calling(null), result(), answer([], "end_turn")], "model tool empty!"],
+    [
+      "silence after a structured result",
+      [
+        answer([{ type: "tool_use", id: "1", name: "StructuredOutput", input: {} }]),
+        result(),
+        answer([], "end_turn", usage(3)),
+      ],
+      "model tool model",
+    ],
     [
       "a filter after an announcement",
       [calling("One moment."), result(), answer("", "safety")],
@@ -265,6 +280,12 @@ describe("spans", () => {
   const answering = model(rules, [bike], forBike);
   const unrecorded = { attributes: { "gen_ai.operation.name": "chat" } };
   const asking = model(rules, [bike]);
+  const responding = (response: object): Node =>
+    withAttributes(blank(undefined), { "output.value": JSON.stringify(response) });
+  const beside = (more: object): Node =>
+    responding({
+      choices: [{ finish_reason: "stop", message: { role: "assistant", content: null, ...more } }],
+    });
   const choice = (finish_reason: string): Node =>
     withAttributes(asking, {
       events: JSON.stringify([
@@ -279,6 +300,17 @@ describe("spans", () => {
       "an empty list",
       [withAttributes(ended(asking, "length"), { "gen_ai.output.messages": "[]" })],
       "length!",
+    ],
+    ["a response without contents", [beside({ audio: null, images: [] })], "empty!"],
+    ["speech", [beside({ audio: { id: "audio_1", transcript: forBike } })], "model"],
+    ["a picture", [beside({ images: [{ type: "image_url", image_url: { url: "a.png" } }] })], "model"],
+    ["a structured result", [beside({ parsed: { euros: 3 } })], "model"],
+    ["many tokens of parts that are not recorded", [ended(blank("stop"), "stop", 1290)], "model"],
+    ["many tokens at the limit", [ended(blank("length"), "length", 1290)], "length!"],
+    [
+      "a stream that is left before its first token",
+      [responding({ type: "message", role: "assistant", content: [], stop_reason: null })],
+      "model",
     ],
     ["the reason of an event", [choice("content_filter")], "filtered!"],
     ["an answer that is not recorded", [ended(asking, "stop")], "model"],
@@ -328,6 +360,21 @@ describe("spans", () => {
       "a cancelled turn",
       [failed(request(failed(asking, "asyncio.exceptions.CancelledError")), "CancelledError")],
       "model",
+    ],
+    [
+      "a failure that cancels the call beside it",
+      [
+        failed(
+          request(failed(asking, "Overloaded"), failed(model("Judge it.", [bike]), "CancelledError")),
+          "Overloaded",
+        ),
+      ],
+      "model! model",
+    ],
+    [
+      "a request that has timed out, with only the type of its error",
+      [withAttributes(failed(request(failed(asking, "CancelledError")), ""), { "error.type": "504" })],
+      "model run!",
     ],
     ["a closed stream", [failed(run(bike, undefined, answering), "GeneratorExit")], "model"],
     [

@@ -60,7 +60,7 @@ export async function storedSpans(
         name,
         startTimeUnixNano: `${id}000000`,
         endTimeUnixNano: `${end}500000`,
-        status: error && { code: 2, message: error },
+        status: error === undefined ? undefined : { code: 2, message: error },
         events,
         attributes,
         droppedAttributesCount,

@@ -79,7 +79,8 @@ function showsEmptiness(fields: JsonObject): boolean {
 /** Without a reason, an empty message may be the placeholder of a stream, or a row that was logged without its text. */
 function hasEnded(fields: JsonObject, tokens: Tokens | undefined): boolean {
   if (fields["type"] === "message" && fields["status"] === "completed") return true;
-  if (tokens === undefined) return false;
+  // Anthropic's streams begin with a message that has a usage, and whose reason is null.
+  if (tokens === undefined || fields["stop_reason"] === null) return false;
   return "response_metadata" in fields || tokens.output - (tokens.reasoning ?? 0) <= endTokensMax;
 }
 

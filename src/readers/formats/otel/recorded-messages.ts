@@ -59,6 +59,7 @@ export function modelMessagesOf(
   if (isListed && !isBlank && !endsWithEmptyResult(listed)) return listed;
   const name = factName(attributes, direction);
   const body = bodyAt(attributes, name, direction);
+  if (isBlank && isBeforeFirstToken(attributes, name)) return noMessages;
   // A list may lack the text of a refusal.
   if (isListed && isBlank) return body.isResponse === true ? body : listed;
   if (isListed) return body.caveat === undefined && body.messages.at(-1)?.role === "tool" ? body : listed;
@@ -165,6 +166,12 @@ function aiSdkAnswerOf(attributes: JsonObject): MessageList {
   return parts.length === 0 && attributes["ai.response.text"] !== ""
     ? noMessages
     : { messages: [{ role: "assistant", parts }] };
+}
+
+/** A stream of Anthropic that is left so early has a usage already. */
+function isBeforeFirstToken(attributes: JsonObject, name: string | undefined): boolean {
+  const { stop_reason, content } = asObject(decodedAttribute(attributes, name));
+  return stop_reason === null && partsOf(content).length === 0;
 }
 
 function joined(lists: readonly MessageList[]): MessageList {

@@ -13,7 +13,7 @@ import {
   objectAt,
   scalarText,
 } from "../../../core/json-values.ts";
-import { jsonOf, type Message, type Part, type ToolCall } from "../../message.ts";
+import { dataPart, jsonOf, type Message, type Part, type ToolCall } from "../../message.ts";
 import * as stored from "../message-of.ts";
 import * as provider from "../parts.ts";
 import { parseJson } from "../values.ts";
@@ -107,11 +107,17 @@ function conventionalMessageOf(outer: JsonObject, defaultRole: string): Message 
   const named = firstText(fields["role"])?.toLowerCase() ?? defaultRole;
   const role = roles.get(named) ?? named;
   const { parts, contents, content, blocks, text, message } = fields;
-  const refusal = fields["refusal"] ?? objectAt(fields, "additional_kwargs")["refusal"];
   const body =
-    parts ?? contents ?? asObject(content)["parts"] ?? content ?? blocks ?? text ?? message ?? refusal;
+    parts ??
+    contents ??
+    asObject(content)["parts"] ??
+    content ??
+    blocks ??
+    text ??
+    message ??
+    refusalIn(fields);
   const given = partsOf(blocksIn(body));
-  const said = given.length > 0 ? given : provider.prose("text", refusal);
+  const said = given.length > 0 ? given : partsBesideContent(fields);
   const callId = firstText(fields["tool_call_id"], fields["toolCallId"], role === "tool" && fields["id"]);
   // LiteLLM has the result as a part of text, and the id of its call beside the parts.
   const isResult =
@@ -129,6 +135,20 @@ function conventionalMessageOf(outer: JsonObject, defaultRole: string): Message 
     contents === undefined || said.some(({ kind }) => kind === "text") ? [] : partsOf(content);
   const unlisted = said.filter((part) => part.kind !== "call" || !listed.has(part.id));
   return { role, parts: [...reasoning, ...unlisted, ...besideBlocks, ...calls] };
+}
+
+function refusalIn(fields: JsonObject): unknown {
+  return fields["refusal"] ?? objectAt(fields, "additional_kwargs")["refusal"];
+}
+
+/** The content of a refusal, of speech, of a picture and of a structured result may be null. */
+function partsBesideContent(fields: JsonObject): Part[] {
+  const { audio, images, parsed } = { ...objectAt(fields, "additional_kwargs"), ...fields };
+  return [
+    ...provider.prose("text", refusalIn(fields) ?? asObject(audio)["transcript"]),
+    ...partsOf(asList(images)),
+    ...(isJsonObject(parsed) ? [dataPart("object", parsed)] : []),
+  ];
 }
 
 function resultValueOf({ parts, contents }: JsonObject, body: unknown): unknown {

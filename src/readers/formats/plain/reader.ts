@@ -85,7 +85,7 @@ function listIn(json: unknown): ListedMessage[] {
       ? []
       : [{ message: withSummaryRole(message), id: idOf(item), labelSources: labelSourcesIn(asObject(item)) }];
   });
-  if (last?.role !== "assistant" && ending !== undefined)
+  if (last?.role !== "assistant" && ending !== undefined && asList(outer["output"]).every(isEmptyMessage))
     all.push({ message: { role: "assistant", parts: [], ...facts }, id: undefined });
   const instructions = partsOf(outer["system"]);
   return instructions.length === 0 ? all : [{ message: { role: "system", parts: instructions } }, ...all];

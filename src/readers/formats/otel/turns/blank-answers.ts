@@ -4,9 +4,13 @@
  * @module
  */
 
+import { isFlagged } from "../../../endings.ts";
 import type { Finish, Message } from "../../../message.ts";
 import { type Operation, type SpanTree, tokensOf } from "./operations.ts";
 import { hasPart } from "./wording.ts";
+
+/** With more tokens than these, a blank answer may have had parts that its instrumentation does not record, such as pictures. */
+const blankTokensMax = 100;
 
 /** Takes a call whose spans have no part of an answer. True if they prove that the model has given none. */
 export function provesBlank(
@@ -19,10 +23,13 @@ export function provesBlank(
   const caveats = contents.flatMap((each) => each.caveats);
   // A sender that records the question, and hides or cuts nothing, would have recorded a text.
   const recordsText = caveats.length === 0 && input.some((message) => hasPart(message, "text"));
+  const { input: read = 0, output = 0, reasoning = 0, extras } = tokensOf(operation) ?? {};
+  const mayHideParts =
+    !isFlagged(finish) && (output - reasoning > blankTokensMax || Boolean(extras?.audioOutput));
   const isShown = contents.some(
-    ({ output }) => output.isResponse === true || (recordsText && output.messages.length > 0),
+    (each) =>
+      each.output.isResponse === true || (recordsText && !mayHideParts && each.output.messages.length > 0),
   );
-  const { input: read = 0, output = 0, reasoning = 0 } = tokensOf(operation) ?? {};
   const hasNoTokens = read > 0 && output === reasoning && !caveats.some(({ kind }) => kind === "cut");
   switch (finish) {
     case "filtered":

@@ -16,6 +16,8 @@ interface Outcome {
   /** Of any operation or crash. */
   readonly lastStartNs: bigint;
   readonly lastFailure: Ending | undefined;
+  /** The last failure that is no cancellation. It cancels the calls that run beside it. */
+  readonly lastCause: Ending | undefined;
 }
 
 type Ending = Pick<Operation, "span" | "error">;
@@ -46,6 +48,7 @@ export function crashesOf(tree: SpanTree, runs: ReadonlyMap<Span, Run>, lines: r
       outcome = joined(outcome, {
         lastStartNs: own.span.startNs,
         lastFailure: own.error === undefined ? undefined : own,
+        lastCause: own.error === undefined || isCancellation(own.error) ? undefined : own,
       });
     if (outcome !== undefined) outcomes.set(span.parent, joined(outcomes.get(span.parent), outcome));
   }
@@ -73,19 +76,23 @@ function frameworkRootsOf({ spans }: SpanTree): Set<Span> {
 function isExplained(span: Span, outcome: Outcome | undefined): boolean {
   if (outcome?.lastFailure?.error === undefined) return false;
   const [inner, outer] = [outcome.lastFailure.error, errorOf([span])];
+  const isRepeated = (error: string | undefined): boolean =>
+    error !== undefined && (outer.includes(error) || error.includes(outer));
+  const { failures, errorType } = span.contents;
   // A timeout cancels the calls within it.
-  if (isCancellation(inner) && span.contents.failures.length > 0) return isCancellation(outer);
+  if (isCancellation(inner) && (failures.length > 0 || errorType !== undefined))
+    return isCancellation(outer) || isRepeated(outcome.lastCause?.error);
   const wentOn = outcome.lastStartNs > outcome.lastFailure.span.endNs;
-  return !wentOn || outer.includes(inner) || inner.includes(outer);
+  return !wentOn || isRepeated(inner);
 }
 
 function joined(one: Outcome | undefined, other: Outcome): Outcome {
-  const later = (first: Ending | undefined, second: Ending): Ending =>
-    first !== undefined && first.span.endNs > second.span.endNs ? first : second;
+  const later = (first: Ending | undefined, second: Ending | undefined): Ending | undefined =>
+    second === undefined || (first !== undefined && first.span.endNs > second.span.endNs) ? first : second;
   return {
     lastStartNs:
       one !== undefined && one.lastStartNs > other.lastStartNs ? one.lastStartNs : other.lastStartNs,
-    lastFailure:
-      other.lastFailure === undefined ? one?.lastFailure : later(one?.lastFailure, other.lastFailure),
+    lastFailure: later(one?.lastFailure, other.lastFailure),
+    lastCause: later(one?.lastCause, other.lastCause),
   };
 }
