@@ -106,6 +106,8 @@ test.each<[string, Totals, Others, string]>([
   ["turns<3", unpriced, {}, "holds"],
   ["cost<20", { spend: { calls: 1, unpricedCalls: 1 } }, {}, "unknown"],
   ["cost<20", { ...unpriced, failedCallsWithoutUsage: 1 }, {}, "holds"],
+  ["cost<20", { spend: { calls: 2 } }, {}, "unknown"],
+  ["cost<20", { spend: { calls: 1, unpricedCalls: 1 }, failedCallsWithoutUsage: 1 }, {}, "holds"],
   ["tokens<20", { inputTokens: 5n, callsWithoutTokens: 1 }, {}, "unknown"],
   ["time-p95<1s", { outcomes: { turns: 1 } }, {}, "unknown"],
   ["time-p95<1s", { timeToAnswer: { medianMs: 10, p95Ms: 1000 } }, {}, "fails"],

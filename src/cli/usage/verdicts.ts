@@ -56,6 +56,8 @@ function lackOf({ figure }: Condition, totals: CheckedTotals): string | undefine
   const { unit } = figures[figure];
   const unpriced = (spend?.unpricedCalls ?? 0) - failedCallsWithoutUsage;
   if (unit === "dollars" && unpriced > 0) return `the cost lacks ${callsText(unpriced)} without a price`;
+  if (unit === "dollars" && spend?.total === undefined && (spend?.calls ?? 0) > failedCallsWithoutUsage)
+    return "the cost of these calls is in the total of a run that is not selected";
   if (figure === "tokens" && callsWithoutTokens > 0)
     return `the sum lacks ${callsText(callsWithoutTokens)} without tokens`;
   if (unit === "time" && timeToAnswer === undefined && outcomes.turns > 0)
