@@ -60,7 +60,7 @@ export function Instructions({ of: input }: Props): JSX.Element {
   const whole = instructions !== "" && <PlainText of={instructions} />;
   if (passages.length === 0)
     return (
-      <Section name="Instructions" gist={shortened(instructions) || "none"}>
+      <Section name="Instructions" gist={shortened(instructions) || "none recorded"}>
         {whole}
       </Section>
     );

@@ -57,12 +57,13 @@ function parametersOf(old: Request, fresh: Request): Value[] {
     .filter(([, one = "null", other = "null"]) => !isSameJson(one, other));
 }
 
+/** A turn without the record of its call may only lack the trace that had the label. */
 function labelsOf(before: ComparedCall, after: ComparedCall): Value[] {
-  return ["release", "prompt"].map((name) => [
-    name,
-    valuesOfLabel(before.labels, name).join(", "),
-    valuesOfLabel(after.labels, name).join(", "),
-  ]);
+  const textOf = ({ labels, request }: ComparedCall, name: string): string | undefined =>
+    valuesOfLabel(labels, name).join(", ") || (request.record && "");
+  return ["release", "prompt"]
+    .map((name): Value => [name, textOf(before, name), textOf(after, name)])
+    .filter(([, one, other]) => one !== undefined && other !== undefined);
 }
 
 function toolChanges(old: readonly Tool[], fresh: readonly Tool[]): Changes {

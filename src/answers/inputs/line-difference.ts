@@ -5,6 +5,8 @@ export interface DifferenceLine {
 
 /** Beyond so many pairs of differing lines, all of them count as replaced. */
 const pairsMax = 1_000_000;
+/** The rest of a longer text counts as one line. */
+const linesMax = 100_000;
 
 /** Returns all lines of both texts, with as many as possible marked as the same. */
 export function lineDifference(before: string, after: string): DifferenceLine[] {
@@ -21,7 +23,10 @@ export function lineDifference(before: string, after: string): DifferenceLine[] 
 }
 
 function linesOf(text: string): string[] {
-  return text === "" ? [] : text.split("\n");
+  if (text === "") return [];
+  const lines = text.split("\n", linesMax);
+  const restAt = lines.reduce((sum, line) => sum + line.length + 1, 0);
+  return restAt > text.length ? lines : [...lines, text.slice(restAt)];
 }
 
 function marked(kind: DifferenceLine["kind"], lines: readonly string[]): DifferenceLine[] {

@@ -12,8 +12,15 @@ export const quotedLength = 120;
 /** Two messages are equal if they begin with the same so many characters. */
 const comparedLength = 1000;
 
+/** Python's JSON escapes all characters beyond ASCII, and templates escape for HTML. */
+const characterCodes = /\\u([\da-f]{4})|&#x([\da-f]{1,5});|&#(\d{1,6});/gi;
+
 export function lettersOf(text: string): string {
-  return text.replaceAll(/\\[nrt]|[^\p{L}\p{N}]/gu, "");
+  return text
+    .replaceAll(characterCodes, (_, unit?: string, hex?: string, decimal?: string) =>
+      String.fromCodePoint(Number(decimal ?? `0x${unit ?? hex}`)),
+    )
+    .replaceAll(/\\[nrt]|&(?:amp|apos|quot|[lg]t);|[^\p{L}\p{N}]/gu, "");
 }
 
 /** Of the beginning of the message's own words. */

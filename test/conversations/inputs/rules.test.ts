@@ -1,9 +1,11 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
+import { changesBetween } from "../../../src/answers/inputs/changes.ts";
 import { costTermsOf } from "../../../src/answers/inputs/cost-terms.ts";
 import { historyOf } from "../../../src/answers/inputs/history.ts";
 import { lineDifference } from "../../../src/answers/inputs/line-difference.ts";
 import { continuesAtProvider, parametersIn } from "../../../src/answers/inputs/parameters.ts";
+import { missingRequest, type Request } from "../../../src/answers/inputs/request.ts";
 import { toolsIn } from "../../../src/answers/inputs/tools.ts";
 import { asObject } from "../../../src/core/json-values.ts";
 import type { PlacedMessage } from "../../../src/readers/conversation.ts";
@@ -54,6 +56,23 @@ test.each([
   expect(unsentOf(chat, sent, instructions)).toEqual(unsent);
 });
 
+test.each([
+  ["Python's JSON", String.raw`["Gr\u00fc\u00dfe aus K\u00f6ln \ud83d\ude00, I'm late", "\"A\" & \"B\"?"]`],
+  ["Jinja", "Grüße aus Köln 😀, I&#39;m late &#34;A&#34; &amp; &#34;B&#34;?"],
+  ["Handlebars", "Gr&#252;&#xDF;e aus Köln &#128512;, I&#x27;m late &quot;A&quot; &amp; &quot;B&quot;?"],
+])("a history with the escapes of %s is sent", (_, history) => {
+  expect(unsentOf(["Grüße aus Köln 😀, I'm late", '"A" & "B"?', "Why?"], [`${history} Why?`])).toEqual([]);
+});
+
+test("the difference of countless lines is bounded, and has both texts", () => {
+  const [old, fresh] = ["\n".repeat(400_000), `${"\n".repeat(400_000)}Be brief.`];
+  const difference = lineDifference(old, fresh);
+  expect(difference.length).toBeLessThan(100_010);
+  const without = (kind: string): string =>
+    difference.flatMap((line) => (line.kind === kind ? [] : line.text)).join("\n");
+  expect([without("added") === old, without("removed") === fresh]).toEqual([true, true]);
+});
+
 test("a window lacks exactly the messages before it, also if words repeat", () => {
   const turns = fc.array(
     fc.tuple(fc.constantFrom("Yes.", "No.", "More?"), fc.constantFrom("Done.", "Sure?")),
@@ -81,6 +100,17 @@ test("a difference has both texts, and keeps the lines that stay", () => {
       );
     }),
   );
+});
+
+test("a turn that only lacks its trace has not changed the release", () => {
+  const untraced = missingRequest({ kind: "erased", cause: "", remedy: "" });
+  const traced = { ...untraced, missing: undefined, record: { contextId: "trace", sequence: 1n } };
+  const changesSince = (request: Request, labels?: string[]): unknown =>
+    changesBetween({ request, model: "m", labels }, { request: traced, model: "m", labels: ["release=2"] })
+      .values;
+  expect(changesSince(untraced)).toEqual([]);
+  expect(changesSince(untraced, ["release=1"])).toEqual([{ name: "release", before: "1", after: "2" }]);
+  expect(changesSince(traced)).toEqual([{ name: "release", before: "", after: "2" }]);
 });
 
 test("the terms of a cost add up to it", () => {
