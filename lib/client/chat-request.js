@@ -39,9 +39,8 @@ function linkOf(url, { conversationId, answer }) {
     const query = new URLSearchParams({
         view: "conversation",
         input: `${answer?.context}@${answer?.sequence}`,
+        index: `${answer?.index}`,
     });
-    if (answer?.index)
-        query.set("index", String(answer.index));
     const address = `${url}/console/c/${encodeURIComponent(conversationId)}?${query.toString()}`;
     const link = new URL(address, globalThis.location?.href);
     [link.username, link.password] = ["", ""];

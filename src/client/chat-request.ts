@@ -112,8 +112,8 @@ function linkOf(url: string, { conversationId, answer }: ModelInput): string {
   const query = new URLSearchParams({
     view: "conversation",
     input: `${answer?.context}@${answer?.sequence}`,
+    index: `${answer?.index}`,
   });
-  if (answer?.index) query.set("index", String(answer.index));
   const address = `${url}/console/c/${encodeURIComponent(conversationId)}?${query.toString()}`;
   const link = new URL(address, (globalThis as { location?: { href: string } }).location?.href);
   [link.username, link.password] = ["", ""];

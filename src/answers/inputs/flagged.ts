@@ -4,26 +4,22 @@
  * @module
  */
 
-import { hasLabels, type Labels } from "../../core/labels.ts";
+import { hasLabels } from "../../core/labels.ts";
 import type { PlacedMessage } from "../../readers/conversation.ts";
-import { failureKeyOf } from "../../readers/failure-key.ts";
 import type { StoredFeedback } from "../../readers/feedback/record.ts";
 import { feedbackSummaryOf, parseFeedbackFilter } from "../../readers/feedback/summary.ts";
 import { Targets } from "../../readers/feedback/targets.ts";
 import type { Step } from "../../readers/steps.ts";
 import { failsConversation } from "../../readers/summary.ts";
+import { isDuring, isWantedCall } from "../list/chat-steps.ts";
+import type { Question } from "../list/question.ts";
 import { type ChatAnswers, isAnswer } from "./chat-answers.ts";
 
 /** The filters of a list that select among the answers of one conversation. */
-export interface AnswerFilters {
-  readonly feedback: string;
-  readonly failed: boolean;
-  readonly error: string;
-  readonly finish: string;
-  readonly labels: Labels;
-  readonly user: string;
-  readonly during: { readonly firstMs: number; readonly lastMs: number } | undefined;
-}
+export type AnswerFilters = Pick<
+  Question,
+  "feedback" | "failed" | "tool" | "model" | "error" | "finish" | "labels" | "user" | "during"
+>;
 
 export interface Flagged {
   /** The first message of the answer. */
@@ -47,9 +43,12 @@ export function flaggedAnswersOf(
     flagged.error ||= error;
   };
   const isWanted = parseFeedbackFilter(filters.feedback || "flagged");
-  for (const [answer, items] of feedback) if (isWanted(feedbackSummaryOf(items))) add(answer, flagsOf(items));
+  // As in the list, the period applies to feedback only together with labels.
+  for (const [answer, items] of feedback)
+    if (isWanted(feedbackSummaryOf(items)) && (filters.labels.length === 0 || isInPeriod(answer, filters)))
+      add(answer, flagsOf(items));
   for (const step of answers.steps) {
-    if (!isDuring(step, filters)) continue;
+    if (!isInPeriod(step.message, filters)) continue;
     if (isWantedFailure(step, filters)) add(answerOfStep(answers, step), ["failed"], step.error);
     if (step.finish !== undefined && step.finish === filters.finish) add(step.message, [step.finish]);
   }
@@ -82,14 +81,12 @@ function flagsOf(items: readonly StoredFeedback[]): string[] {
   return counts.filter(([, count = 0]) => count > 0).map(([name]) => name);
 }
 
-function isDuring({ message }: Step, { during }: AnswerFilters): boolean {
-  const timeMs = Number((message.timeNs ?? 0n) / 1_000_000n);
-  return during === undefined || (timeMs >= during.firstMs && timeMs <= during.lastMs);
+function isInPeriod({ timeNs = 0n }: PlacedMessage, { during }: AnswerFilters): boolean {
+  return isDuring(Number(timeNs / 1_000_000n), during);
 }
 
-function isWantedFailure(step: Step, { failed, error }: AnswerFilters): boolean {
-  if (error === "") return failed && failsConversation(step);
-  return step.status === "error" && (failureKeyOf(step.error) || "-") === error;
+function isWantedFailure(step: Step, filters: AnswerFilters): boolean {
+  return filters.error === "" ? filters.failed && failsConversation(step) : isWantedCall(step, filters);
 }
 
 /** A failed tool belongs to the answer that has asked for it. */

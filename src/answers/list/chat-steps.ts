@@ -12,6 +12,7 @@ import { spendOf } from "../../readers/prices/spend-sum.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { hasAgent } from "../../readers/agents.ts";
 import { failureKeyOf } from "../../readers/failure-key.ts";
+import type { Step } from "../../readers/steps.ts";
 import { failsConversation, ownTimesOf } from "../../readers/summary.ts";
 import { joinedSteps } from "../../readers/twins/step-pairs.ts";
 import { hasSeveralUsers, stepsOfUser } from "./own-part.ts";
@@ -46,15 +47,20 @@ export function hasWantedSteps(chat: Chat<Row>, question: Question): boolean {
   if (!wantsCall && finish === "" && labels.length === 0) return true;
   const steps = selectedSteps(chat, question);
   if (finish !== "" && !steps.some((step) => step.finish === finish)) return false;
-  if (!wantsCall) return steps.length > 0;
-  const kind = tool === "" ? "model" : "tool";
-  return steps.some(
-    (step) =>
-      (tool === "" || (step.tool || unnamed) === tool) &&
-      (model === "" || (step.model || unnamed) === model) &&
-      (error === ""
-        ? step.kind === kind
-        : step.status === "error" && (failureKeyOf(step.error) || unnamed) === error),
+  return steps.some((step) => !wantsCall || isWantedCall(step, question));
+}
+
+/** Takes filters of which at least one is given. */
+export function isWantedCall(
+  step: Pick<StepRow | Step, "kind" | "status" | "tool" | "model" | "error">,
+  { tool, model, error }: Pick<Question, "tool" | "model" | "error">,
+): boolean {
+  return (
+    (tool === "" || (step.tool || unnamed) === tool) &&
+    (model === "" || (step.model || unnamed) === model) &&
+    (error === ""
+      ? step.kind === (tool === "" ? "model" : "tool")
+      : step.status === "error" && (failureKeyOf(step.error) || unnamed) === error)
   );
 }
 

@@ -29,16 +29,23 @@ export function answerPlaceOf(given: string): MessagePlace {
 
 /** Names the answers of a chat that are worth a look at their input, the last first. */
 export function badAnswersField({ messages }: Transcript): object {
-  const refs = messages
+  const answers = messages.filter(({ role }) => role === "assistant");
+  // A ref alone names the last answer of its entry.
+  const lastIndexes = new Map(
+    answers.map(({ context, sequence, index }) => [refOf(context, sequence), index]),
+  );
+  const refs = answers
     .filter(
-      ({ role, finish, parts, feedback }) =>
-        role === "assistant" &&
-        (finishLabel(finish) !== undefined ||
-          parts.some(({ kind, failed }) => kind === "notice" && failed) ||
-          feedback.some(({ thumb }) => thumb === "down")),
+      ({ finish, parts, feedback }) =>
+        finishLabel(finish) !== undefined ||
+        parts.some(({ kind, failed }) => kind === "notice" && failed) ||
+        feedback.some(({ thumb }) => thumb === "down"),
     )
-    .map(({ context, sequence }) => refOf(context, sequence));
-  const named = firstRefs([...new Set(refs)].reverse(), listBytes);
+    .map(({ context, sequence, index }) => {
+      const ref = refOf(context, sequence);
+      return lastIndexes.get(ref) === index ? ref : `${ref}#${index}`;
+    });
+  const named = firstRefs(refs.reverse(), listBytes);
   return named.length === 0
     ? {}
     : { bad_answers: named, hint: "Give one as input to see what the model was given." };

@@ -254,6 +254,38 @@ test("an erased trace gives nothing, also not as the call before", async () => {
   });
 });
 
+test("a bad answer is named with its index if its entry has a later one", async () => {
+  const id = "snapshots/chat";
+  await client.append(id, "chat", [
+    { role: "assistant", content: "Welcome, stranger." },
+    { role: "user", content: "Who?" },
+    { role: "assistant", content: "You." },
+  ]);
+  await client.addFeedback(id, { message: { context: id, sequence: 1, index: 0 }, thumb: "down" });
+  expect(JSON.parse(await callTool(server, "conversation", { id }))).toMatchObject({
+    bad_answers: [`${id}@1#0`],
+  });
+  expect(await download({ prefix: id })).toMatchObject([{ link: expect.stringMatching(/&index=0$/) }]);
+});
+
+test("the download of a figure in Usage has the answers that it counts", async () => {
+  const failing = (model: string): TracedCall => ({
+    history: [`And ${model}?`],
+    attributes: { "gen_ai.request.model": model },
+    span: { status: { code: 2, message: "overloaded" } },
+  });
+  const id = await traceCalls(url, "figure", [...badRelease().slice(0, 2), failing("a"), failing("b")]);
+  expect(await download({ prefix: id, model: "b", error: "overloaded" })).toMatchObject([
+    { input: { model: "b" } },
+  ]);
+  for (const message of (await answersOf(client, id)).slice(0, 2))
+    await client.addFeedback(id, { message, thumb: "down" });
+  const during = `${new Date(1_798_000_001_000).toISOString()}..`;
+  expect(await download({ prefix: id, label: "release=1.4", feedback: "down", during })).toMatchObject([
+    { answer: { content: "A little." } },
+  ]);
+});
+
 test("the download has the answers that the list's filters select", async () => {
   const failure = {
     history: ["And now?"],
