@@ -3,8 +3,9 @@ export interface DifferenceLine {
   readonly text: string;
 }
 
-/** Beyond so many pairs of differing lines, all of them count as replaced. */
-const pairsMax = 1_000_000;
+/** Beyond so many added and removed lines, or so many comparisons, all from the first change to the last count as replaced. */
+const editsMax = 2000;
+const comparisonsMax = 10_000_000;
 /** The rest of a longer text counts as one line. */
 const linesMax = 100_000;
 
@@ -33,30 +34,47 @@ function marked(kind: DifferenceLine["kind"], lines: readonly string[]): Differe
   return lines.map((text) => ({ kind, text }));
 }
 
-/** Follows the longest common subsequence. */
+/** Myers' algorithm. `reaches[edits][removals]` is the number of old lines that the furthest path with those edits has passed. */
 function aligned(old: readonly string[], fresh: readonly string[]): DifferenceLine[] {
-  if (old.length * fresh.length > pairsMax) return [...marked("removed", old), ...marked("added", fresh)];
-  const width = fresh.length + 1;
-  const common = new Uint16Array((old.length + 1) * width);
-  const commonFrom = (row: number, column: number): number => common[row * width + column] ?? 0;
-  for (let row = old.length - 1; row >= 0; row -= 1)
-    for (let column = fresh.length - 1; column >= 0; column -= 1)
-      common[row * width + column] =
-        old[row] === fresh[column]
-          ? commonFrom(row + 1, column + 1) + 1
-          : Math.max(commonFrom(row + 1, column), commonFrom(row, column + 1));
-  const lines: DifferenceLine[] = [];
-  let [row, column] = [0, 0];
-  while (row < old.length && column < fresh.length) {
-    const isSame = old[row] === fresh[column];
-    const kind = isSame
-      ? "same"
-      : commonFrom(row + 1, column) >= commonFrom(row, column + 1)
-        ? "removed"
-        : "added";
-    lines.push({ kind, text: (kind === "added" ? fresh[column] : old[row]) ?? "" });
-    if (kind !== "added") row += 1;
-    if (kind !== "removed") column += 1;
+  const reaches: Int32Array[] = [];
+  let comparisons = 0;
+  for (let edits = 0; edits <= editsMax && comparisons <= comparisonsMax; edits += 1) {
+    const reach = new Int32Array(edits + 1);
+    reaches.push(reach);
+    for (let removals = 0; removals <= edits; removals += 1) {
+      const start = lastEditOf(reaches[edits - 1], removals).row;
+      const shift = edits - 2 * removals;
+      let row = start;
+      while (row < old.length && old[row] === fresh[row + shift]) row += 1;
+      reach[removals] = row;
+      comparisons += row - start + 1;
+      if (row === old.length && row + shift === fresh.length) return pathOf(old, fresh, reaches, removals);
+    }
   }
-  return [...lines, ...marked("removed", old.slice(row)), ...marked("added", fresh.slice(column))];
+  return [...marked("removed", old), ...marked("added", fresh)];
+}
+
+/** `row` is the number of old lines that the path has passed after that edit. */
+function lastEditOf(before: Int32Array | undefined, removals: number): { isRemoval: boolean; row: number } {
+  if (before === undefined) return { isRemoval: false, row: 0 };
+  const [byRemoval, byAddition] = [(before[removals - 1] ?? -2) + 1, before[removals] ?? -1];
+  return { isRemoval: byRemoval > byAddition, row: Math.max(byRemoval, byAddition) };
+}
+
+function pathOf(
+  old: readonly string[],
+  fresh: readonly string[],
+  reaches: readonly Int32Array[],
+  allRemovals: number,
+): DifferenceLine[] {
+  const runs: DifferenceLine[][] = [];
+  for (let edits = reaches.length - 1, removals = allRemovals; edits >= 0; edits -= 1) {
+    const { isRemoval, row } = lastEditOf(reaches[edits - 1], removals);
+    runs.push(marked("same", old.slice(row, reaches[edits]?.[removals])));
+    const column = row + edits - 2 * removals;
+    if (isRemoval) runs.push(marked("removed", old.slice(row - 1, row)));
+    else if (edits > 0) runs.push(marked("added", fresh.slice(column - 1, column)));
+    if (isRemoval) removals -= 1;
+  }
+  return runs.reverse().flat();
 }

@@ -64,6 +64,19 @@ test.each([
   expect(unsentOf(["Grüße aus Köln 😀, I'm late", '"A" & "B"?', "Why?"], [`${history} Why?`])).toEqual([]);
 });
 
+test("the lines between distant changes of long instructions stay the same", () => {
+  const rules = Array.from({ length: 5000 }, (_, at) => `Rule ${at}.`).join("\n");
+  const difference = lineDifference(`Monday.\n${rules}\nAsk.`, `Tuesday.\n${rules}\nGuess.`);
+  expect(difference.flatMap(({ kind, text }) => (kind === "same" ? [] : `${kind} ${text}`))).toEqual([
+    "removed Monday.",
+    "added Tuesday.",
+    "removed Ask.",
+    "added Guess.",
+  ]);
+  const rewritten = lineDifference(rules, rules.toUpperCase());
+  expect(rewritten.filter(({ kind }) => kind !== "same")).toHaveLength(10_000);
+});
+
 test("the difference of countless lines is bounded, and has both texts", () => {
   const [old, fresh] = ["\n".repeat(400_000), `${"\n".repeat(400_000)}Be brief.`];
   const difference = lineDifference(old, fresh);
