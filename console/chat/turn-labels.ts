@@ -4,7 +4,13 @@
  * @module
  */
 
-import { builtInLabelNames, type Labels, splitLabel, valuesOfLabel } from "../../src/core/labels.ts";
+import {
+  areSameLabels,
+  builtInLabelNames,
+  type Labels,
+  splitLabel,
+  valuesOfLabel,
+} from "../../src/core/labels.ts";
 import type { Message } from "../../src/readers/message.ts";
 import { beginsTurn } from "../../src/readers/turns.ts";
 
@@ -28,12 +34,13 @@ export interface LabelChange {
 /** From this number of values on, an own label that never repeats one is taken for an id of the request. */
 const requestIdValuesMin = 3;
 
-/** Messages before the first question belong to its turn. */
+/** Messages before the first question belong to its turn, and so do the instructions of a later turn that stand before its question. */
 export function labelledTurnsOf(messages: readonly Message[]): LabelledTurn[] {
   const first = messages.findIndex(beginsTurn);
   const turns: Message[][] = [];
   for (const [at, message] of messages.entries())
-    if (at === 0 || (beginsTurn(message) && at > first)) turns.push([message]);
+    if (at === 0 || (beginsTurn(message) && at > first))
+      turns.push([...takeOpening(turns.at(-1) ?? [], message), message]);
     else turns.at(-1)?.push(message);
   return turns.map((own) => ({
     messages: own,
@@ -76,6 +83,12 @@ export function labelChangesOf(all: readonly LabelledTurn[]): Map<Message, Label
     if (messages[0] && changed.length > 0) changes.set(messages[0], changed);
   }
   return changes;
+}
+
+/** Removes and returns the messages at the end of a turn that have the labels of the next question in place of the turn's own. */
+function takeOpening(turn: Message[], { labels }: Message): Message[] {
+  if (labels === undefined || areSameLabels(labels, turn[0]?.labels)) return [];
+  return turn.splice(turn.findLastIndex((message) => !areSameLabels(message.labels, labels)) + 1);
 }
 
 function rankOf(name: string): number {

@@ -69,6 +69,19 @@ test("a turn shows its changed labels, but no id of its request, and a turn with
   ]);
 });
 
+test("instructions before a question have the labels of that question's turn", () => {
+  const turn = (release: string, request: string, ...opening: Message[]): Message[] =>
+    [...opening, said("user", "Well?"), said("assistant", "Yes.")].map((message) => ({
+      ...message,
+      labels: [`release=${release}`, `request=${request}`],
+    }));
+  const changed = turn("1.5", "b", said("system", "Guess."));
+  const messages = [...turn("1.4", "a", said("system", "Ask.")), ...changed, ...turn("1.5", "c")];
+  expect([...labelChangesOf(labelledTurnsOf(messages))]).toEqual([
+    [changed[0] as Message, [{ name: "release", before: ["1.4"], after: ["1.5"] }]],
+  ]);
+});
+
 describe("the answer that a list's filters select", () => {
   const turn = (release: string, ...answers: Message[]): Message[] =>
     [said("user", "Well?"), ...answers].map((message) => ({ ...message, labels: [`release=${release}`] }));
