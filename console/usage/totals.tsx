@@ -7,6 +7,7 @@
 import type { JSX } from "preact";
 import type { UsageReport, UsageTotals } from "../../src/client/usage.ts";
 import { moneyText, spendNote } from "../../src/core/money.ts";
+import { percentText } from "../../src/core/turn-figures.ts";
 import { count, durationText, localTime } from "../shell/format.ts";
 import { listLink } from "./links.ts";
 
@@ -47,8 +48,11 @@ const figures: readonly Figure[] = [
       const value = failedConversations / conversations;
       return conversations === 0 ? undefined : { value, text: percent.format(value) };
     },
-    noteOf: ({ conversations, failedConversations }) =>
-      `${count(failedConversations)} of ${count(conversations)} failed`,
+    // The comparison and `usage --check`, whose link leads here, have the rate of turns.
+    noteOf: ({ conversations, failedConversations, outcomes }) =>
+      `${count(failedConversations)} of ${count(conversations)} failed${
+        outcomes?.turns ? `; ${percentText(outcomes.failedTurns, outcomes.turns)} of turns` : ""
+      }`,
   },
   {
     name: "Cost",
