@@ -7,8 +7,8 @@
 import type { JSX } from "preact";
 import type { LabelValueUsage, UsageReport } from "../../src/client/usage.ts";
 import { labelOf } from "../../src/core/labels.ts";
-import { moneyText, spendNote } from "../../src/core/money.ts";
-import { percentText, spendPerTurn } from "../../src/core/turn-figures.ts";
+import { spendNote } from "../../src/core/money.ts";
+import { costPerTurnText, percentText } from "../../src/core/turn-figures.ts";
 import { withoutControls } from "../../src/core/utf8.ts";
 import { labelText } from "../filters/label-menu.tsx";
 import { count, counted, durationText } from "../shell/format.ts";
@@ -119,7 +119,7 @@ function ValueCells({ of: usage, label }: ValueProps): JSX.Element {
         thumbsDown > 0 && { feedback: "down" },
       )}
       {cell(
-        moneyText(spendPerTurn(usage.spend, turns)),
+        costPerTurnText(usage.spend, turns) ?? "–",
         "a turn",
         usage.spend?.total !== undefined && { sort: "cost" },
         spendNote(usage.spend),

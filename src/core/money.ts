@@ -26,9 +26,9 @@ export function dollarText(amount: number): string {
 }
 
 /** Returns a dash if no call has a price. `~` marks an estimate, and `+` a sum that lacks calls: `~$0.02+`. */
-export function moneyText(spend: SpendFigures | undefined): string {
+export function moneyText(spend: SpendFigures | undefined, amountText = dollarText): string {
   if (spend?.total === undefined) return "–";
-  return `${spend.estimatedCalls > 0 ? "~" : ""}${dollarText(spend.total)}${spend.unpricedCalls > 0 ? "+" : ""}`;
+  return `${spend.estimatedCalls > 0 ? "~" : ""}${amountText(spend.total)}${spend.unpricedCalls > 0 ? "+" : ""}`;
 }
 
 /** Explains the marks of `moneyText`. Empty if every call has a reported cost. */

@@ -4,14 +4,22 @@
  * @module
  */
 
-import type { SpendFigures } from "./money.ts";
+import { dollarText, moneyText, type SpendFigures } from "./money.ts";
 
-/** Keeps the counts of calls, so that `moneyText` marks it as it marks the sum. Undefined without a turn or a cost. */
-export function spendPerTurn(spend: SpendFigures | undefined, turns = 0): SpendFigures | undefined {
-  return spend?.total === undefined || turns === 0 ? undefined : { ...spend, total: spend.total / turns };
+const twoDigits = new Intl.NumberFormat("en", { maximumSignificantDigits: 2, minimumSignificantDigits: 2 });
+
+/** Has the marks of the sum. Undefined without a turn or a cost. */
+export function costPerTurnText(spend: SpendFigures | undefined, turns = 0): string | undefined {
+  if (spend?.total === undefined || turns === 0) return undefined;
+  return moneyText({ ...spend, total: spend.total / turns }, comparableText);
 }
 
 /** Returns such as `6.07%`, or a dash if `whole` is 0. */
 export function percentText(part: number, whole: number): string {
   return whole === 0 ? "–" : `${Number(((100 * part) / whole).toPrecision(3))}%`;
+}
+
+/** A turn often costs less than a cent, and releases cannot be compared by one digit. */
+function comparableText(amount: number): string {
+  return amount > 0 && amount < 0.1 ? `$${twoDigits.format(amount)}` : dollarText(amount);
 }

@@ -21,7 +21,7 @@ import type {
 import { usageFilters } from "../../core/filters/tables.ts";
 import { labelOf } from "../../core/labels.ts";
 import { moneyText, type SpendFigures, spendNote } from "../../core/money.ts";
-import { percentText, spendPerTurn } from "../../core/turn-figures.ts";
+import { costPerTurnText, percentText } from "../../core/turn-figures.ts";
 import { contentBytesMax, sentBytes } from "./answer-size.ts";
 import { notice } from "./conversations.ts";
 import { filterProperties, givenFilters } from "./filter-arguments.ts";
@@ -111,13 +111,12 @@ function totalsOf({ timeToAnswer, outcomes, ...totals }: UsageTotals): object {
 /** `label` is whole, so that a model can pass it on as a filter. */
 function valueOf(name: string, usage: LabelValueUsage, rowsMax: number): object {
   const { value, outcomes, timeToAnswer, newFailures, ...others } = usage;
-  const perTurn = spendPerTurn(usage.spend, outcomes?.turns);
   return {
     label: labelOf(name, value),
     ...withCost(others),
     ...outcomes,
     failureRate: outcomes?.turns ? percentText(outcomes.failedTurns, outcomes.turns) : undefined,
-    costPerTurn: perTurn && moneyText(perTurn),
+    costPerTurn: costPerTurnText(usage.spend, outcomes?.turns),
     timeToAnswer: percentilesOf(timeToAnswer),
     newFailures: newFailures.slice(0, rowsMax).map(shown),
   };

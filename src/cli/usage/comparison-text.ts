@@ -9,8 +9,7 @@ import type { LabelComparison, LabelValueUsage } from "../../client/usage.ts";
 import type { FilterValues } from "../../core/filters/filter.ts";
 import type { usageFilters } from "../../core/filters/tables.ts";
 import { labelOf } from "../../core/labels.ts";
-import { moneyText } from "../../core/money.ts";
-import { spendPerTurn } from "../../core/turn-figures.ts";
+import { costPerTurnText } from "../../core/turn-figures.ts";
 import { quoted } from "../mcp-host-config.ts";
 import { escapeText, wordText } from "../text.ts";
 import {
@@ -96,7 +95,7 @@ function mainCells(value: LabelValueUsage, clock: Clock): Cells {
     shareText(outcomes?.failedTurns, outcomes?.turns),
     numberText(newFailureCount),
     numberText(outcomes?.thumbsDown),
-    moneyText(spendPerTurn(spend, outcomes?.turns)),
+    costPerTurnText(spend, outcomes?.turns) ?? "–",
     durationText(timeToAnswer?.p95Ms),
     flaggedAnswersText(outcomes),
   ];

@@ -8,7 +8,7 @@ import type { Outcomes, UsageTotals } from "../../client/usage.ts";
 import { quote } from "../../core/errors.ts";
 import { amountIn, dollarText, moneyText, type SpendFigures } from "../../core/money.ts";
 import { parseDuration } from "../../core/time-text.ts";
-import { percentText, spendPerTurn } from "../../core/turn-figures.ts";
+import { costPerTurnText, percentText } from "../../core/turn-figures.ts";
 import { UsageError } from "../errors.ts";
 import { durationText, numberText } from "./cells.ts";
 
@@ -75,7 +75,7 @@ export const figures = {
     unit: "dollars",
     valueOf: ({ spend, outcomes: { turns } }) =>
       turns === 0 ? undefined : withoutNoise((spend?.total ?? 0) / turns),
-    textOf: ({ spend, outcomes: { turns } }) => costText(spendPerTurn(spend, turns)),
+    textOf: ({ spend, outcomes: { turns } }) => costPerTurnText(spend, turns) ?? "unknown",
   },
   tokens: { unit: "count", valueOf: ({ inputTokens = 0, outputTokens = 0 }) => inputTokens + outputTokens },
   conversations: { unit: "count", valueOf: ({ conversations }) => conversations },
