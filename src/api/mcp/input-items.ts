@@ -28,7 +28,7 @@ export function answerPlaceOf(given: string): MessagePlace {
 }
 
 /** Names the answers of a chat that are worth a look at their input, the last first. */
-export function badAnswersField({ messages }: Transcript): object {
+export function badAnswersField({ messages, failed: hasFailed }: Transcript): object {
   const answers = messages.filter(({ role }) => role === "assistant");
   // A ref alone names the last answer of its entry.
   const lastIndexes = new Map(
@@ -38,7 +38,8 @@ export function badAnswersField({ messages }: Transcript): object {
     .filter(
       ({ finish, parts, feedback }) =>
         finishLabel(finish) !== undefined ||
-        parts.some(({ kind, failed }) => kind === "notice" && failed) ||
+        // A coding agent's routine errors of tools fail no chat.
+        parts.some(({ kind, failed }) => failed && (kind === "notice" || hasFailed)) ||
         feedback.some(({ thumb }) => thumb === "down"),
     )
     .map(({ context, sequence, index }) => {

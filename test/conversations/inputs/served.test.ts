@@ -254,6 +254,23 @@ test("an erased trace gives nothing, also not as the call before", async () => {
   });
 });
 
+test("an answer whose tool has failed is a bad answer", async () => {
+  const id = "cancelled/chat";
+  for (const message of [
+    { role: "user", content: "Cancel it." },
+    { role: "assistant", content: [{ type: "tool_use", id: "1", name: "cancel", input: { order: 9999 } }] },
+    {
+      role: "user",
+      content: [{ type: "tool_result", tool_use_id: "1", is_error: true, content: "no order" }],
+    },
+    { role: "assistant", content: "I cannot find it." },
+  ])
+    await client.append(id, "message", message);
+  expect(JSON.parse(await callTool(server, "conversation", { id }))).toMatchObject({
+    bad_answers: [`${id}@2`],
+  });
+});
+
 test("a bad answer is named with its index if its entry has a later one", async () => {
   const id = "snapshots/chat";
   await client.append(id, "chat", [
