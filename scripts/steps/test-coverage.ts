@@ -79,6 +79,7 @@ export const testsElsewhere: Readonly<Record<string, readonly string[]>> = {
   "scripts/{postgres-trials,postgres-trials.ts}": ["postgres/trials*"],
   "scripts/{python-lock,python-trial,wheels}.ts": ["python/{environment,project,wheels}"],
   "scripts/{record-conversations.ts,record_recalls.py,recorders}": ["conversations/recorded-chats"],
+  "scripts/record-releases.ts": ["conversations/recorded-releases"],
   "scripts/record-endings.ts": ["conversations/recorded-endings"],
   "scripts/record-twins.ts": ["conversations/twins"],
   "scripts/{record-release,record-release.ts}": ["released"],

@@ -97,7 +97,8 @@ export function attributeValue(attributes: Attributes | undefined, name: string)
 
 /** MLflow writes all attributes of its spans so. The id of a conversation keeps its quotes, because stored pointers have them. */
 function isWrittenAsJson(attributes: Attributes, name: string): boolean {
-  if (name.startsWith("langfuse.observation.metadata.")) return true;
+  if (name.startsWith("langfuse.observation.metadata.") || name.startsWith("langfuse.trace.metadata."))
+    return true;
   const namesConversation = name === genAiConversationAttribute || otherAttributes.includes(name);
   return "mlflow.spanType" in attributes && !namesConversation && !name.startsWith("mlflow.traceTag.");
 }

@@ -45,11 +45,11 @@ const files: readonly RecordingFile[] = [...new Bun.Glob(`*/*${extension}`).scan
   })
   .toSorted((one, other) => (`${one.scenario} ${one.name}` < `${other.scenario} ${other.name}` ? -1 : 1));
 
-/** Without a scenario, it returns the recordings of one conversation and source: all but those of `twins`, `layouts`, `handlers` and `endings`. */
+/** Without a scenario, it returns the recordings of one conversation and source: all but those of `twins`, `layouts`, `handlers`, `endings` and `releases`. */
 export function recordingFiles(scenario?: string): RecordingFile[] {
   return files.filter((file) =>
     scenario === undefined
-      ? !["twins", "layouts", "handlers", "endings"].includes(file.scenario)
+      ? !["twins", "layouts", "handlers", "endings", "releases"].includes(file.scenario)
       : file.scenario === scenario,
   );
 }
