@@ -1,9 +1,19 @@
-import { isLabelName, isLabelValue } from "../core/label-list.js";
+import { isLabelName, isLabelValue, tooMany } from "../core/label-list.js";
 import { labelOf } from "../core/labels.js";
 import { limits } from "../core/limits.js";
+import { encodeUtf8 } from "../core/utf8.js";
 export const labelsMetadataName = "labels";
+const jsonBytesMax = 12 * 1024;
 export function labelsMetadata(labels) {
-    return labels === undefined || labels.length === 0 ? {} : { [labelsMetadataName]: JSON.stringify(labels) };
+    if (labels === undefined || labels.length === 0)
+        return {};
+    const shortestFirst = labels.toSorted((one, other) => one.length - other.length);
+    let json = JSON.stringify(labels);
+    while (encodeUtf8(json).length > jsonBytesMax) {
+        shortestFirst.pop();
+        json = JSON.stringify([...shortestFirst, tooMany]);
+    }
+    return { [labelsMetadataName]: json };
 }
 export function givenLabels(option = {}, defaults = {}) {
     if (typeof option !== "object" || option === null || Array.isArray(option))

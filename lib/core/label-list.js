@@ -1,7 +1,7 @@
 import { builtInLabelNames, labelOf, splitLabel } from "./labels.js";
 import { limits } from "./limits.js";
 const leftOutName = "left-out";
-const tooMany = labelOf(leftOutName, "(too many)");
+export const tooMany = labelOf(leftOutName, "(too many)");
 const singleNames = new Set(["environment", "release"]);
 const unprintable = /[\p{Cc}\p{Surrogate}\u2028\u2029]/u;
 export class LabelList {

@@ -4,9 +4,10 @@
  * @module
  */
 
-import { isLabelName, isLabelValue } from "../core/label-list.ts";
+import { isLabelName, isLabelValue, tooMany } from "../core/label-list.ts";
 import { labelOf, type Labels } from "../core/labels.ts";
 import { limits } from "../core/limits.ts";
+import { encodeUtf8 } from "../core/utf8.ts";
 
 export const labelsMetadataName = "labels";
 
@@ -16,8 +17,19 @@ export type LabelValue = string | number | boolean | null | undefined;
 /** Such as `{ environment: "staging", release: "1.5", tags: ["beta"] }`. */
 export type LabelsOption = Readonly<Record<string, LabelValue | readonly LabelValue[]>>;
 
+/** Leaves room for the other metadata of an entry. */
+const jsonBytesMax = 12 * 1024;
+
+/** A run must not fail because of its labels, so those that do not fit into an entry are left out. */
 export function labelsMetadata(labels: Labels | undefined): Record<string, string> {
-  return labels === undefined || labels.length === 0 ? {} : { [labelsMetadataName]: JSON.stringify(labels) };
+  if (labels === undefined || labels.length === 0) return {};
+  const shortestFirst = labels.toSorted((one, other) => one.length - other.length);
+  let json = JSON.stringify(labels);
+  while (encodeUtf8(json).length > jsonBytesMax) {
+    shortestFirst.pop();
+    json = JSON.stringify([...shortestFirst, tooMany]);
+  }
+  return { [labelsMetadataName]: json };
 }
 
 /** Checks a value of the option `labels`. Its names replace those of `defaults`. */

@@ -9,7 +9,7 @@ import { limits } from "./limits.ts";
 
 /** The label that tells of labels beyond a limit. Its value is the name of one, or a reason in brackets. */
 const leftOutName = "left-out";
-const tooMany = labelOf(leftOutName, "(too many)");
+export const tooMany = labelOf(leftOutName, "(too many)");
 const singleNames: ReadonlySet<string> = new Set(["environment", "release"]);
 const unprintable = /[\p{Cc}\p{Surrogate}\u2028\u2029]/u;
 

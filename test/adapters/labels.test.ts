@@ -79,6 +79,16 @@ test("a copy of `configurable` in the metadata is not stored", async () => {
   expect(await storedText("langgraph/copied")).not.toContain("555-0100");
 });
 
+test("a run does not fail if its labels have more bytes than an entry's metadata may", async () => {
+  const names = Array.from({ length: 31 }, (_, at) => `${"名".repeat(60)}${at}`);
+  const metadata = { ...Object.fromEntries(names.map((name) => [name, "値".repeat(128)])), release: "1.5" };
+  await graphOf(new LedgerSaver({ url })).invoke(
+    { messages: ["One"] },
+    { configurable: { thread_id: "wide" }, metadata },
+  );
+  expect((await stepsIn("langgraph/wide"))[0]).toStartWith("user left-out=(too many) release=1.5 名");
+});
+
 test("a prune does not give old turns the newest release", async () => {
   const checkpointer = new LedgerSaver({ url });
   for (const release of ["1.4", "1.5"])

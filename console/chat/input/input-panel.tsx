@@ -55,7 +55,7 @@ function Input({ of: input }: Props): JSX.Element {
       {missing && <Missing of={missing} />}
       {caveats.map((caveat) => (
         <p class="notice warn">
-          <Text of={`Incomplete: ${caveat}.`} />
+          <Text of={`Note: ${caveat}.`} />
         </p>
       ))}
       <Changes of={input} />
