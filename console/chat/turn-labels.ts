@@ -5,7 +5,7 @@
  */
 
 import {
-  areSameLabels,
+  hasLabels,
   builtInLabelNames,
   type Labels,
   splitLabel,
@@ -85,10 +85,15 @@ export function labelChangesOf(all: readonly LabelledTurn[]): Map<Message, Label
   return changes;
 }
 
-/** Removes and returns the messages at the end of a turn that have the labels of the next question in place of the turn's own. */
-function takeOpening(turn: Message[], { labels }: Message): Message[] {
-  if (labels === undefined || areSameLabels(labels, turn[0]?.labels)) return [];
-  return turn.splice(turn.findLastIndex((message) => !areSameLabels(message.labels, labels)) + 1);
+/**
+ * Removes and returns the messages at the end of a turn whose labels fit the next question, and not the turn's own. Traced
+ * instructions lack the labels that only the store has.
+ */
+function takeOpening(turn: Message[], question: Message): Message[] {
+  const own = turn.find(beginsTurn)?.labels;
+  const isOpening = ({ labels = [] }: Message): boolean =>
+    hasLabels(question.labels, labels) && !hasLabels(own, labels);
+  return own === undefined ? [] : turn.splice(turn.findLastIndex((message) => !isOpening(message)) + 1);
 }
 
 function rankOf(name: string): number {

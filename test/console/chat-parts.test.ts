@@ -73,7 +73,11 @@ test("instructions before a question have the labels of that question's turn", (
   const turn = (release: string, request: string, ...opening: Message[]): Message[] =>
     [...opening, said("user", "Well?"), said("assistant", "Yes.")].map((message) => ({
       ...message,
-      labels: [`release=${release}`, `request=${request}`],
+      labels: [
+        `release=${release}`,
+        `request=${request}`,
+        ...(message.role === "system" ? [] : ["tag=stored"]),
+      ],
     }));
   const changed = turn("1.5", "b", said("system", "Guess."));
   const messages = [...turn("1.4", "a", said("system", "Ask.")), ...changed, ...turn("1.5", "c")];
