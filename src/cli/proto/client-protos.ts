@@ -16,6 +16,7 @@ import conversations from "../../../proto/converge/ledger/v1/conversations.proto
 import discovery from "../../../proto/converge/ledger/v1/discovery.proto" with { type: "text" };
 import erasure from "../../../proto/converge/ledger/v1/erasure.proto" with { type: "text" };
 import feedback from "../../../proto/converge/ledger/v1/feedback.proto" with { type: "text" };
+import inputs from "../../../proto/converge/ledger/v1/inputs.proto" with { type: "text" };
 import integrity from "../../../proto/converge/ledger/v1/integrity.proto" with { type: "text" };
 import latest from "../../../proto/converge/ledger/v1/latest.proto" with { type: "text" };
 import ledger from "../../../proto/converge/ledger/v1/ledger.proto" with { type: "text" };
@@ -40,6 +41,7 @@ export const clientProtos: Readonly<Record<string, string>> = {
   "converge/ledger/v1/discovery.proto": discovery,
   "converge/ledger/v1/erasure.proto": erasure,
   "converge/ledger/v1/feedback.proto": feedback,
+  "converge/ledger/v1/inputs.proto": inputs,
   "converge/ledger/v1/integrity.proto": integrity,
   "converge/ledger/v1/latest.proto": latest,
   "converge/ledger/v1/ledger.proto": ledger,
