@@ -42,8 +42,11 @@ export class NewFailures {
     const counts = this.#errors.get(key);
     for (const value of values) {
       if (counts?.has(value) !== false) continue;
-      if (this.#reserve(countBytes)) counts.set(value, undefined);
-      else return void this.#errors.delete(key);
+      if (!this.#reserve(countBytes)) {
+        this.#errors.delete(key);
+        return;
+      }
+      counts.set(value, undefined);
     }
   }
 
