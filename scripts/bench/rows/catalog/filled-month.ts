@@ -22,7 +22,7 @@ export interface FilledMonth extends Month {
   readonly data: string;
 }
 
-/** Their appends share commits, and their spans one request. */
+/** Their appends share commits, and their spans few requests. */
 const batchChats = 50;
 const loggedChats = 10_000;
 const catchUpMsMax = 4 * 3_600_000;
@@ -94,7 +94,9 @@ export async function storeMonth(bench: Bench, { url }: Ledger, month: Month): P
     const appends = chats
       .flatMap((each) => storedChat(each) ?? [])
       .map(({ contextId, entries }) => client.appendBatch(contextId, entries));
-    await Promise.all([...appends, send(url, chats.flatMap(spansOf))]);
+    // A request has one resource.
+    const byResource = Map.groupBy(chats.flatMap(spansOf), ({ resource }) => JSON.stringify(resource));
+    await Promise.all([...appends, ...byResource.values().map((spans) => send(url, spans))]);
     if (count % loggedChats === 0) bench.log(`stored ${count} of ${month.conversations} conversations`);
   }
 }

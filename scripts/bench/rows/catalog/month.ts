@@ -45,8 +45,8 @@ export interface Chat {
   readonly source: Source;
   /** The session of a coding agent does not store it. */
   readonly user: string;
-  /** Only the threads and traces of a month have them. */
-  readonly labels?: { readonly environment: string; readonly release: string } | undefined;
+  /** Only in a month, and not in its imported chats. */
+  readonly labels?: { readonly environment?: string; readonly release: string } | undefined;
   /** Each begins with the user's step. */
   readonly turns: readonly (readonly Step[])[];
   readonly newId: () => string;
@@ -79,6 +79,7 @@ const sources = Object.entries(sourceShares).flatMap(([source, share]) =>
 const models = ["mini-1", "mini-2", "max-1", "max-2"];
 const tools = ["get_invoice", "cancel_plan", "search_help", "send_message", "open_file", "run_report"];
 export const releases: readonly string[] = ["1.3", "1.4", "1.5"];
+export const codingAgentVersion = "2.1.0";
 const stagingShare = 1 / 16;
 const conversationsOfUser = 5;
 const toolFailureRate = 0.03;
@@ -107,7 +108,7 @@ export function* chatsOf({ conversations, todayMs }: Month): Generator<Chat, voi
         ? 0
         : Math.round(86_400 * (31 - (30 * number) / conversations));
     const newId = (): string => uuidOf(random);
-    const labels = source === "coding" || source === "imported" ? undefined : labelsOf(number, conversations);
+    const labels = labelsOf(source, number, conversations);
     yield {
       name: newId(),
       source,
@@ -150,7 +151,9 @@ export function isoTime(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }
 
-function labelsOf(number: number, conversations: number): Chat["labels"] {
+function labelsOf(source: Source, number: number, conversations: number): Chat["labels"] {
+  if (source === "imported") return undefined;
+  if (source === "coding") return { release: codingAgentVersion };
   return {
     environment: Number.isInteger(number * stagingShare) ? "staging" : "production",
     release: releases[Math.floor((number * releases.length) / conversations)] ?? "",

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { type Chat, isoTime, type Step } from "./month.ts";
+import { type Chat, codingAgentVersion, isoTime, type Step } from "./month.ts";
 
 export interface ChatEntry {
   readonly key: string;
@@ -136,7 +136,7 @@ function sessionEntries({ name, turns }: Chat): ChatEntry[] {
     isSidechain: false,
     userType: "external",
     cwd: "/desk",
-    version: "2.1.0",
+    version: codingAgentVersion,
   };
   return turns.flat().map((step, at, steps) => {
     const type = step.kind === "model" ? "assistant" : "user";
