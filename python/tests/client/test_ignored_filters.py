@@ -30,6 +30,7 @@ def test_a_known_or_unused_filter_passes(filters: dict[str, object], revision: i
         ({"tool": "search"}, 0, "tool needs a server newer than 0.4.0"),
         ({"sort": "cost"}, 0, "sort needs a server newer than 0.4.0"),
         ({"changedFiles": ["a.py"]}, 0, "changed_file needs a server newer than 0.4.0"),
+        ({"labels": ["release=1.5"]}, 1, "label needs a server newer than 0.5.0"),
         ({"minTurns": 3}, 1, "min_turns needs a server newer than 0.5.0"),
     ],
 )

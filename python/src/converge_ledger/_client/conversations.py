@@ -30,6 +30,7 @@ _ADDED_FIELDS = {
     "0.5.0": "during waiting feedback agent tool model error text changedFiles sort",
 }
 """The last release of each revision of the list, with the fields that are safe to send from that revision on."""
+_KEYWORDS = {"changedFiles": "changed_file", "labels": "label"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -240,7 +241,7 @@ async def refuse_ignored_by_count(transport: Transport, filters: Message) -> Non
 
 def _refuse_ignored(filters: Message, revision: int) -> None:
     if (name := _ignored_filter(filters, revision)) is not None:
-        keyword = re.sub("[A-Z]", r"_\g<0>", name).lower().removesuffix("s")
+        keyword = _KEYWORDS.get(name) or re.sub("[A-Z]", r"_\g<0>", name).lower()
         release = list(_ADDED_FIELDS)[revision]
         raise client_error("UNIMPLEMENTED", f"{keyword} needs a server newer than {release}", "update it")
 
