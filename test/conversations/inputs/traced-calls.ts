@@ -4,6 +4,7 @@ import { expect } from "bun:test";
 import type { LedgerClient, TranscriptMessage } from "../../../src/client/index.ts";
 import type { JsonObject } from "../../../src/core/json-values.ts";
 import { send, spanIdOf } from "../../console/recorded-traces.ts";
+import { until } from "../../support/until.ts";
 import { traceContext } from "../erasing.ts";
 
 export interface TracedCall {
@@ -63,7 +64,8 @@ export async function traceCalls(url: string, chat: string, calls: readonly Trac
       resource: { attributes: { "service.name": "desk", "service.version": release } },
       ...(each === own && span),
     }));
-    await send(url, records);
+    // A node that has just joined may refuse a request, which an exporter then repeats.
+    await until("the spans are taken", () => send(url, records).then(() => true));
   }
   return `otel/desk/${chat}`;
 }
