@@ -4,6 +4,7 @@ import { afterAll, expect, test } from "bun:test";
 import fc from "fast-check";
 import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient, type ScanOptions } from "../../src/client/index.ts";
+import { stepValues } from "../../src/indexes/search/documents/step-fields.ts";
 import { clientPort } from "../../src/readers/client-port.ts";
 import { conversationIdOf } from "../../src/readers/members.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
@@ -296,7 +297,7 @@ test("a filter and its negation partition the steps of threads that are stored a
   );
   const draw = fc.tuple(fc.constantFrom("=", "<", "<=", ">", ">="), fc.nat());
   for (const [seed, field] of [...stepFieldNames, "key", "span.name"].entries()) {
-    const values = all.flatMap((step) => step[field] ?? []);
+    const values = stepValues.get(field) ?? all.flatMap((step) => step[field] ?? []);
     for (const [operator, at] of fc.sample(draw, { numRuns: sized(1, 20), seed })) {
       const value = values[at % values.length] ?? (field.startsWith("step.") ? "0" : "span");
       const parts = [
