@@ -9,7 +9,7 @@ import { finishExplanation, finishLabel } from "../core/finish-text.ts";
 import type { Conversation, PlacedMessage } from "./conversation.ts";
 import { finishOfFailure, isCancellation, stopNoticeOf } from "./formats/response/failure-texts.ts";
 import type { Finish, Message, Notice, Part } from "./message.ts";
-import { type Step, stepsOf } from "./steps.ts";
+import { messagesOfStep, type Step, stepsOf } from "./steps.ts";
 
 type Told = Pick<Conversation, "source" | "messages">;
 
@@ -133,7 +133,7 @@ class Endings {
   /** Each piece of an answer may repeat its reason. Only the last one is marked. */
   #mark(step: Step, finish: Finish | undefined): void {
     if (finish === step.finish && !isFlagged(finish)) return;
-    const pieces = piecesOf(step);
+    const pieces = messagesOfStep(step);
     for (const piece of pieces) {
       const own = piece === pieces.at(-1) ? finish : undefined;
       if (piece.finish !== own) this.#change(piece, () => ({ finish: own }));
@@ -146,7 +146,8 @@ class Endings {
       const isOwn = step.kind !== "tool" && part.kind === "notice" && part.isError === true;
       return isOwn ? { kind: "notice", text: stopNoticeOf(part.text) } : part;
     };
-    for (const piece of piecesOf(step)) this.#change(piece, ({ parts }) => ({ parts: parts.map(stopped) }));
+    for (const piece of messagesOfStep(step))
+      this.#change(piece, ({ parts }) => ({ parts: parts.map(stopped) }));
   }
 
   #fail(step: Step, finish: Finish | undefined): void {
@@ -167,12 +168,8 @@ class Endings {
   }
 }
 
-function piecesOf({ message, continuation = [] }: Step): PlacedMessage[] {
-  return [message, ...continuation];
-}
-
 function partsOf(step: Step): Part[] {
-  return piecesOf(step).flatMap(({ parts }) => parts);
+  return messagesOfStep(step).flatMap(({ parts }) => parts);
 }
 
 function isBlank(step: Step): boolean {

@@ -94,6 +94,11 @@ export function stepsOf({ source, messages }: Pick<Conversation, "source" | "mes
   return messages.some(({ costSinceNs }) => costSinceNs !== undefined) ? withCostsInTotals(steps) : steps;
 }
 
+/** An answer may be stored in several messages. */
+export function messagesOfStep({ message, continuation = [] }: Step): PlacedMessage[] {
+  return [message, ...continuation];
+}
+
 /** The questions with which a history begins may be examples, so they are no turns. If only a history has questions, the last counts. */
 function firstTurnIn(messages: readonly PlacedMessage[]): number {
   const at = messages.findIndex(({ role, fromHistory }) => role === "user" && fromHistory === undefined);
@@ -102,10 +107,8 @@ function firstTurnIn(messages: readonly PlacedMessage[]): number {
 
 /** Times decide which calls a total includes, because those of subagents are in other contexts. */
 function withCostsInTotals(steps: readonly Step[]): Step[] {
-  const totalOf = ({ message, continuation = [] }: Step): PlacedMessage | undefined =>
-    [message, ...continuation].find(
-      ({ cost, costSinceNs }) => cost !== undefined && costSinceNs !== undefined,
-    );
+  const totalOf = (step: Step): PlacedMessage | undefined =>
+    messagesOfStep(step).find(({ cost, costSinceNs }) => cost !== undefined && costSinceNs !== undefined);
   const calls = steps
     .filter(({ kind }) => kind === "model")
     .map((step) => {

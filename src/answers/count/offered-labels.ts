@@ -7,6 +7,7 @@
 import { compareCodePoints } from "../../core/entry.ts";
 import { builtInLabelNames, type Labels, splitLabel } from "../../core/labels.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
+import { orderedLabelNames } from "../usage/label-names.ts";
 
 export interface LabelValues {
   readonly name: string;
@@ -38,11 +39,10 @@ export class OfferedLabels {
     }
   }
 
-  /** The built-in names come first, and then the others from A to Z. The most frequent value is the first. */
+  /** The most frequent value is the first. */
   toList(): LabelValues[] {
-    const builtIn = builtInLabelNames.filter((name) => this.#counts.has(name));
-    const names = new Set([...builtIn, ...[...this.#counts.keys()].sort(compareCodePoints)]);
-    return [...names].slice(0, namesMax).map((name) => {
+    const names = orderedLabelNames([...this.#counts.keys()]);
+    return names.slice(0, namesMax).map((name) => {
       const ranked = [...(this.#counts.get(name) ?? [])].sort(
         ([a, ofA], [b, ofB]) => ofB - ofA || compareCodePoints(a, b),
       );

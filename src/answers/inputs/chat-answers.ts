@@ -11,7 +11,7 @@ import { messageIndexer } from "../../readers/feedback/targets.ts";
 import { type Call, callsOf } from "../../readers/formats/otel/calls.ts";
 import type { Span } from "../../readers/formats/otel/trace.ts";
 import type { Message } from "../../readers/message.ts";
-import { type Step, stepsOf } from "../../readers/steps.ts";
+import { messagesOfStep, type Step, stepsOf } from "../../readers/steps.ts";
 import { turnsOf } from "../../readers/turns.ts";
 
 export interface Address {
@@ -39,8 +39,7 @@ export class ChatAnswers {
     for (const [position, message] of this.messages.entries())
       this.#places.set(message, { position, index: indexOf(message) });
     for (const step of this.steps)
-      if (step.kind === "model")
-        for (const piece of [step.message, ...(step.continuation ?? [])]) this.#steps.set(piece, step);
+      if (step.kind === "model") for (const piece of messagesOfStep(step)) this.#steps.set(piece, step);
     this.#calls = callsOf(chat.spans ?? []).filter(([{ kind }]) => kind === "llm");
     for (const call of this.#calls)
       for (const { contextId, sequence } of call) this.#callsByEntry.set(`${contextId}@${sequence}`, call);
@@ -62,7 +61,7 @@ export class ChatAnswers {
   /** A format may store the reasoning, the text and each call of one answer apart. */
   piecesOf(answer: PlacedMessage): PlacedMessage[] {
     const step = this.#steps.get(answer);
-    return step === undefined ? [answer] : [step.message, ...(step.continuation ?? [])];
+    return step === undefined ? [answer] : messagesOfStep(step);
   }
 
   /** Returns the answer as its trace has it. */

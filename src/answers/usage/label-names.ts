@@ -31,9 +31,13 @@ export class LabelNames {
     this.#last = labels;
   }
 
-  /** The built-in ones come first. */
   toList(): string[] {
-    const own = [...this.#names].filter((name) => !builtInLabelNames.includes(name));
-    return [...builtInLabelNames.filter((name) => this.#names.has(name)), ...own.sort(compareCodePoints)];
+    return orderedLabelNames([...this.#names]);
   }
+}
+
+/** The built-in names come first, and then the others from A to Z. */
+export function orderedLabelNames(names: readonly string[]): string[] {
+  const own = names.filter((name) => !builtInLabelNames.includes(name));
+  return [...builtInLabelNames.filter((name) => names.includes(name)), ...own.sort(compareCodePoints)];
 }

@@ -6,7 +6,7 @@
 
 import type { Conversation } from "../conversation.ts";
 import type { Message } from "../message.ts";
-import type { Step } from "../steps.ts";
+import { messagesOfStep, type Step } from "../steps.ts";
 import type { StoredFeedback } from "./record.ts";
 import { isNote } from "./summary.ts";
 import { Targets } from "./targets.ts";
@@ -47,8 +47,7 @@ function stepsByMessage(
   steps: readonly Step[],
 ): Map<Message | undefined, Step> {
   const found = new Map<Message | undefined, Step>();
-  for (const step of steps)
-    for (const message of [step.message, ...(step.continuation ?? [])]) found.getOrInsert(message, step);
+  for (const step of steps) for (const message of messagesOfStep(step)) found.getOrInsert(message, step);
   let previous: Step | undefined;
   for (const message of messages) {
     previous = found.get(message) ?? previous;

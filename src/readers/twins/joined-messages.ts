@@ -9,7 +9,7 @@ import type { Conversation, PlacedMessage } from "../conversation.ts";
 import { isMissingAnswer } from "../endings.ts";
 import { notRecorded } from "../formats/otel/turns/wording.ts";
 import { type Message, noticeOf, type Part } from "../message.ts";
-import { type Step, stepsOf } from "../steps.ts";
+import { messagesOfStep, type Step, stepsOf } from "../steps.ts";
 import { isFailure } from "../turns.ts";
 import { type CostedStep, withCopiedUsage } from "./counted-usage.ts";
 import { labelsOfBothHalves } from "./joined-labels.ts";
@@ -44,7 +44,9 @@ export function joinedMessages(stored: Told, traced: Told): PlacedMessage[] {
     else join.pairMessages(step, copy, countedFor(step));
   for (const [repeat, question] of repeatedQuestions(storedSteps, tracedSteps, copies))
     join.pairMessages(question, repeat, countedFor(question));
-  join.omitRepeats(new Set(tracedSteps.flatMap((step) => (step.kind === "tool" ? [] : messagesOf(step)))));
+  join.omitRepeats(
+    new Set(tracedSteps.flatMap((step) => (step.kind === "tool" ? [] : messagesOfStep(step)))),
+  );
   return join.messages();
 }
 
@@ -72,7 +74,7 @@ class MessageJoin {
 
   /** The third argument is the step that the sums count for the two. */
   pairMessages(step: PairedStep, copy: PairedStep, { tokens, cost }: CostedStep): void {
-    const pieces = messagesOf(step);
+    const pieces = messagesOfStep(step);
     const withTokens = pieces.find((piece) => piece.tokens !== undefined) ?? step.message;
     const withCost = pieces.find((piece) => piece.cost !== undefined) ?? withTokens;
     const [model, durationMs] = [copy.model ?? step.model, copy.durationMs ?? step.durationMs];
@@ -89,7 +91,7 @@ class MessageJoin {
           ending.error === step.error &&
           !isMissingAnswer(copy)
         : part.kind === "reasoning" && !hasReasoning;
-    for (const message of messagesOf(copy)) {
+    for (const message of messagesOfStep(copy)) {
       this.#anchor(message, step.message);
       this.#omit(message, isNew);
     }
@@ -242,10 +244,6 @@ class MessageJoin {
 
 function hasOnlyNotices({ role, parts }: Message): boolean {
   return role === "assistant" && parts.every(({ kind }) => kind === "notice");
-}
-
-function messagesOf({ message, continuation = [] }: Step): PlacedMessage[] {
-  return [message, ...continuation];
 }
 
 function textOf({ parts }: Message): string {
