@@ -31,6 +31,8 @@ export interface Message {
   readonly finish?: Finish | undefined;
   /** Where the source lacks the question: true for the first answer of a turn. */
   readonly opensTurn?: boolean | undefined;
+  /** The id by which the application knows the message. Several may share it: the steps of one answer, or the edits of a question. */
+  readonly messageId?: string | undefined;
   /** The provider's id of a model's answer. */
   readonly responseId?: string | undefined;
   /** Of the model's call, the retrieval, or the tool whose result the message has. Only if the source tells both ends. */
