@@ -1,10 +1,20 @@
+import { createJavaScriptHasher } from "./javascript.js";
 import { loadMerkleCore } from "./merkle-core.js";
 import { selfCheck, selfCheckBatches } from "./self-check.js";
 import { loadWasmHasher } from "./wasm.js";
 export async function loadPortableHasher() {
-    const [long, core] = await Promise.all([loadWasmHasher(), loadMerkleCore()]);
+    const hasher = await loadWasmPair().catch(createJavaScriptHasher);
+    const fault = selfCheck(hasher) ?? selfCheckBatches(hasher);
+    if (fault !== undefined)
+        throw new Error(`no trustworthy SHA-256: ${fault}`);
+    return hasher;
+}
+async function loadWasmPair() {
+    // One after the other, so that a policy reports one violation.
+    const core = await loadMerkleCore();
+    const long = await loadWasmHasher();
     const { messageBytesMax, parents, pyramid, extend } = core;
-    const hasher = {
+    return {
         parents,
         pyramid,
         extend,
@@ -14,9 +24,5 @@ export async function loadPortableHasher() {
             ? core.sha256Many(messages)
             : long.sha256Many(messages),
     };
-    const fault = selfCheck(hasher) ?? selfCheckBatches(hasher);
-    if (fault !== undefined)
-        throw new Error(`no trustworthy SHA-256: ${fault}`);
-    return hasher;
 }
 const shortBytesMax = 512;

@@ -1,16 +1,27 @@
 import type { Hasher } from "../core/hasher.ts";
+import { createJavaScriptHasher } from "./javascript.ts";
 import { loadMerkleCore } from "./merkle-core.ts";
 import { selfCheck, selfCheckBatches } from "./self-check.ts";
 import { loadWasmHasher } from "./wasm.ts";
 
 /**
- * Loads SHA-256 for any runtime with WebAssembly: the Merkle core for short messages and trees, hash-wasm for long
- * messages. Rejects if one of them is wrong here.
+ * Loads SHA-256 for any runtime: in WebAssembly, or in JavaScript where compiling WebAssembly is forbidden, as in workerd and under a
+ * strict Content-Security-Policy. Rejects if its digests are wrong here.
  */
 export async function loadPortableHasher(): Promise<Hasher> {
-  const [long, core] = await Promise.all([loadWasmHasher(), loadMerkleCore()]);
+  const hasher = await loadWasmPair().catch(createJavaScriptHasher);
+  const fault = selfCheck(hasher) ?? selfCheckBatches(hasher);
+  if (fault !== undefined) throw new Error(`no trustworthy SHA-256: ${fault}`);
+  return hasher;
+}
+
+/** The Merkle core hashes short messages and trees, and hash-wasm long messages. */
+async function loadWasmPair(): Promise<Hasher> {
+  // One after the other, so that a policy reports one violation.
+  const core = await loadMerkleCore();
+  const long = await loadWasmHasher();
   const { messageBytesMax, parents, pyramid, extend } = core;
-  const hasher: Hasher = {
+  return {
     parents,
     pyramid,
     extend,
@@ -21,9 +32,6 @@ export async function loadPortableHasher(): Promise<Hasher> {
         ? core.sha256Many(messages)
         : long.sha256Many(messages),
   };
-  const fault = selfCheck(hasher) ?? selfCheckBatches(hasher);
-  if (fault !== undefined) throw new Error(`no trustworthy SHA-256: ${fault}`);
-  return hasher;
 }
 
 /** Above this, hash-wasm makes up for what it costs to begin. */

@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { assert as invariant } from "../../src/core/assert.ts";
 import type { Hasher } from "../../src/core/hasher.ts";
 import { hex } from "../../src/core/hex.ts";
+import { createJavaScriptHasher } from "../../src/hash/javascript.ts";
 import { createNativeHasher } from "../../src/hash/native.ts";
 import { loadWasmHasher } from "../../src/hash/wasm.ts";
 import { referenceHasher } from "./reference-hasher.ts";
@@ -13,6 +14,7 @@ invariant(native !== undefined, "these tests run on Bun");
 const implementations: [name: string, hasher: Hasher][] = [
   ["native", native],
   ["hash-wasm", await loadWasmHasher()],
+  ["JavaScript", createJavaScriptHasher()],
   ["node:crypto", referenceHasher],
 ];
 
