@@ -11,6 +11,7 @@ export const libFolder = `${projectRoot}/lib`;
 const entries = [
   "client/index.ts",
   "client/verified.ts",
+  "client/services.ts",
   "adapters/ai-sdk/index.ts",
   "adapters/claude-agent/index.ts",
   "adapters/langgraph/index.ts",

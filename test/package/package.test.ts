@@ -279,6 +279,14 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
       await agent.next(/^step \d+:/);
     });
 
+    test("like the main package, has the services for a stock Connect client", async () => {
+      await using _ = await serve(installed);
+      for (const [contextId, { run }] of Object.entries({ installed, aliased }))
+        expect(await run("node", "--input-type=module", "--eval", ownClient, contextId)).toBe(
+          "1n 1n CONTEXT_NOT_FOUND\n",
+        );
+    });
+
     test("has clean types", async () => {
       const options = { module: "nodenext", lib: ["es2022", "dom"], types: [] };
       expect(await typeErrors(aliased, compilers["of this project"], options)).toEqual([]);
@@ -331,6 +339,22 @@ const verified = createVerifiedClient(ledger, { keys, hasher: await loadPortable
 for await (const entry of verified.read("small")) console.log(entry.key);
 `;
 
+/** Takes a new context's id as its argument. */
+const ownClient = `
+import { create } from "@bufbuild/protobuf";
+import { createClient } from "@connectrpc/connect";
+import { createConnectTransport } from "@connectrpc/connect-web";
+import { AppendRequestSchema, ContextService, ErrorInfoSchema, LedgerService } from "converge-ledger/services";
+
+const transport = createConnectTransport({ baseUrl: "${url}" });
+const contexts = createClient(ContextService, transport);
+const contextId = process.argv[1];
+const missing = await createClient(LedgerService, transport).getContext({ contextId }).catch((error) => error);
+const { entry } = await contexts.append(create(AppendRequestSchema, { contextId, key: "facts" }));
+const { entries } = await contexts.get({ contextId });
+console.log(entry.sequence, entries[0].sequence, missing.findDetails(ErrorInfoSchema)[0].reason);
+`;
+
 /** What a visitor of the page does, and tells of what it shows. */
 const visitor = `<script type="module">
   const list = document.querySelector("ul");
@@ -347,6 +371,14 @@ const typed = `
 import { createLedgerClient, type LedgerEntry, readFailure } from "converge-ledger";
 import { createVerifiedClient, verifyEvidence } from "converge-ledger/verified";
 import { defaultBackoff } from "converge-ledger/src/client/backoff.ts";
+import { createClient } from "@connectrpc/connect";
+import { createConnectTransport } from "@connectrpc/connect-web";
+import { ContextService, type GetResponse } from "converge-ledger/services";
+
+const contexts = createClient(ContextService, createConnectTransport({ baseUrl: "" }));
+export const page: GetResponse = await contexts.get({ contextId: "demo" });
+// @ts-expect-error -- the request has no such field
+await contexts.get({ context: "demo" });
 
 const ledger = createLedgerClient({ url: "http://127.0.0.1:8080", backoff: defaultBackoff });
 const { entry } = await ledger.append("demo", "facts", { any: "json" });
