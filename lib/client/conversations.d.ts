@@ -1,5 +1,5 @@
 /**
- * Lists and reads conversations.
+ * Lists, reads and names conversations.
  *
  * @module
  */
@@ -53,6 +53,11 @@ export type ConversationCountOptions = FilterOptions<typeof countFilters> & Pick
     readonly quick?: boolean;
 };
 export type ConversationCounts = Readable<wire.CountConversationsResponse>;
+export interface TitleOptions {
+    readonly idempotencyKey?: string | undefined;
+    readonly signal?: AbortSignal | undefined;
+}
+export type TitledConversation = Readable<wire.SetTitleResponse>;
 export type HalfList = Readable<wire.ListHalvesResponse>;
 export type SendersOptions = Pick<ConversationsOptions, "prefix" | "since" | "signal">;
 export type SenderList = Readable<wire.ListSendersResponse>;
@@ -67,6 +72,11 @@ export interface ConversationCalls {
     countConversations(options?: ConversationCountOptions): Promise<ConversationCounts>;
     /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
     conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
+    /**
+     * Sets the title of the conversation that a context belongs to; throws NOT_FOUND if there is none. An empty title returns to that of
+     * its source. Throws UNIMPLEMENTED up to version 0.5.0.
+     */
+    setTitle(contextId: string, title: string, options?: TitleOptions): Promise<TitledConversation>;
     /** Names the halves of a chat that is stored and traced; none for any other context, and on servers up to version 0.4.0. */
     halves(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<HalfList>;
     /** Lists the sources of data, with what their conversations lack. Throws UNIMPLEMENTED up to version 0.4.0. */

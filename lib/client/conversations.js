@@ -6,6 +6,7 @@ import { countFilters, listFilters } from "../core/filters/tables.js";
 import { limits } from "../core/limits.js";
 import { withJsonNumbers } from "./entry.js";
 import { explainUnimplemented, readFailure } from "./failure.js";
+import { randomKey } from "./random-id.js";
 import { boundOf } from "./selection.js";
 const renamed = {
     contextId: "context",
@@ -61,6 +62,13 @@ export function conversationCalls(service, call) {
                 responses.push(response);
             return readableTranscript(responses);
         }).catch(explain),
+        async setTitle(conversationId, title, { idempotencyKey = randomKey(), signal } = {}) {
+            // A missing title must not pass for an empty one.
+            if (typeof title !== "string")
+                throw new TypeError(`title is of type ${typeof title}: give text, or "" to take the title back`);
+            const request = { conversationId, title, idempotencyKey };
+            return readable(await call(signal, (how) => service.setTitle(request, how)).catch(explainNoTitles));
+        },
         halves: (contextId, { signal } = {}) => call(signal, (how) => service.listHalves({ contextId }, how)).then(readable, noHalves),
         async senders({ prefix = "", since, signal } = {}) {
             const request = { prefix, sinceNs: boundOf("since", since) };
@@ -126,4 +134,5 @@ function noHalves(error) {
 const explain = explainUnimplemented("the server cannot list or read conversations: it is of version 0.3.0 or older, or no ledger; update it, or check the address");
 const explainNoCounts = explainUnimplemented("the server cannot count conversations: it is of version 0.4.0 or older, or no ledger; update it, or check the address");
 const explainNoExtracts = explainUnimplemented("the server cannot seal an extract: it is of version 0.4.0 or older; update it, or make a complete file");
+const explainNoTitles = explainUnimplemented("the server cannot set a title: it is of version 0.5.0 or older, or no ledger; update it, or check the address");
 const explainNoSenders = explainUnimplemented("the server cannot list senders: it is of version 0.4.0 or older, or no ledger; update it, or check the address");

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Client } from "@connectrpc/connect";
+import { type Client } from "@connectrpc/connect";
 import type { FeedbackService } from "../gen/converge/ledger/v1/feedback_pb.js";
 import { type TranscriptMessage } from "./conversations.js";
 import type { SendCall } from "./integrity-calls.js";
@@ -17,8 +17,10 @@ export interface MessagePlace {
 }
 /** It needs a thumb, a score, a label or a note. */
 export interface FeedbackOptions {
-    /** The last answer, unless this or `responseId` is given. */
+    /** The last answer, unless this, `messageId` or `responseId` is given. */
     readonly message?: MessagePlace | undefined;
+    /** The application's id of a message. Of several with that id, it means the last one of the current branch. */
+    readonly messageId?: string | undefined;
     /** The provider's id of an answer. */
     readonly responseId?: string | undefined;
     /** Replaces the caller's earlier thumb on that message. `none` takes it back. */

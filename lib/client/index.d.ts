@@ -4,7 +4,7 @@
  * @module
  */
 export { type Appended, type AppendedBatch, type AppendOptions, type CallOptions, createLedgerClient, type EntryOptions, type GetOptions, type LedgerClient, type LedgerClientOptions, type ListOptions, type LoadOptions, type NewEntry, } from "./ledger-client.js";
-export type { ConversationCountOptions, ConversationCounts, ConversationPage, ConversationsOptions, ConversationSummary, Sender, SenderLack, HalfList, SenderList, SendersOptions, Transcript, TranscriptMessage, TranscriptPart, } from "./conversations.js";
+export type { ConversationCountOptions, ConversationCounts, ConversationPage, ConversationsOptions, ConversationSummary, Sender, SenderLack, HalfList, SenderList, SendersOptions, TitledConversation, TitleOptions, Transcript, TranscriptMessage, TranscriptPart, } from "./conversations.js";
 export type { EntryPlace, EntryReference } from "./causes.js";
 export type { LinkedEntry, LinkState, WhyOptions, WhyResult } from "./why.js";
 export type { EntryCause, LedgerEntry, Payload, ReadableEntry } from "./entry.js";

@@ -165,6 +165,7 @@ export const clientOptionTable = {
     conversation: [null, call],
     input: [null, { ...call, conversation: true }],
     flaggedAnswers: [{ ...filterNames(listFilters), ...call, limit: true, onProgress: true, onGap: true }],
+    setTitle: [null, null, { ...call, idempotencyKey: true }],
     halves: [null, call],
     senders: [{ ...call, prefix: true, since: true }],
     sealExtract: [null, call],
@@ -173,6 +174,7 @@ export const clientOptionTable = {
         {
             ...call,
             message: true,
+            messageId: true,
             responseId: true,
             thumb: true,
             name: true,

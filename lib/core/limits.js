@@ -86,6 +86,8 @@ export const limits = {
     listContextsMax: 1000,
     feedbackNoteLengthMax: 4000,
     feedbackNameLengthMax: 200,
+    feedbackMessageIdLengthMax: 1024,
+    titleLengthMax: 200,
     feedbackEntriesMax: 1000,
     feedbackReadMax: 2000,
     feedbackScoreNamesMax: 64,

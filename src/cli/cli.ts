@@ -125,6 +125,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, () => Promise<CliC
     prices: async () => (await import("./commands/prices.ts")).pricesCommand,
     attributes: async () => (await import("./commands/attributes.ts")).attributesCommand,
     feedback: async () => (await import("./commands/feedback.ts")).feedbackCommand,
+    title: async () => (await import("./commands/title.ts")).titleCommand,
     senders: async () => (await import("./commands/senders.ts")).sendersCommand,
   },
   "Entries and contexts:": {

@@ -1,5 +1,5 @@
 /**
- * Lists and reads conversations.
+ * Lists, reads and names conversations.
  *
  * @module
  */
@@ -21,6 +21,7 @@ import type * as wire from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { withJsonNumbers } from "./entry.ts";
 import { explainUnimplemented, readFailure } from "./failure.ts";
 import type { SendCall } from "./integrity-calls.ts";
+import { randomKey } from "./random-id.ts";
 import { boundOf, type PointInTime } from "./selection.ts";
 
 const renamed = {
@@ -87,6 +88,12 @@ export type ConversationCountOptions = FilterOptions<typeof countFilters> &
   };
 export type ConversationCounts = Readable<wire.CountConversationsResponse>;
 
+export interface TitleOptions {
+  readonly idempotencyKey?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+export type TitledConversation = Readable<wire.SetTitleResponse>;
+
 export type HalfList = Readable<wire.ListHalvesResponse>;
 
 export type SendersOptions = Pick<ConversationsOptions, "prefix" | "since" | "signal">;
@@ -104,6 +111,11 @@ export interface ConversationCalls {
   countConversations(options?: ConversationCountOptions): Promise<ConversationCounts>;
   /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
   conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
+  /**
+   * Sets the title of the conversation that a context belongs to; throws NOT_FOUND if there is none. An empty title returns to that of
+   * its source. Throws UNIMPLEMENTED up to version 0.5.0.
+   */
+  setTitle(contextId: string, title: string, options?: TitleOptions): Promise<TitledConversation>;
   /** Names the halves of a chat that is stored and traced; none for any other context, and on servers up to version 0.4.0. */
   halves(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<HalfList>;
   /** Lists the sources of data, with what their conversations lack. Throws UNIMPLEMENTED up to version 0.4.0. */
@@ -163,6 +175,13 @@ export function conversationCalls(
         for await (const response of service.readConversation({ contextId }, how)) responses.push(response);
         return readableTranscript(responses);
       }).catch(explain),
+    async setTitle(conversationId, title, { idempotencyKey = randomKey(), signal } = {}) {
+      // A missing title must not pass for an empty one.
+      if (typeof title !== "string")
+        throw new TypeError(`title is of type ${typeof title}: give text, or "" to take the title back`);
+      const request = { conversationId, title, idempotencyKey };
+      return readable(await call(signal, (how) => service.setTitle(request, how)).catch(explainNoTitles));
+    },
     halves: (contextId, { signal } = {}) =>
       call(signal, (how) => service.listHalves({ contextId }, how)).then(readable, noHalves),
     async senders({ prefix = "", since, signal } = {}) {
@@ -246,6 +265,9 @@ const explainNoCounts = explainUnimplemented(
 );
 const explainNoExtracts = explainUnimplemented(
   "the server cannot seal an extract: it is of version 0.4.0 or older; update it, or make a complete file",
+);
+const explainNoTitles = explainUnimplemented(
+  "the server cannot set a title: it is of version 0.5.0 or older, or no ledger; update it, or check the address",
 );
 const explainNoSenders = explainUnimplemented(
   "the server cannot list senders: it is of version 0.4.0 or older, or no ledger; update it, or check the address",

@@ -4,11 +4,11 @@
  * @module
  */
 
-import type { Client } from "@connectrpc/connect";
+import { type Client, Code, ConnectError } from "@connectrpc/connect";
 import { defined } from "../core/defined.ts";
 import type { FeedbackService } from "../gen/converge/ledger/v1/feedback_pb.ts";
 import { readable, type TranscriptMessage } from "./conversations.ts";
-import { explainUnimplemented } from "./failure.ts";
+import { explainUnimplemented, readFailure } from "./failure.ts";
 import type { SendCall } from "./integrity-calls.ts";
 import { randomKey } from "./random-id.ts";
 
@@ -24,8 +24,10 @@ export interface MessagePlace {
 
 /** It needs a thumb, a score, a label or a note. */
 export interface FeedbackOptions {
-  /** The last answer, unless this or `responseId` is given. */
+  /** The last answer, unless this, `messageId` or `responseId` is given. */
   readonly message?: MessagePlace | undefined;
+  /** The application's id of a message. Of several with that id, it means the last one of the current branch. */
+  readonly messageId?: string | undefined;
   /** The provider's id of an answer. */
   readonly responseId?: string | undefined;
   /** Replaces the caller's earlier thumb on that message. `none` takes it back. */
@@ -49,14 +51,18 @@ export interface FeedbackCalls {
 
 export function feedbackCalls(service: Client<typeof FeedbackService>, call: SendCall): FeedbackCalls {
   return {
-    async addFeedback(conversationId, { message: place, idempotencyKey = randomKey(), signal, ...contents }) {
-      const message = place && {
+    async addFeedback(conversationId, options) {
+      const { message: place, messageId, idempotencyKey = randomKey(), signal, ...contents } = options;
+      const entry = place && {
         contextId: place.context,
         sequence: BigInt(place.sequence),
         index: place.index,
       };
+      const message = messageId === undefined ? entry : { ...entry, messageId };
       const request = { ...defined({ ...contents, message }), conversationId, idempotencyKey };
-      const { feedback } = await call(signal, (how) => service.addFeedback(request, how)).catch(explain);
+      const { feedback } = await call(signal, (how) => service.addFeedback(request, how)).catch(
+        messageId === undefined ? explain : explainNoMessageIds,
+      );
       if (feedback === undefined) throw new Error("the answer has no feedback");
       return readable(feedback);
     },
@@ -65,6 +71,16 @@ export function feedbackCalls(service: Client<typeof FeedbackService>, call: Sen
       return readable(list.feedback);
     },
   };
+}
+
+/** A server that does not know the field looks for a message at sequence 0. */
+function explainNoMessageIds(error: unknown): never {
+  const { reason, field } = readFailure(error);
+  if (reason !== "MESSAGE_NOT_FOUND" || field !== "message") return explain(error);
+  throw new ConnectError(
+    '"messageId" needs a server newer than 0.5.0; update it, or give "message"',
+    Code.Unimplemented,
+  );
 }
 
 const explain = explainUnimplemented(

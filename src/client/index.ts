@@ -29,6 +29,8 @@ export type {
   HalfList,
   SenderList,
   SendersOptions,
+  TitledConversation,
+  TitleOptions,
   Transcript,
   TranscriptMessage,
   TranscriptPart,

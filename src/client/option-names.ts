@@ -199,6 +199,7 @@ export const clientOptionTable: OptionTable<LedgerClient> = {
   conversation: [null, call],
   input: [null, { ...call, conversation: true }],
   flaggedAnswers: [{ ...filterNames(listFilters), ...call, limit: true, onProgress: true, onGap: true }],
+  setTitle: [null, null, { ...call, idempotencyKey: true }],
   halves: [null, call],
   senders: [{ ...call, prefix: true, since: true }],
   sealExtract: [null, call],
@@ -207,6 +208,7 @@ export const clientOptionTable: OptionTable<LedgerClient> = {
     {
       ...call,
       message: true,
+      messageId: true,
       responseId: true,
       thumb: true,
       name: true,

@@ -147,7 +147,11 @@ export const limits = {
   /** Characters of a note of feedback, and of a score's name or label. */
   feedbackNoteLengthMax: 4000,
   feedbackNameLengthMax: 200,
-  /** In one context of feedback, with those that were replaced. */
+  /** Characters of the application's id by which feedback names a message. */
+  feedbackMessageIdLengthMax: 1024,
+  /** Characters of a title that is set. Lists show as many. */
+  titleLengthMax: 200,
+  /** In one context of feedback, with titles and with those that were replaced. */
   feedbackEntriesMax: 1000,
   /** Items that are read for one conversation, from all its contexts and traces. */
   feedbackReadMax: 2000,

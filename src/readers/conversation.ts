@@ -6,6 +6,7 @@
 
 import { type NameTable, noNames, type ServiceNames } from "../core/attribute-names.ts";
 import type { StoredFeedback } from "./feedback/record.ts";
+import type { SetTitle } from "./feedback/titles.ts";
 import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import type { Caveat } from "./caveat.ts";
 import type { Conversation as Contents } from "./formats/conversation-reader.ts";
@@ -90,8 +91,10 @@ export interface Conversation {
   readonly evaluations?: readonly StoredFeedback[];
   /** With the evaluations. Only `withFeedback` reads it. */
   readonly feedback?: readonly StoredFeedback[];
-  /** The name that the program or the user has given it. */
+  /** The name that its source has for it. */
   readonly title?: string | undefined;
+  /** The newest title of SetTitle. Only `withFeedback` reads it. */
+  readonly setTitle?: SetTitle | undefined;
   /** The paths of the files that a coding agent's editing tools have changed. */
   readonly changedFiles?: readonly string[] | undefined;
   /** The folder in which a coding agent was started. */

@@ -8,6 +8,7 @@ import { create } from "@bufbuild/protobuf";
 import type { Excerpts, Line, UserExcerpts } from "./rows/row.ts";
 import { lineLengthMax, partOf } from "../core/json-view.ts";
 import { feedbackSummaryOf, joinedFeedbackSummary } from "./feedback/summary.ts";
+import { titleOf } from "./feedback/titles.ts";
 import {
   type ConversationSummary,
   ConversationSummarySchema,
@@ -42,7 +43,7 @@ const timeMsMax = Math.floor(2 ** 63 / 1e6);
 
 /** Its numbers are those of the steps, so that the list, `show` and `count` agree. */
 export function lineOf(conversation: Conversation, steps: readonly Step[] = stepsOf(conversation)): Line {
-  const { id, source, user = "", title = "", members, messages, caveats, changedFiles } = conversation;
+  const { id, source, user = "", setTitle, members, messages, caveats, changedFiles } = conversation;
   const said = messages.filter(isSaid);
   const stepTimesMs = new Set(steps.map(({ message }) => timeMsOf(message)));
   const otherTimesMs = [...new Set(said.map(timeMsOf))].filter((ms) => isTime(ms) && !stepTimesMs.has(ms));
@@ -53,7 +54,7 @@ export function lineOf(conversation: Conversation, steps: readonly Step[] = step
     id,
     source,
     user,
-    title: excerptOf(title, lineLengthMax),
+    title: titleExcerptOf(titleOf(conversation)),
     project: conversation.project,
     ...excerptsOf(messages, steps, waitsFor),
     ...totalsOf(steps),
@@ -71,10 +72,15 @@ export function lineOf(conversation: Conversation, steps: readonly Step[] = step
     unread,
     otherTimesMs,
     ...(changedFiles && { changedFiles }),
+    ...(setTitle && { titleSetAtNs: setTitle.timeNs }),
     ...(caveats.some(({ kind }) => kind === "shared") && {
       byUser: excerptsByUser(messages, steps, waitsFor),
     }),
   };
+}
+
+export function titleExcerptOf(title = ""): string {
+  return excerptOf(title, lineLengthMax);
 }
 
 function excerptsOf(messages: readonly Message[], steps: readonly Step[], waitsFor: string): Excerpts {
@@ -110,7 +116,8 @@ export function excerptsOfUser(
   const own = lines.flatMap(
     ({ byUser, summary }): Excerpts[] => byUser?.filter((each) => each.user === user) ?? [summary],
   );
-  const summaries = lines.map(({ summary }) => summary);
+  // Any of the users may have set the title.
+  const summaries = lines.flatMap(({ summary, titleSetAtNs }) => (titleSetAtNs === undefined ? summary : []));
   return {
     title: firstOf(summaries, "title"),
     firstQuestion: firstOf(own, "firstQuestion"),
@@ -146,7 +153,7 @@ export function joinedSummary(lines: readonly Line[], steps: readonly TimedStep[
     source: first?.source ?? "",
     twins: others.map(({ id }) => id),
     user: firstOf(halves, "user"),
-    title: firstOf(halves, "title"),
+    title: joinedTitle(lines),
     project: first?.project,
     firstQuestion: firstOf(halves, "firstQuestion"),
     lastAnswer: firstOf(halves, "lastAnswer"),
@@ -160,6 +167,12 @@ export function joinedSummary(lines: readonly Line[], steps: readonly TimedStep[
     erasedEntries: halves.reduce((total, { erasedEntries }) => total + erasedEntries, 0),
     problem: joinedProblem(halves),
   });
+}
+
+/** Only the stored half, which is the first, can have a title of its source. */
+function joinedTitle(lines: readonly Line[]): string {
+  const [newest] = lines.toSorted((a, b) => Number((b.titleSetAtNs ?? 0n) - (a.titleSetAtNs ?? 0n)));
+  return newest?.summary.title || (lines[0]?.summary.title ?? "");
 }
 
 function joinedProblem(halves: readonly ConversationSummary[]): string {

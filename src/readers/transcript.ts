@@ -6,7 +6,7 @@
 
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { textOf } from "../core/json-view.ts";
-import { messageIndexer, placedFeedback } from "./feedback/targets.ts";
+import { messageIdOf, messageIndexer, placedFeedback } from "./feedback/targets.ts";
 import {
   type ConversationMessage,
   ConversationMessageSchema,
@@ -149,6 +149,7 @@ export function wireMessage(turn: Turn): ConversationMessage {
   return create(ConversationMessageSchema, {
     contextId: message.contextId,
     sequence: message.sequence,
+    messageId: messageIdOf(message)?.toWellFormed(),
     role: message.role,
     model: message.model ?? "",
     agent: message.agent ?? "",

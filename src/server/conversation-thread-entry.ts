@@ -7,7 +7,7 @@
 import { linksDerivation } from "../answers/causes/linked-conversation.ts";
 import { ownerTask } from "../answers/chat-reader.ts";
 import { extractTask } from "../answers/evidence/extract/serve.ts";
-import { feedbackListTask, feedbackPlaceTask } from "../answers/feedback/feedback-tasks.ts";
+import { feedbackListTask, feedbackPlaceTask, titlePlaceTask } from "../answers/feedback/feedback-tasks.ts";
 import { inputsTask } from "../answers/inputs/inputs-task.ts";
 import { stepsDerivation } from "../answers/steps/steps-derivation.ts";
 import { transcriptTask } from "../answers/transcript/transcript-task.ts";
@@ -32,6 +32,7 @@ const tasks = [
   inputsTask,
   feedbackListTask,
   feedbackPlaceTask,
+  titlePlaceTask,
   linksDerivation,
   stepsDerivation,
   extractTask,

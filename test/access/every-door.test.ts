@@ -31,7 +31,7 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
   public: /^Health\//,
   caller: /^ServerReflection\/|\/(WhoAmI|ListConsumers|SealAttributes)$/,
   "read:c":
-    /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses|ReadConversation|ReadInputs|ListHalves|(Add|List)Feedback|SealExtract|ListAttributes)$/,
+    /^IntegrityService\/|^DiscoveryService\/(Join|Members)$|\/(Get|Watch|Snapshot(Stream)?|GetContext(Status)?|ListForks|IssueTicket|WalkCauses|ReadConversation|ReadInputs|ListHalves|SetTitle|(Add|List)Feedback|SealExtract|ListAttributes)$/,
   "read:*":
     /\/(List(Recent)?Contexts|WatchContexts|FollowContexts|ListContextStatus|(List|Count|Erase)Conversations|ExportUser|ListSenders|GetUsageReport|Search|GetLatest|(Scan|Count)Entries)$/,
   "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast|(Get|Save|Delete)Consumer)$/,
@@ -101,6 +101,7 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "ALL /api/public/ingestion": { "POST /api/public/ingestion": "caller" },
   "GET /v1/feedback/{context}": { "GET /v1/feedback/c": "read:c" },
   "POST /v1/feedback/{context}": { "POST /v1/feedback/c": "read:c" },
+  "POST /v1/titles/{context}": { "POST /v1/titles/c": "read:c" },
   "GET /v1/senders": { "GET /v1/senders": "read:*" },
   "GET /v1/overview/activity": { "GET /v1/overview/activity?from_ms=0&step_ms=1&steps=1": "read:*" },
   "GET /v1/overview/folders": { "GET /v1/overview/folders": "read:*" },
@@ -128,6 +129,7 @@ const requestBodies: Readonly<Record<string, string>> = {
   "/api/public/scores": "[]",
   "/api/public/ingestion": '{"batch":[]}',
   "/v1/feedback/c": '{"thumb":"up"}',
+  "/v1/titles/c": '{"title":"t"}',
 };
 
 const services: DescService[] = [];
@@ -234,6 +236,7 @@ async function firstAnswer(transport: Transport, method: DescMethod, token: stri
     ...(method.name === "RemovePrices" && { model: "m" }),
     ...(method.name.endsWith("Consumer") && { name: "c", prefix: "followed/" }),
     ...(method.name.endsWith("Feedback") && { conversationId: "c", thumb: "up" }),
+    ...(method.name === "SetTitle" && { conversationId: "c" }),
     ...(["EraseConversations", "ExportUser"].includes(method.name) && { user: "nobody" }),
     ...(isAppend && { key: "k", entries: [{ key: "k" }], appends: [{ contextId: "c", key: "k" }] }),
   };
@@ -280,7 +283,7 @@ test.each(Object.values(routeNeeds).flatMap((needs) => Object.entries(needs)))(
         const answer = await fetch(`${server.url}${path}`, { method, headers, ...content });
         await answer.body?.cancel();
         // This server has no witnesses, is none, and has no conversation.
-        const allowed = /add-checkpoint|witness|cosigned|feedback|inputs|export|conversations\/c/.test(
+        const allowed = /add-checkpoint|witness|cosigned|feedback|titles|inputs|export|conversations\/c/.test(
           request,
         )
           ? 404

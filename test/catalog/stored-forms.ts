@@ -78,6 +78,7 @@ const line: Required<ListedRow["line"]> = {
   otherTimesMs: [1_700_000_000_500, 1_700_000_000_100],
   changedFiles: ["src/a.ts", "src/b.ts"],
   byUser: [{ ...excerpts, user: "user-2" }],
+  titleSetAtNs: 1_700_000_010_000_000_001n,
 };
 const sample: Required<Omit<ListedRow, "standIn" | "isOutdated">> = {
   kind: "conversation",

@@ -87,6 +87,8 @@ export async function feedbackOnTurns(
       items.some(({ anchor, responseId, note }) => (anchor ?? responseId) === undefined && note !== undefined)
     )
       notices.add(`notes on the whole of ${id} stay in ${contextId}, because other users have that id too`);
+    if (items.some(({ title }) => title))
+      notices.add(`the titles of ${id} stay in ${contextId}, because other users have that id too`);
   }
   return found;
 }

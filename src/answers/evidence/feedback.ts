@@ -82,8 +82,14 @@ async function memberOf(
 }
 
 function messageOf(item: StoredFeedback): PlacedMessage {
-  const { contextId, sequence, timeNs, note } = item;
-  const parts: Part[] = [{ kind: "notice", text: ratingText(item) }];
-  if (note !== undefined) parts.push({ kind: "text", text: note });
+  const { contextId, sequence, timeNs, title, note = title } = item;
+  const parts: Part[] = [
+    { kind: "notice", text: title === undefined ? ratingText(item) : titleNoticeOf(item) },
+  ];
+  if (note) parts.push({ kind: "text", text: note });
   return { role: "feedback", contextId, sequence, timeNs, parts };
+}
+
+function titleNoticeOf({ title, author }: StoredFeedback): string {
+  return (title === "" ? "title taken back" : "title") + (author && `, by ${author}`);
 }

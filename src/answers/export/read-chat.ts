@@ -6,9 +6,10 @@
 
 import { limits } from "../../core/limits.ts";
 import { feedbackOwnerOf } from "../../readers/feedback/contexts.ts";
-import { readFeedback } from "../../readers/feedback/read.ts";
+import { readAllFeedback, withoutReplaced } from "../../readers/feedback/read.ts";
 import type { StoredFeedback } from "../../readers/feedback/record.ts";
 import { Targets } from "../../readers/feedback/targets.ts";
+import { newestTitleOf } from "../../readers/feedback/titles.ts";
 import type { Conversation, ReadMember } from "../../readers/conversation.ts";
 import { hasEntry, type Part } from "../erasure/parts.ts";
 import type { Plan } from "../erasure/plan.ts";
@@ -147,7 +148,8 @@ async function feedbackOf(
   );
   let items: StoredFeedback[] = [];
   for (const contextId of contextIds) {
-    items = items.concat(await readFeedback(reads, contextId));
+    const all = await readAllFeedback(reads, contextId);
+    items = items.concat(withoutReplaced(all), all.findLast(({ title }) => title !== undefined) ?? []);
     if (items.length <= limits.feedbackReadMax) continue;
     gaps.push(`${id} has more than ${limits.feedbackReadMax} items of feedback`);
     break;
@@ -173,7 +175,8 @@ function withOwnFeedback(
       );
     return (spanId ?? responseId) !== undefined && (targets ??= new Targets(half)).of(item) !== undefined;
   };
-  return { ...half, feedback: items.filter(isOwn) };
+  const own = items.filter(isOwn);
+  return { ...half, feedback: own.filter(({ title }) => title === undefined), setTitle: newestTitleOf(own) };
 }
 
 function gapsOf({ id, members, caveats }: Conversation): string[] {

@@ -6,7 +6,7 @@
 
 import type { Message } from "@bufbuild/protobuf";
 import type { Pass } from "../../record/access/pass.ts";
-import { onContext } from "../../record/access/scopes.ts";
+import { onContext, type Scope } from "../../record/access/scopes.ts";
 import { noConversation } from "../../readers/members.ts";
 import type { ConversationCall } from "../conversation-call.ts";
 import { ScanReader } from "../scan-reader.ts";
@@ -16,11 +16,22 @@ import { refused } from "../../core/reasons.ts";
 import { checkContextId, checkIdempotencyKey } from "../../core/validate.ts";
 import type { LateRecordParts } from "../../record/erasure/late-record-parts.ts";
 import type { AddFeedbackRequest, Feedback } from "../../gen/converge/ledger/v1/feedback_pb.ts";
-import { type FeedbackRecord, isEmpty, recordOf, thumbs } from "../../readers/feedback/record.ts";
+import {
+  type FeedbackRecord,
+  isEmpty,
+  recordOf,
+  type StoredFeedback,
+  thumbs,
+} from "../../readers/feedback/record.ts";
 import { wireFeedback } from "../../readers/feedback/targets.ts";
 import { FeedbackWriter } from "./writer.ts";
 import { runTask } from "../../readers/threads/reading-task.ts";
-import { feedbackListTask, feedbackPlaceTask, type TargetRequest } from "./feedback-tasks.ts";
+import {
+  feedbackListTask,
+  type FeedbackPlace,
+  feedbackPlaceTask,
+  type TargetRequest,
+} from "./feedback-tasks.ts";
 
 export interface FeedbackRequest extends Omit<AddFeedbackRequest, keyof Message | "message"> {
   readonly message?: TargetRequest["message"];
@@ -31,6 +42,13 @@ export interface FeedbackCall extends ConversationCall {
   readonly unguarded: LateRecordParts;
 }
 
+interface NewFeedback {
+  readonly conversationId: string;
+  readonly place: FeedbackPlace;
+  readonly record: FeedbackRecord;
+  readonly idempotencyKey: string;
+}
+
 export async function listFeedback(call: ConversationCall, conversationId: string): Promise<Feedback[]> {
   checkContextId(conversationId);
   using reader = new ScanReader(call);
@@ -39,23 +57,29 @@ export async function listFeedback(call: ConversationCall, conversationId: strin
 }
 
 export async function addFeedback(call: FeedbackCall, request: FeedbackRequest): Promise<Feedback> {
-  const { pass, unguarded, signal } = call;
-  const record = checkedRecord(request);
-  const { conversationId, message, responseId } = request;
+  const contents = checkedRecord(request);
+  const { conversationId, message, responseId, idempotencyKey } = request;
   checkContextId(conversationId);
   using reader = new ScanReader(call);
   const route = await reader.routeOf(conversationId);
-  const wanted = { conversationId, message, responseId };
+  const wanted = { conversationId, message, responseId, author: call.pass.caller.author };
   const place = await runTask(feedbackPlaceTask, reader.reading, route, wanted, reader.chatHost);
-  const { contextId, anchor, target, ownerId, sizeRead } = place;
-  const scope = pass.may(onContext("append", contextId)) ? undefined : onContext("feedback", ownerId);
-  if (scope !== undefined) for (const needed of [onContext("read", ownerId), scope]) pass.demand(needed);
-  const writer = new FeedbackWriter(pass, unguarded, signal);
+  const record = { ...contents, anchor: place.anchor, messageId: message?.messageId };
+  const stored = await writeFeedback(call, { conversationId, place, record, idempotencyKey });
+  return wireFeedback(stored, place.target);
+}
+
+export async function writeFeedback(
+  call: FeedbackCall,
+  { conversationId, place, record, idempotencyKey }: NewFeedback,
+): Promise<StoredFeedback> {
+  const { contextId, ownerId, sizeRead } = place;
+  const writer = new FeedbackWriter(call.pass, call.unguarded, call.signal);
   const stored = await writer.write({
     contextId,
-    record: { ...record, anchor },
-    idempotencyKey: request.idempotencyKey,
-    scope,
+    record,
+    idempotencyKey,
+    scope: demandScope(call, place),
     async findErasure() {
       const { records } = await writer.erasuresOf(ownerId);
       return records.find(
@@ -64,7 +88,18 @@ export async function addFeedback(call: FeedbackCall, request: FeedbackRequest):
     },
   });
   if (stored === undefined) throw noConversation(conversationId);
-  return wireFeedback(stored, target);
+  return stored;
+}
+
+/** Returns the scope that allows the feedback, or undefined if the caller may append to its context. */
+export function demandScope(
+  { pass }: FeedbackCall,
+  { contextId, ownerId }: FeedbackPlace,
+): Scope | undefined {
+  if (pass.may(onContext("append", contextId))) return undefined;
+  const scope = onContext("feedback", ownerId);
+  for (const needed of [onContext("read", ownerId), scope]) pass.demand(needed);
+  return scope;
 }
 
 function checkedRecord(request: FeedbackRequest): FeedbackRecord {
@@ -76,6 +111,7 @@ function checkedRecord(request: FeedbackRequest): FeedbackRecord {
     throw invalid("score", String(score), "is not finite", "give a number such as 0.8");
   if (message !== undefined && responseId !== "")
     throw invalid("response_id", responseId, "is given with a message", "give only one of them");
+  if (message?.messageId !== undefined) checkMessageId(message, message.messageId);
   checkLength("name", name, limits.feedbackNameLengthMax);
   checkLength("label", label, limits.feedbackNameLengthMax);
   checkLength("note", note, limits.feedbackNoteLengthMax);
@@ -88,7 +124,17 @@ function checkedRecord(request: FeedbackRequest): FeedbackRecord {
   return record;
 }
 
-function checkLength(field: string, { length: value }: string, limit: number): void {
+function checkMessageId(
+  { contextId, sequence, index }: NonNullable<FeedbackRequest["message"]>,
+  id: string,
+): void {
+  if (id === "") throw invalid("message_id", id, "is empty", "give the id of a message, or leave it out");
+  if (contextId !== "" || sequence !== 0n || index !== undefined)
+    throw invalid("message_id", id, "is given with the entry of a message", "give only one of them");
+  checkLength("message_id", id, limits.feedbackMessageIdLengthMax);
+}
+
+export function checkLength(field: string, { length: value }: string, limit: number): void {
   if (value <= limit) return;
   const facts = { field, value, limit, remedy: "shorten it" };
   throw refused("PARAMETER_INVALID", `${field} has ${value} characters, more than ${limit}`, facts);

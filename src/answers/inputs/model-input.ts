@@ -148,7 +148,7 @@ export class ChatInputs {
     const anchor = { context: answer.contextId, sequence: Number(answer.sequence), index, checksum: 0 };
     wired.index = index;
     wired.feedback = (this.#feedback.get(pieces[0] ?? answer) ?? []).map((item) =>
-      wireFeedback(item, { anchor }),
+      wireFeedback(item, { anchor, messageId: wired.messageId }),
     );
     if (step !== undefined && step.isCostInTotal !== true)
       wired.spend = spendOf(this.#pricer, [pricedStepOf(step)]);

@@ -4,12 +4,16 @@
  * @module
  */
 
+import { create } from "@bufbuild/protobuf";
 import { LedgerError } from "../../core/errors.ts";
 import { coversContext, coversPrefix } from "../../core/index-patterns.ts";
-import type {
-  ConversationMatch,
-  ConversationSummary,
+import {
+  type ConversationMatch,
+  ConversationMatchSchema,
+  type ConversationSummary,
 } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import { withFeedbackOwners } from "../../indexes/catalog/keys.ts";
+import { feedbackContextOf } from "../../readers/feedback/contexts.ts";
 import { matchingMessage } from "./matching-message.ts";
 import { matchingOutput } from "./matching-output.ts";
 import type { Located } from "../../indexes/search/index-port.ts";
@@ -39,7 +43,8 @@ export class TextFilter {
     this.words = words;
     this.located = located;
     this.#call = call;
-    this.#contextIds = new Set(located?.ranges.map(({ contextId }) => contextId));
+    // A title that was set is stored among the feedback.
+    this.#contextIds = new Set(withFeedbackOwners(located?.ranges.map(({ contextId }) => contextId) ?? []));
   }
 
   /** True if no entry outside `located` has the words. */
@@ -70,7 +75,10 @@ export class TextFilter {
     return this.#matches.getOrInsertComputed(summary.id, () => this.#read(summary, user));
   }
 
-  async #read({ id, twins }: ConversationSummary, user: string): Promise<ConversationMatch | undefined> {
+  async #read(
+    { id, twins, title }: ConversationSummary,
+    user: string,
+  ): Promise<ConversationMatch | undefined> {
     using port = new LedgerPort(this.#call);
     try {
       const halves = await readHalves(port.reads(id), [id, ...twins], port.options);
@@ -79,17 +87,24 @@ export class TextFilter {
       const isShared = user !== "" && chat.caveats.some(({ kind }) => kind === "shared");
       const messages = isShared ? messagesOfUser(halves, user) : chat.messages;
       const match = await matchingMessage(messages, this.words, port.options.pause);
-      return match ?? (await matchingOutput(port, chat, this.words));
+      return match ?? (await matchingOutput(port, chat, this.words)) ?? (await this.#matchInTitle(id, title));
     } catch (error) {
       this.#call.gaps.add(undecidedText(id, gapTextOf(this.#call, error)));
       return undefined;
     }
   }
 
+  async #matchInTitle(contextId: string, title: string): Promise<ConversationMatch | undefined> {
+    if ((await this.words.sentenceIn(title, () => undefined)) === undefined) return undefined;
+    return create(ConversationMatchSchema, { contextId, role: "title", excerpt: title });
+  }
+
   #mayMatch({ halves }: Chat): boolean {
     const { patterns = [] } = this.located ?? {};
-    return halves.some(({ members }) =>
-      members.some((member) => this.#contextIds.has(member) || !coversContext(patterns, member)),
+    return halves.some(
+      ({ id, members, line }) =>
+        members.some((member) => this.#contextIds.has(member) || !coversContext(patterns, member)) ||
+        (line.titleSetAtNs !== undefined && !coversContext(patterns, feedbackContextOf(id))),
     );
   }
 }

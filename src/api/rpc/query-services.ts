@@ -16,6 +16,7 @@ import { isAddedUpByServer, type Totals } from "../../core/tally.ts";
 import { vectorFromBytes } from "../../core/vector.ts";
 import type { LateRecordParts } from "../../record/erasure/late-record-parts.ts";
 import { LinkState as LinkStateMessage } from "../../gen/converge/ledger/v1/causes_pb.ts";
+import type { FeedbackCall } from "../../answers/feedback/service.ts";
 import { EntrySchema } from "../../gen/converge/context/v1/context_pb.ts";
 import type { ConversationService } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import type { FeedbackService } from "../../gen/converge/ledger/v1/feedback_pb.ts";
@@ -200,6 +201,11 @@ export function createConversationService(parts: QueryParts): ServiceImpl<typeof
       yield* streamInputs(callOf(parts, context), request);
     },
 
+    async setTitle(request, context) {
+      const { setTitle } = await import("../../answers/feedback/title.ts");
+      return await setTitle(feedbackCallOf(parts, context), request);
+    },
+
     async listHalves({ contextId }, context) {
       const { listHalves } = await import("../../answers/list-halves.ts");
       return await listHalves(callOf(parts, context), contextId);
@@ -221,8 +227,7 @@ export function createFeedbackService(parts: QueryParts): ServiceImpl<typeof Fee
   return {
     async addFeedback(request, context) {
       const { addFeedback } = await import("../../answers/feedback/service.ts");
-      const call = { ...callOf(parts, context), pass: passOf(context), unguarded: parts.unguarded };
-      return { feedback: await addFeedback(call, request) };
+      return { feedback: await addFeedback(feedbackCallOf(parts, context), request) };
     },
 
     async listFeedback({ conversationId }, context) {
@@ -230,6 +235,10 @@ export function createFeedbackService(parts: QueryParts): ServiceImpl<typeof Fee
       return { feedback: await listFeedback(callOf(parts, context), conversationId) };
     },
   };
+}
+
+function feedbackCallOf(parts: QueryParts, context: HandlerContext): FeedbackCall {
+  return { ...callOf(parts, context), pass: passOf(context), unguarded: parts.unguarded };
 }
 
 function callOf(parts: QueryParts, context: HandlerContext, signal = context.signal): ConversationCall {

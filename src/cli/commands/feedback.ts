@@ -22,12 +22,14 @@ const grammar = {
       help: "with CTX@SEQ: among the messages of that entry, from 0 [default: the last]",
       parse: wholeNumber(2n ** 32n - 1n),
     },
+    "--message-id <ID>": "the application's id of the message",
     "--response-id <ID>": "the provider's id of the answer",
   },
   examples: `
 Examples:
   converge-ledger feedback otel/planner/chat-7 --thumb down --note "quotes last year's price"
   converge-ledger feedback langgraph/chat-7@12 --name relevance --score 0.4
+  converge-ledger feedback langgraph/chat-7 --message-id run-4f2a --thumb up
   converge-ledger feedback otel/planner/chat-7
 
 Without these options it lists the feedback. "converge-ledger conversations --feedback flagged" finds conversations by it.`,
@@ -36,8 +38,8 @@ Without these options it lists the feedback. "converge-ledger conversations --fe
 /** `feedback CTX`: adds or lists feedback. */
 export const feedbackCommand = serverCommand(grammar, async (session, given, options) => {
   const { client, io, json, signal } = session;
-  const { thumb, note, score, label, name, index, responseId } = options;
-  const contents = { thumb, note, score, label, name, responseId };
+  const { thumb, note, score, label, name, index, messageId, responseId } = options;
+  const contents = { thumb, note, score, label, name, messageId, responseId };
   const entry = await entryUnlessContext(session, given);
   if (entry === undefined && index !== undefined) throw new UsageError("--index belongs to CTX@SEQ");
   const id = entry?.contextId ?? given;
@@ -55,8 +57,10 @@ export const feedbackCommand = serverCommand(grammar, async (session, given, opt
 });
 
 function lineOf(item: Feedback): string {
-  const { context, sequence, time, message, note } = item;
-  const subject = message === undefined ? "the conversation" : `${message.context}@${message.sequence}`;
+  const { context, sequence, time, message, messageId, note } = item;
+  const place = message && `${message.context}@${message.sequence}`;
+  const subject =
+    [place, messageId && `message ${messageId}`].filter(Boolean).join(", ") || "the conversation";
   const cells = [`${context}@${sequence}`, secondText(time), `on ${subject}`, ratingText(item), note];
   return cells.filter(Boolean).map(escapeText).join("  ");
 }

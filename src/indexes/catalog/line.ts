@@ -22,7 +22,7 @@ import { excerptFields, type Line, type ListedRow, type UserExcerpts } from "../
 export { lineOf } from "../../readers/summary.ts";
 
 const flagsOfUnread = rowFlags.failed | rowFlags.waiting | rowFlags.errors | rowFlags.unsure;
-const lineBits = { hasTalk: 1, hasChangedFiles: 2, hasUsers: 4 } as const;
+const lineBits = { hasTalk: 1, hasChangedFiles: 2, hasUsers: 4, hasSetTitle: 8 } as const;
 
 export function emptyLine(id: string): Line {
   return { summary: create(ConversationSummarySchema, { id }), hasTalk: false, unread: "", otherTimesMs: [] };
@@ -101,12 +101,14 @@ export function encodeLine({
   otherTimesMs,
   changedFiles,
   byUser,
+  titleSetAtNs,
 }: Line): Uint8Array {
   const writer = new BinaryWriter().bytes(toBinary(ConversationSummarySchema, { ...summary, id: "" }));
   writer.uint32(
     (hasTalk ? lineBits.hasTalk : 0) |
       (changedFiles ? lineBits.hasChangedFiles : 0) |
-      (byUser ? lineBits.hasUsers : 0),
+      (byUser ? lineBits.hasUsers : 0) |
+      (titleSetAtNs === undefined ? 0 : lineBits.hasSetTitle),
   );
   writer.string(unread).uint32(otherTimesMs.length);
   let previousMs = startMsOf(summary);
@@ -116,6 +118,7 @@ export function encodeLine({
   }
   if (changedFiles !== undefined) writer.bytes(packedPaths(changedFiles));
   if (byUser !== undefined) writer.bytes(packedExcerpts(byUser));
+  if (titleSetAtNs !== undefined) writer.uint64(titleSetAtNs);
   return writer.finish();
 }
 
@@ -134,6 +137,7 @@ export function decodeLine(id: string, bytes: Uint8Array): Line {
     ...line,
     ...((bits & lineBits.hasChangedFiles) !== 0 && { changedFiles: new Unpacker(reader.bytes(), 0).ids("") }),
     ...((bits & lineBits.hasUsers) !== 0 && { byUser: unpackedExcerpts(new Unpacker(reader.bytes(), 0)) }),
+    ...((bits & lineBits.hasSetTitle) !== 0 && { titleSetAtNs: BigInt(reader.uint64()) }),
   };
 }
 

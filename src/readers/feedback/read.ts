@@ -1,5 +1,5 @@
 /**
- * Reads the feedback of a conversation. Its contexts are no members, so steps, times and evidence do not depend on them.
+ * Reads the feedback and the title of a conversation. Its contexts are no members, so steps, times and evidence do not depend on them.
  *
  * @module
  */
@@ -16,6 +16,7 @@ import { limits } from "../../core/limits.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import { feedbackContextsOf, feedbackKey, feedbackOwnerOf } from "./contexts.ts";
 import { isEmpty, recordOf, type StoredFeedback } from "./record.ts";
+import { newerTitle, newestTitleOf, type SetTitle } from "./titles.ts";
 
 /** More than the server writes for the longest note. */
 const payloadBytesMax = 40 * 1024;
@@ -51,10 +52,13 @@ export async function withFeedback(
 ): Promise<Conversation> {
   const caveats = new Set(half.caveats);
   let all: StoredFeedback[] = [];
+  let setTitle: SetTitle | undefined;
   for (const contextId of feedbackCandidatesOf(half)) {
     if (all.length > limits.feedbackReadMax) break;
     try {
-      all = all.concat((await unlessDenied(readFeedback(port, contextId))) ?? []);
+      const items = (await unlessDenied(readAllFeedback(port, contextId))) ?? [];
+      all = all.concat(withoutReplaced(items));
+      setTitle = newerTitle(setTitle, newestTitleOf(items));
     } catch (error) {
       if (!acceptsGaps || !lacksNodes(error)) throw error;
       caveats.add(unreachable);
@@ -63,7 +67,7 @@ export async function withFeedback(
   all = all.concat(half.evaluations ?? []);
   if (all.length > limits.feedbackReadMax) caveats.add(tooMuch);
   const feedback = all.length > 0 && withoutOthers(half, all.slice(0, limits.feedbackReadMax));
-  return { ...half, ...(feedback && { feedback }), caveats: [...caveats] };
+  return { ...half, ...(feedback && { feedback }), ...(setTitle && { setTitle }), caveats: [...caveats] };
 }
 
 /** Tells whether a call has failed because the nodes of its context do not answer. */
@@ -71,12 +75,7 @@ export function lacksNodes(error: unknown): boolean {
   return ["NO_HOME", "HOME_UNREACHABLE", "TOO_FEW_COPIES"].includes(readFailure(error).reason ?? "");
 }
 
-/** Returns the feedback that stands: none that is erased, replaced or taken back. */
-export async function readFeedback(port: ConversationPort, contextId: string): Promise<StoredFeedback[]> {
-  return withoutReplaced(await readAllFeedback(port, contextId));
-}
-
-/** Returns replaced items too. */
+/** Returns the items that are not erased, also replaced ones and titles. */
 export async function readAllFeedback(port: ConversationPort, contextId: string): Promise<StoredFeedback[]> {
   let items: StoredFeedback[] = [];
   for await (const entry of port.entries(contextId, 0n, true)) {
@@ -98,8 +97,8 @@ function withoutErased(items: StoredFeedback[], record: Entry): StoredFeedback[]
   return items.filter(({ sequence }) => sequence < erasure.from || sequence > erasure.to);
 }
 
-/** The note beside a replaced thumb stays. */
-function withoutReplaced(items: readonly StoredFeedback[]): StoredFeedback[] {
+/** Returns the feedback that stands, of one context. The note beside a replaced thumb stays. */
+export function withoutReplaced(items: readonly StoredFeedback[]): StoredFeedback[] {
   const voteOf = ({ author, anchor, scoreId }: StoredFeedback): string =>
     JSON.stringify([author, anchor, scoreId]);
   const lastOfId = new Map(items.map((item) => [item.scoreId, item]));

@@ -26,10 +26,14 @@ export interface FeedbackRecord {
   readonly label?: string | undefined;
   readonly note?: string | undefined;
   readonly anchor?: Anchor | undefined;
+  /** With an anchor, if the message was named by the application's id. The item is then about all steps that share the id. */
+  readonly messageId?: string | undefined;
   readonly spanId?: string | undefined;
   readonly responseId?: string | undefined;
   /** The sender's id. A later record with the same id replaces this one. */
   readonly scoreId?: string | undefined;
+  /** A record with a title has nothing else, and is no feedback. An empty title takes the earlier ones back. */
+  readonly title?: string | undefined;
 }
 
 export interface StoredFeedback extends FeedbackRecord {
@@ -43,7 +47,9 @@ export const thumbs = ["up", "down", "none"] as const;
 
 /** Any writer can append to a context of feedback, so wrong values are left out, and long ones are cut. */
 export function recordOf(json: unknown): FeedbackRecord {
-  const { source, thumb, name, score, label, note, anchor, spanId, responseId, scoreId } = asObject(json);
+  const { source, thumb, name, score, label, note, anchor, spanId, responseId, scoreId, messageId, title } =
+    asObject(json);
+  if (typeof title === "string") return { source: "api", title: cutText(title, limits.titleLengthMax) ?? "" };
   return {
     source: source === "otel" || source === "langfuse" ? source : "api",
     thumb: thumbs.find((each) => each === thumb),
@@ -52,6 +58,7 @@ export function recordOf(json: unknown): FeedbackRecord {
     label: cutText(label),
     note: cutText(note, limits.feedbackNoteLengthMax),
     anchor: anchorIn(anchor),
+    messageId: cutText(messageId, limits.feedbackMessageIdLengthMax),
     spanId: cutText(spanId),
     responseId: cutText(responseId),
     scoreId: cutText(scoreId),

@@ -18,6 +18,8 @@ import type { Anchor, StoredFeedback } from "./record.ts";
 export interface Target {
   readonly message: PlacedMessage;
   readonly anchor: Anchor;
+  /** The application's id of the message, or of a traced copy. */
+  readonly messageId: string | undefined;
 }
 
 const checkedLength = 256;
@@ -28,12 +30,16 @@ export class Targets {
   readonly #byEntry = new Map<string, Target[]>();
   readonly #byResponseId = new Map<string | undefined, Target>();
   readonly #byChecksum: ReadonlyMap<number, Target[]>;
+  /** The steps of each version of a message, in order. Also by the ids of a message's results. */
+  readonly #byMessageId = new Map<string, Target[][]>();
+  readonly #steps = new Map<Target | undefined, readonly Target[]>();
   /** The answer within each span and trace. */
   readonly #answers = new Map<string, Target>();
 
   constructor({ messages, spans = [] }: Conversation) {
     const spansByEntry = new Map(spans.map((span) => [keyOf(span.contextId, span.sequence), span]));
     const indexOf = messageIndexer();
+    const openVersions = new Map<string, Target[]>();
     for (const turn of turnsOf(messages)) {
       const message = turn.message as PlacedMessage;
       const place = {
@@ -41,7 +47,11 @@ export class Targets {
         sequence: Number(message.sequence),
         index: indexOf(message),
       };
-      this.#add({ message, anchor: { ...place, checksum: checksumOf(message) } }, turn, spansByEntry);
+      const anchor = { ...place, checksum: checksumOf(message) };
+      const target = { message, anchor, messageId: messageIdOf(message) };
+      this.#add(target, turn, spansByEntry);
+      if (message.role === "user") openVersions.clear();
+      this.#addIds(target, turn, openVersions);
     }
     this.#byChecksum = Map.groupBy(this.#all, ({ anchor }) => anchor.checksum);
   }
@@ -69,12 +79,35 @@ export class Targets {
     return this.#byResponseId.get(responseId);
   }
 
+  /** Of several versions it is the last one that is not dropped, and of the steps of a version the last. */
+  ofMessageId(messageId: string): Target | undefined {
+    const lastSteps = this.#byMessageId.get(messageId)?.map(([first]) => this.lastStepOf(first));
+    return lastSteps?.findLast((target) => target?.message.dropped === undefined) ?? lastSteps?.at(-1);
+  }
+
+  /** Returns the last step that shares the message's id, and is of the same version. An approval or a failure is no step. */
+  lastStepOf(target: Target | undefined): Target | undefined {
+    const steps = this.#steps.get(target);
+    return steps?.findLast(({ message }) => message.role === "assistant") ?? steps?.at(-1) ?? target;
+  }
+
   /** Returns undefined if the item is about the whole conversation, or its message is gone or has not arrived. */
-  of({ contextId, anchor, responseId, spanId }: StoredFeedback): Target | undefined {
+  of({ contextId, anchor, messageId, responseId, spanId }: StoredFeedback): Target | undefined {
+    if (anchor !== undefined && messageId !== undefined) return this.#ofNamed(anchor, messageId);
     if (anchor !== undefined) return this.#ofAnchor(anchor);
     const trace = feedbackOwnerOf(contextId) ?? contextId;
     const ofSpan = this.#answers.get(spanId === undefined ? trace : keyOf(trace, spanId));
     return this.ofResponse(responseId) ?? ofSpan;
+  }
+
+  /** An answer gets further steps, and moves from its stream to an entry of its own. The anchor only tells its versions apart. */
+  #ofNamed(anchor: Anchor, messageId: string): Target | undefined {
+    const versions = this.#byMessageId.get(messageId) ?? [];
+    if (versions.length === 1) return this.ofMessageId(messageId);
+    const anchored = this.#ofAnchor(anchor);
+    return versions.some((steps) => steps.some((step) => step === anchored))
+      ? this.lastStepOf(anchored)
+      : undefined;
   }
 
   /** A message moves when its thread is pruned or a late span arrives. Its text changes when it is streamed or rewritten. */
@@ -86,6 +119,20 @@ export class Targets {
       ?.find(({ anchor }) => anchor.checksum === checksum);
     const alike = this.#byChecksum.get(checksum) ?? [];
     return inEntry ?? (alike.length === 1 ? alike[0] : inPlace);
+  }
+
+  /** `openVersions` has the steps since the last question, by their id. */
+  #addIds(target: Target, turn: Turn, openVersions: Map<string, Target[]>): void {
+    for (const id of new Set(formsOf(turn).flatMap(({ messageId }) => messageId ?? []))) {
+      let steps = openVersions.get(id);
+      if (steps === undefined || steps[0]?.message.dropped !== target.message.dropped) {
+        steps = [];
+        openVersions.set(id, steps);
+        this.#byMessageId.getOrInsert(id, []).push(steps);
+      }
+      steps.push(target);
+      if (id === target.messageId) this.#steps.set(target, steps);
+    }
   }
 
   #add(target: Target, turn: Turn, spansByEntry: ReadonlyMap<string, Span>): void {
@@ -130,15 +177,31 @@ export function placedFeedback(chat: Conversation): { feedback: Feedback; messag
     });
 }
 
-export function wireFeedback(item: StoredFeedback, target: Pick<Target, "anchor"> | undefined): Feedback {
+export function wireFeedback(
+  item: StoredFeedback,
+  target: Pick<Target, "anchor" | "messageId"> | undefined,
+): Feedback {
   const { contextId, sequence, timeNs, author, source, thumb, name, score, label, note } = item;
   const message = target && {
     contextId: target.anchor.context,
     sequence: BigInt(target.anchor.sequence),
     index: target.anchor.index,
   };
-  const contents = defined({ message, thumb, name, score, label, note });
+  const contents = defined({
+    message,
+    messageId: item.messageId ?? target?.messageId,
+    thumb,
+    name,
+    score,
+    label,
+    note,
+  });
   return create(FeedbackSchema, { contextId, sequence, timeNs, author, source, ...contents });
+}
+
+/** In a chat that is stored and traced, only the traced half may have the id. */
+export function messageIdOf({ messageId, tracedCopies = [] }: PlacedMessage): string | undefined {
+  return messageId ?? tracedCopies.find((copy) => copy.messageId !== undefined)?.messageId;
 }
 
 function formsOf(turn: Turn): PlacedMessage[] {

@@ -80,6 +80,8 @@ export interface Line {
   readonly changedFiles?: readonly string[];
   /** Only if unrelated users share the conversation, or may do so in a part that was not read. */
   readonly byUser?: readonly UserExcerpts[];
+  /** When its title was last set or taken back. */
+  readonly titleSetAtNs?: bigint;
 }
 
 export const excerptFields = ["firstQuestion", "lastAnswer", "lastError", "waitsFor"] as const;

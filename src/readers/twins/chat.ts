@@ -7,6 +7,7 @@
 import { distinctRows } from "../../core/attribute-names.ts";
 import { distinctCaveats } from "../caveat.ts";
 import type { Conversation, ConversationPort, ReadMember } from "../conversation.ts";
+import { newerTitle } from "../feedback/titles.ts";
 import { suppliedByStore } from "../formats/otel/lack-caveats.ts";
 import { ContextReads } from "../read-context.ts";
 import { readConversation, type ReadOptions } from "../read-conversation.ts";
@@ -85,6 +86,7 @@ function withTracedHalf(chat: Conversation, traced: Conversation): Conversation 
     user: users[0],
     users,
     title: chat.title ?? traced.title,
+    setTitle: newerTitle(chat.setTitle, traced.setTitle),
     members: [...chat.members, ...members],
     messages: joinedMessages(chat, { ...traced, messages: traced.messages.filter(isNew) }),
     attributeNames: distinctRows([...(chat.attributeNames ?? []), ...(traced.attributeNames ?? [])]),

@@ -119,6 +119,8 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
     ListSenders: onEach("read"),
     ReadConversation: on("read"),
     ReadInputs: on("read"),
+    // It also asks for the scope that AddFeedback needs.
+    SetTitle: onEach("read"),
     ListHalves: on("read"),
     SealExtract: on("read"),
   },
@@ -187,7 +189,7 @@ const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   [/^\/v1\/(?:openapi\.json|session)$/, anyCaller],
   [/^(?:\/api\/public\/otel)?\/v1\/(?:traces|logs)$/, otlpRight],
   [/^\/api\/public\/(?:scores|ingestion)$/, otlpRight],
-  [/^\/v1\/feedback\//, onEach("read")],
+  [/^\/v1\/(?:feedback|titles)\//, onEach("read")],
   // It only says that metrics are not stored.
   [/^(?:\/api\/public\/otel)?\/v1\/metrics$/, anyCaller],
   // Its tools call the methods above with the pass of their caller.

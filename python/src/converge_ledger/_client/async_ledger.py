@@ -48,7 +48,7 @@ from .entry import Entry, FollowedEntry, Receipt
 from .erase_conversations import conversation_subject, declared_namespaces, erase_conversations, user_subject
 from .erasure_report import ErasureReport, incomplete_error
 from .export_user import ExportReport, WriteFile, export_user
-from .feedback import Feedback, MessagePlace, Thumb, add_feedback, list_feedback, rating_of, subject_of
+from .feedback import Feedback, MessagePlace, Thumb, add_feedback, list_feedback, rating_of, set_title, subject_of
 from .inputs import ModelInput, read_input
 from .latest import LatestPage, latest
 from .local_memory import LocalMemory
@@ -602,16 +602,25 @@ class AsyncLedger:
         label: str | None = None,
         note: str | None = None,
         message: MessagePlace | TranscriptMessage | None = None,
+        message_id: str | None = None,
         response_id: str | None = None,
         idempotency_key: str | None = None,
     ) -> Feedback:
         """Adds a thumb, a score or a note to a message of a conversation, by default its last answer."""
-        request = {**subject_of(context, message, response_id), **rating_of(thumb, name, score, label, note)}
+        subject = subject_of(context, message, message_id, response_id)
+        request = {**subject, **rating_of(thumb, name, score, label, note)}
         return await add_feedback(self._transport, request, idempotency_key)
 
     async def feedback(self, context: str) -> builtins.list[Feedback]:
         """Returns the feedback of a conversation, the oldest first. Raises UNIMPLEMENTED up to 0.4.0."""
         return await list_feedback(self._transport, context)
+
+    async def set_title(self, context: str, title: str, *, idempotency_key: str | None = None) -> str:
+        """Names a conversation, and returns the title that it now has. `""` returns to the title of its source.
+
+        Raises UNIMPLEMENTED up to 0.5.0.
+        """
+        return await set_title(self._transport, context, title, idempotency_key)
 
     async def senders(self, prefix: str = "", *, since: PointInTime | None = None) -> SenderList:
         """Returns the sources of data, with what their conversations lack. Raises UNIMPLEMENTED up to 0.4.0."""

@@ -163,6 +163,8 @@ class TranscriptMessage:
     """`turn` or `example`, if only the input of a later call has the message."""
     labels: list[str] = field(default_factory=list)
     """Those of its turn, such as `release=1.5`, sorted."""
+    message_id: str | None = None
+    """The id by which the application knows it. The steps of one answer may share it, and so may edits."""
 
 
 @dataclass(frozen=True, slots=True)

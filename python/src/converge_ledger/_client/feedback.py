@@ -1,4 +1,4 @@
-"""Adds and lists thumbs, scores and notes."""
+"""Adds and lists thumbs, scores and notes, and sets titles, which are stored with them."""
 
 from __future__ import annotations
 
@@ -45,6 +45,8 @@ class Feedback:
     source: str
     """`api`, `otel` or `langfuse`."""
     time: datetime
+    message_id: str | None = None
+    """The application's id of its message."""
 
 
 def rating_of(
@@ -59,22 +61,35 @@ def rating_of(
     return {**rating, "score": float(score)}
 
 
-def subject_of(context: str, message: MessagePlace | TranscriptMessage | None, response_id: str | None) -> Message:
+def subject_of(
+    context: str, message: MessagePlace | TranscriptMessage | None, message_id: str | None, response_id: str | None
+) -> Message:
     subject: Message = {
         "conversationId": checked_text("context", context),
         "responseId": optional_text("response_id", response_id),
     }
+    named = {} if message_id is None else {"messageId": checked_text("message_id", message_id)}
     if message is None:
-        return subject
+        return {**subject, "message": named} if named else subject
     place = {"contextId": message.context, "sequence": str(checked_number("sequence", message.sequence))}
     index = {} if message.index is None else {"index": checked_number("index", message.index)}
-    return {**subject, "message": {**place, **index}}
+    return {**subject, "message": {**place, **index, **named}}
 
 
 async def add_feedback(transport: Transport, request: Message, idempotency_key: str | None) -> Feedback:
     key = optional_text("idempotency_key", idempotency_key) or random_key()
     answer = await transport.call(_SERVICE + "AddFeedback", {**request, "idempotencyKey": key})
     return decode(Feedback, answer["feedback"])
+
+
+async def set_title(transport: Transport, context: str, title: str, idempotency_key: str | None) -> str:
+    request = {
+        "conversationId": checked_text("context", context),
+        "title": checked_text("title", title),
+        "idempotencyKey": optional_text("idempotency_key", idempotency_key) or random_key(),
+    }
+    answer = await transport.call("/converge.ledger.v1.ConversationService/SetTitle", request)
+    return str(answer.get("title", ""))
 
 
 async def list_feedback(transport: Transport, context: str) -> list[Feedback]:

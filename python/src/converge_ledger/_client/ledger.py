@@ -121,6 +121,7 @@ class Ledger:
     unload_price_list = _call(AsyncLedger.unload_price_list)
     add_feedback = _call(AsyncLedger.add_feedback)
     feedback = _call(AsyncLedger.feedback)
+    set_title = _call(AsyncLedger.set_title)
     senders = _call(AsyncLedger.senders)
     why = _call(AsyncLedger.why)
     watch = _iterator(AsyncLedger.watch)

@@ -46,7 +46,7 @@ export async function feedbackOf(reader: ScanReader, subject: Subject): Promise<
           trace?.conversations.includes(ownerId) ? ownerId : contextId,
           subject,
         );
-        if (isLost(item.anchor, sequence, change)) taken.push(item.sequence);
+        if (isLost(item.anchor, sequence, change) || losesNamed(item, change)) taken.push(item.sequence);
       } else if (ownerId === contextId && isOfSpan(item, spanId)) taken.push(item.sequence);
     for (const range of rangesOf(taken)) found.push({ ...range, kind: "feedback", contextId: feedbackId });
   }
@@ -68,6 +68,11 @@ async function ownersOfTrace(reader: ScanReader, { contextId, conversations }: R
 
 function isOfSpan({ anchor, spanId }: StoredFeedback, id: string | undefined): boolean {
   return anchor === undefined && id !== undefined && spanId === id;
+}
+
+/** The anchor of an answer that got its feedback while it was streamed is no longer the entry that has it. */
+function losesNamed(item: StoredFeedback, { before, after }: Change): boolean {
+  return item.messageId !== undefined && before?.of(item) !== undefined && after?.of(item) === undefined;
 }
 
 function isLost({ sequence, checksum }: Anchor, subject: bigint, change: Change): boolean {

@@ -124,7 +124,7 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
      */
     feedback: string;
     /**
-     * Only those with a message that has all these words and quoted phrases. Each has a match.
+     * Only those with a message or a title that has all these words and quoted phrases. Each has a match.
      *
      * @generated from field: string text = 20;
      */
@@ -322,7 +322,7 @@ export type Tally = Message<"converge.ledger.v1.Tally"> & {
  */
 export declare const TallySchema: GenMessage<Tally>;
 /**
- * The message of a conversation that has the words of a search.
+ * The message of a conversation that has the words of a search. For its title: the main context, sequence 0 and the role title.
  *
  * @generated from message converge.ledger.v1.ConversationMatch
  */
@@ -478,7 +478,7 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
      */
     problem: string;
     /**
-     * The name that the program or the user has given it; empty if the source has none.
+     * The one of SetTitle, or else the name that its source has for it; empty if it has neither.
      *
      * @generated from field: string title = 15;
      */
@@ -817,6 +817,56 @@ export type InputMessage = Message<"converge.ledger.v1.InputMessage"> & {
  */
 export declare const InputMessageSchema: GenMessage<InputMessage>;
 /**
+ * @generated from message converge.ledger.v1.SetTitleRequest
+ */
+export type SetTitleRequest = Message<"converge.ledger.v1.SetTitleRequest"> & {
+    /**
+     * Any context of the conversation.
+     *
+     * @generated from field: string conversation_id = 1;
+     */
+    conversationId: string;
+    /**
+     * At most 200 characters. Each run of white space becomes one space. Empty returns to the title of the source.
+     *
+     * @generated from field: string title = 2;
+     */
+    title: string;
+    /**
+     * A repeated call with the same key changes nothing.
+     *
+     * @generated from field: string idempotency_key = 3;
+     */
+    idempotencyKey: string;
+};
+/**
+ * Describes the message converge.ledger.v1.SetTitleRequest.
+ * Use `create(SetTitleRequestSchema)` to create a new message.
+ */
+export declare const SetTitleRequestSchema: GenMessage<SetTitleRequest>;
+/**
+ * @generated from message converge.ledger.v1.SetTitleResponse
+ */
+export type SetTitleResponse = Message<"converge.ledger.v1.SetTitleResponse"> & {
+    /**
+     * The id of its main context.
+     *
+     * @generated from field: string conversation_id = 1;
+     */
+    conversationId: string;
+    /**
+     * As in ConversationSummary.
+     *
+     * @generated from field: string title = 2;
+     */
+    title: string;
+};
+/**
+ * Describes the message converge.ledger.v1.SetTitleResponse.
+ * Use `create(SetTitleResponseSchema)` to create a new message.
+ */
+export declare const SetTitleResponseSchema: GenMessage<SetTitleResponse>;
+/**
  * @generated from message converge.ledger.v1.ListHalvesRequest
  */
 export type ListHalvesRequest = Message<"converge.ledger.v1.ListHalvesRequest"> & {
@@ -1120,6 +1170,12 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
      * @generated from field: repeated string labels = 24;
      */
     labels: string[];
+    /**
+     * The id by which the application knows it, if the source has one. The steps of one answer may share it, and so may edits.
+     *
+     * @generated from field: optional string message_id = 25;
+     */
+    messageId?: string | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.ConversationMessage.
@@ -1585,6 +1641,17 @@ export declare const ConversationService: GenService<{
         methodKind: "server_streaming";
         input: typeof ReadInputsRequestSchema;
         output: typeof ReadInputsResponseSchema;
+    };
+    /**
+     * Names a conversation. The newest title wins. NOT_FOUND if the context belongs to no conversation. Servers up to version 0.5.0
+     * return UNIMPLEMENTED.
+     *
+     * @generated from rpc converge.ledger.v1.ConversationService.SetTitle
+     */
+    setTitle: {
+        methodKind: "unary";
+        input: typeof SetTitleRequestSchema;
+        output: typeof SetTitleResponseSchema;
     };
     /**
      * Names the halves of a chat that is both stored and traced. NOT_FOUND if the context belongs to no conversation. Servers up to

@@ -5,7 +5,7 @@ import type { Message } from "@bufbuild/protobuf";
  */
 export declare const file_converge_ledger_v1_feedback: GenFile;
 /**
- * Names a message by the entry that first stored it.
+ * Names a message by the entry that first stored it. AddFeedback also takes the application's id.
  *
  * @generated from message converge.ledger.v1.MessagePlace
  */
@@ -24,6 +24,13 @@ export type MessagePlace = Message<"converge.ledger.v1.MessagePlace"> & {
      * @generated from field: optional uint32 index = 3;
      */
     index?: number | undefined;
+    /**
+     * In place of the other fields: message_id of a ConversationMessage. Of several messages with that id it means the last one that is
+     * not dropped. Servers up to version 0.5.0 find no message for it.
+     *
+     * @generated from field: optional string message_id = 4;
+     */
+    messageId?: string | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.MessagePlace.
@@ -192,6 +199,12 @@ export type Feedback = Message<"converge.ledger.v1.Feedback"> & {
      * @generated from field: uint64 time_ns = 11;
      */
     timeNs: bigint;
+    /**
+     * The application's id of its message, if that has one.
+     *
+     * @generated from field: optional string message_id = 12;
+     */
+    messageId?: string | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.Feedback.

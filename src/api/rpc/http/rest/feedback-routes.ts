@@ -1,10 +1,11 @@
 /**
- * `GET` and `POST /v1/feedback/{context}`.
+ * `GET` and `POST /v1/feedback/{context}`, and `POST /v1/titles/{context}`.
  *
  * @module
  */
 
 import { limits } from "../../../../core/limits.ts";
+import { refused } from "../../../../core/reasons.ts";
 import type { FeedbackRequest } from "../../../../answers/feedback/service.ts";
 import { answersJson, jsonAnswer } from "./answers.ts";
 import { refuseForeignPage } from "./append.ts";
@@ -25,8 +26,15 @@ const members: readonly QueryParameter[] = [
     schema: { type: "integer", minimum: 0, maximum: 2 ** 32 - 1 },
     description: "as in the transcript; by default the last of the entry",
   },
+  { name: "message_id", description: "the application's id of a message, in place of message" },
   { name: "response_id", description: "the provider's id of an answer" },
 ];
+
+const titleMember: QueryParameter = {
+  name: "title",
+  guesses: ["name"],
+  description: "one line; empty returns to the title of the conversation's source",
+};
 
 export const feedbackRoutes: readonly Route[] = [
   {
@@ -51,6 +59,18 @@ export const feedbackRoutes: readonly Route[] = [
     answers: answersJson("Feedback", "The stored feedback."),
     answer: answerAdd,
   },
+  {
+    method: "POST",
+    template: "/v1/titles/{context}",
+    operation: "SetTitle",
+    name: "setTitle",
+    summary: "Set the title of the conversation that a context belongs to",
+    description: `- \`title\`: ${titleMember.description}`,
+    parameters: [],
+    body: { "application/json": "Parameters" },
+    answers: answersJson("TitledConversation", "The conversation's id, and the title that it now has."),
+    answer: answerTitle,
+  },
 ];
 
 async function answerList({ scanCall, contextId }: Asked): Promise<Response> {
@@ -68,6 +88,24 @@ async function answerAdd(asked: Asked): Promise<Response> {
   return jsonAnswer(readable(await addFeedback({ ...scanCall(), pass, unguarded }, given)));
 }
 
+async function answerTitle(asked: Asked): Promise<Response> {
+  const { request, contextId, corsOrigins, scanCall, pass, unguarded } = asked;
+  refuseForeignPage(request, corsOrigins);
+  const title = (await readBodyParameters(asked, [titleMember])).text("title");
+  if (title === undefined)
+    throw refused("PARAMETER_INVALID", "the body has no title", {
+      field: "title",
+      remedy: 'send {"title":"…"}, or {"title":""} to take the title back',
+    });
+  const { setTitle } = await import("../../../../answers/feedback/title.ts");
+  const given = {
+    conversationId: contextId,
+    title,
+    idempotencyKey: request.headers.get("idempotency-key") ?? "",
+  };
+  return jsonAnswer(await setTitle({ ...scanCall(), pass, unguarded }, given));
+}
+
 function requestOf({ contextId, request }: Asked, body: QueryValues): FeedbackRequest {
   const score = body.text("score");
   if (score !== undefined && (score.trim() === "" || Number.isNaN(Number(score))))
@@ -76,10 +114,11 @@ function requestOf({ contextId, request }: Asked, body: QueryValues): FeedbackRe
     contextId: body.text("message.context") ?? "",
     sequence: BigInt(body.text("message.sequence") ?? 0),
     index: body.number("message.index"),
+    messageId: body.text("message_id"),
   };
   return {
     conversationId: contextId,
-    message: body.pairs.some(([name]) => name.startsWith("message.")) ? message : undefined,
+    message: body.pairs.some(([name]) => name.startsWith("message")) ? message : undefined,
     responseId: body.text("response_id") ?? "",
     thumb: body.text("thumb") ?? "",
     score: body.number("score"),

@@ -171,6 +171,7 @@ export const schemas = {
   Conversations: object({ conversations, gaps, "behind?": behind, "next?": next }),
   ConversationCounts: { type: "object", properties: readableFields(wire.CountConversationsResponseSchema) },
   Feedback: { type: "object", properties: readableFields(FeedbackSchema) },
+  TitledConversation: object(readableFields(wire.SetTitleResponseSchema)),
   FeedbackList: object(readableFields(ListFeedbackResponseSchema)),
   Senders: object(readableFields(wire.ListSendersResponseSchema)),
   UsageReport: { type: "object", required: ["totals"], properties: readableFields(UsageReportSchema) },

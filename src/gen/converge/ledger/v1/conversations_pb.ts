@@ -20,7 +20,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/conversations.proto.
  */
 export const file_converge_ledger_v1_conversations: GenFile = /*@__PURE__*/
-  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIr0DChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIEg4KBmR1cmluZxgKIAEoCRIRCgl0aW1lX3pvbmUYCyABKAkSDwoHd2FpdGluZxgMIAEoCBIMCgRzb3J0GA0gASgJEhIKCmpvaW5fdHdpbnMYDiABKAgSDQoFYWdlbnQYDyABKAkSDAoEdG9vbBgQIAEoCRINCgVtb2RlbBgRIAEoCRINCgVlcnJvchgSIAEoCRIQCghmZWVkYmFjaxgTIAEoCRIMCgR0ZXh0GBQgASgJEhUKDWNoYW5nZWRfZmlsZXMYFSADKAkSEAoIcHJlZml4ZXMYFiADKAkSEwoLYWxsb3dfc3RhbGUYFyABKAgSDgoGbGFiZWxzGBggAygJEg4KBmZpbmlzaBgZIAEoCSJmChlDb3VudENvbnZlcnNhdGlvbnNSZXF1ZXN0EjoKBGxpc3QYASABKAsyLC5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXF1ZXN0Eg0KBXF1aWNrGAIgASgIIvgCChpDb3VudENvbnZlcnNhdGlvbnNSZXNwb25zZRImCgNhbGwYASABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuVGFsbHkSKQoGZmFpbGVkGAIgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5EioKB3dhaXRpbmcYAyABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuVGFsbHkSKgoHZmxhZ2dlZBgEIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5UYWxseRIwCg1vdGhlcl9lbnRyaWVzGAUgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5Eg4KBmFnZW50cxgGIAMoCRIMCgRnYXBzGAcgAygJEi4KBmJlaGluZBgIIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Sb3dzQmVoaW5kEi8KBmxhYmVscxgJIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5MYWJlbFZhbHVlcyI9CgtMYWJlbFZhbHVlcxIMCgRuYW1lGAEgASgJEg4KBnZhbHVlcxgCIAMoCRIQCghoYXNfbW9yZRgDIAEoCCI/CgpSb3dzQmVoaW5kEg8KB2NoYW5nZWQYASABKA0SEAoIb3V0ZGF0ZWQYAiABKA0SDgoGbm90aWNlGAMgASgJIigKBVRhbGx5Eg0KBWNvdW50GAEgASgNEhAKCGF0X2xlYXN0GAIgASgIIlgKEUNvbnZlcnNhdGlvbk1hdGNoEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEcm9sZRgDIAEoCRIPCgdleGNlcnB0GAQgASgJItYBChlMaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlEj4KDWNvbnZlcnNhdGlvbnMYASADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uU3VtbWFyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSDAoEZ2FwcxgDIAMoCRIQCghleGFtaW5lZBgEIAEoDRIQCghyZXZpc2lvbhgFIAEoDRIuCgZiZWhpbmQYBiABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuUm93c0JlaGluZCKHBgoTQ29udmVyc2F0aW9uU3VtbWFyeRIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSDAoEdXNlchgDIAEoCRIWCg5maXJzdF9xdWVzdGlvbhgEIAEoCRINCgV0dXJucxgFIAEoDRISCgp0b29sX2NhbGxzGAYgASgNEhAKCGZhaWx1cmVzGAcgASgNEhQKDGlucHV0X3Rva2VucxgIIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAkgASgEEhEKBGNvc3QYCiABKAFIAIgBARIVCg1zdGFydGVkX2F0X25zGAsgASgEEhUKDXVwZGF0ZWRfYXRfbnMYDCABKAQSFgoOZXJhc2VkX2VudHJpZXMYDSABKA0SDwoHcHJvYmxlbRgOIAEoCRINCgV0aXRsZRgPIAEoCRIOCgZmYWlsZWQYECABKAgSFQoNY2FjaGVkX3Rva2VucxgRIAEoBBIaChJjYWNoZV93cml0ZV90b2tlbnMYEiABKAQSGAoQcmVhc29uaW5nX3Rva2VucxgTIAEoBBINCgV0d2lucxgUIAMoCRITCgtlbmRlZF9hdF9ucxgVIAEoBBIYCgtkdXJhdGlvbl9tcxgWIAEoAUgBiAEBEhMKC2xhc3RfYW5zd2VyGBcgASgJEhIKCmxhc3RfZXJyb3IYGCABKAkSEQoJd2FpdHNfZm9yGBkgASgJEigKBXNwZW5kGBogASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEjUKCGZlZWRiYWNrGBsgASgLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkZlZWRiYWNrU3VtbWFyeRI0CgVtYXRjaBgcIAEoCzIlLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NYXRjaBIZCgxjaGFuZ2VkX2ZpbGUYHSABKAlIAogBARIUCgdwcm9qZWN0GB4gASgJSAOIAQFCBwoFX2Nvc3RCDgoMX2R1cmF0aW9uX21zQg8KDV9jaGFuZ2VkX2ZpbGVCCgoIX3Byb2plY3QiXAoXUmVhZENvbnZlcnNhdGlvblJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRItCgR2aWV3GAIgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlZpZXdSZXF1ZXN0Iq8CChhSZWFkQ29udmVyc2F0aW9uUmVzcG9uc2USOAoHc3VtbWFyeRgBIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EjcKB21lbWJlcnMYAiADKAsyJi5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVtYmVyEjkKCG1lc3NhZ2VzGAMgAygLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbk1lc3NhZ2USNgoQZ2VuZXJhbF9mZWVkYmFjaxgEIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5GZWVkYmFjaxItCgR2aWV3GAUgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlZpZXdDaGFuZ2VzIpwBChFSZWFkSW5wdXRzUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEjEKB21lc3NhZ2UYAiABKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBsYWNlEkAKCmZsYWdnZWRfaW4YAyABKAsyLC5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXF1ZXN0IkMKElJlYWRJbnB1dHNSZXNwb25zZRItCgVpbnB1dBgBIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Nb2RlbElucHV0IqQFCgpNb2RlbElucHV0EhcKD2NvbnZlcnNhdGlvbl9pZBgBIAEoCRI3CgZhbnN3ZXIYAiABKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVzc2FnZRIOCgZsYWJlbHMYAyADKAkSMQoHbWlzc2luZxgEIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5NaXNzaW5nSW5wdXQSMAoGcmVjb3JkGAUgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQbGFjZRINCgVtb2RlbBgGIAEoCRI2CgpwYXJhbWV0ZXJzGAcgAygLMiIuY29udmVyZ2UubGVkZ2VyLnYxLklucHV0UGFyYW1ldGVyEhQKDGluc3RydWN0aW9ucxgIIAEoCRIyCghtZXNzYWdlcxgJIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5JbnB1dE1lc3NhZ2USNAoJZG9jdW1lbnRzGAogAygLMiEuY29udmVyZ2UubGVkZ2VyLnYxLklucHV0RG9jdW1lbnQSLAoFdG9vbHMYCyADKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuSW5wdXRUb29sEhMKC3Rvb2xzX2tub3duGAwgASgIEjAKCmNvc3RfdGVybXMYDSADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuQ29zdFRlcm0SMQoHY2hhbmdlcxgOIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5JbnB1dENoYW5nZXMSMQoHaGlzdG9yeRgPIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5JbnB1dEhpc3RvcnkSDwoHY2F2ZWF0cxgQIAMoCRINCgVmbGFncxgRIAMoCRINCgVlcnJvchgSIAEoCSJMCgxJbnB1dE1lc3NhZ2USDAoEcm9sZRgBIAEoCRIuCgVwYXJ0cxgCIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGFydCInChFMaXN0SGFsdmVzUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJIlgKEkxpc3RIYWx2ZXNSZXNwb25zZRI0CgZoYWx2ZXMYASADKAsyJC5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uSGFsZhIMCgRnYXBzGAIgAygJIkYKEENvbnZlcnNhdGlvbkhhbGYSCgoCaWQYASABKAkSDgoGc291cmNlGAIgASgJEhYKDm1hdGNoaW5nX3RyYWNlGAMgASgJIrMBChJTZWFsRXh0cmFjdFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRI2CgxsYXN0X2VudHJpZXMYAiADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRXh0cmFjdEVudHJ5EjIKCHdpdGhob2xkGAMgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkV4dHJhY3RFbnRyeRIdChV3aXRoX2VhcmxpZXJfd29yZGluZ3MYBCABKAgiNAoMRXh0cmFjdEVudHJ5EhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQiSwoTU2VhbEV4dHJhY3RSZXNwb25zZRIPCgdyZWFkaW5nGAEgASgJEgwKBHNlYWwYAiABKAkSFQoNdmVyaWZpZXJfa2V5cxgDIAMoCSJZChJDb252ZXJzYXRpb25NZW1iZXISEgoKY29udGV4dF9pZBgBIAEoCRIMCgRyb2xlGAIgASgJEgwKBHNpemUYAyABKAQSEwoLc2hhcmVkX3dpdGgYBCADKAki0gQKE0NvbnZlcnNhdGlvbk1lc3NhZ2USEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIMCgRyb2xlGAMgASgJEi4KBXBhcnRzGAQgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQYXJ0Eg8KB3RpbWVfbnMYBSABKAQSDQoFbW9kZWwYBiABKAkSDQoFYWdlbnQYByABKAkSDwoHZHJvcHBlZBgIIAEoCRIUCgxpbnB1dF90b2tlbnMYCSABKAQSFQoNb3V0cHV0X3Rva2VucxgKIAEoBBIVCg1jYWNoZWRfdG9rZW5zGAsgASgEEhoKEmNhY2hlX3dyaXRlX3Rva2VucxgMIAEoBBIYChByZWFzb25pbmdfdG9rZW5zGA0gASgEEhgKC2R1cmF0aW9uX21zGA4gASgBSACIAQESEQoJc2lkZV9jYWxsGA8gASgIEjMKB2VhcmxpZXIYECADKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuRWFybGllcldvcmRpbmcSKAoFc3BlbmQYESABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmQSDQoFaW5kZXgYEiABKA0SLgoIZmVlZGJhY2sYEyADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuRmVlZGJhY2sSDgoGZmluaXNoGBUgASgJEgwKBHRpZXIYFiABKAkSFAoMZnJvbV9oaXN0b3J5GBcgASgJEg4KBmxhYmVscxgYIAMoCUIOCgxfZHVyYXRpb25fbXMiZgoORWFybGllcldvcmRpbmcSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIuCgVwYXJ0cxgDIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGFydCKaAQoLTWVzc2FnZVBhcnQSDAoEa2luZBgBIAEoCRIMCgR0ZXh0GAIgASgJEgwKBG5hbWUYAyABKAkSDwoHY2FsbF9pZBgEIAEoCRIOCgZmYWlsZWQYBSABKAgSLgoGcmVzdWx0GAYgASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlRvb2xSZXN1bHQSEAoIcmVqZWN0ZWQYByABKAgiagoKVG9vbFJlc3VsdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEgwKBHRleHQYAyABKAkSGAoLZHVyYXRpb25fbXMYBCABKAFIAIgBAUIOCgxfZHVyYXRpb25fbXMiNgoSTGlzdFNlbmRlcnNSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRIQCghzaW5jZV9ucxgCIAEoBCJzChNMaXN0U2VuZGVyc1Jlc3BvbnNlEisKB3NlbmRlcnMYASADKAsyGi5jb252ZXJnZS5sZWRnZXIudjEuU2VuZGVyEg8KB3NhbXBsZWQYAiABKAgSEAoIY29udGV4dHMYAyABKA0SDAoEZ2FwcxgEIAMoCSLCAgoGU2VuZGVyEg4KBnNvdXJjZRgBIAEoCRIOCgZwcmVmaXgYAiABKAkSDwoHc2VydmljZRgDIAEoCRI9ChBpbnN0cnVtZW50YXRpb25zGAQgAygLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkluc3RydW1lbnRhdGlvbhIUCgxsYXN0X3NlZW5fbnMYBSABKAQSFQoNY29udmVyc2F0aW9ucxgGIAEoDRIOCgZvdGhlcnMYByABKA0SDwoHc2FtcGxlZBgIIAEoCBItCgVsYWNrcxgJIAMoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5TZW5kZXJMYWNrEhIKCmF0dHJpYnV0ZXMYCiADKAkSNwoIcHJvcG9zYWwYCyABKAsyJS5jb252ZXJnZS5sZWRnZXIudjEuQXR0cmlidXRlUHJvcG9zYWwiMAoPSW5zdHJ1bWVudGF0aW9uEgwKBG5hbWUYASABKAkSDwoHdmVyc2lvbhgCIAEoCSJvCgpTZW5kZXJMYWNrEgwKBGtpbmQYASABKAkSDQoFY291bnQYAiABKA0SDQoFY2F1c2UYAyABKAkSDgoGcmVtZWR5GAQgASgJEg8KB2V4YW1wbGUYBSABKAkSFAoMbGFzdF9zZWVuX25zGAYgASgEIvUBCgtWaWV3UmVxdWVzdBIPCgd2ZXJzaW9uGAEgASgNEg4KBnNvdXJjZRgCIAEoCRILCgNrZXkYAyABKAkSDQoFdG9rZW4YBCABKAwSNgoMbGFzdF9lbnRyaWVzGAUgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkV4dHJhY3RFbnRyeRIWCg5hZnRlcl9zZXF1ZW5jZRgGIAEoBBIzCgljYXVzZXNfb2YYByABKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBsYWNlEg8KB2lkX29ubHkYCCABKAgSEwoLc291cmNlX29ubHkYCSABKAgikAEKC1ZpZXdDaGFuZ2VzEi0KBnBpZWNlcxgBIAMoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5WaWV3UGllY2USDQoFdG9rZW4YAiABKAwSEQoJdW5jaGFuZ2VkGAMgASgIEjAKBmNhdXNlcxgEIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGxhY2UiQAoJVmlld1BpZWNlEgwKBGl0ZW0YASABKAkSEQoJa2VwdF9mcm9tGAIgASgNEhIKCmtlcHRfY291bnQYAyABKA0y/wUKE0NvbnZlcnNhdGlvblNlcnZpY2USdQoRTGlzdENvbnZlcnNhdGlvbnMSLC5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXF1ZXN0Gi0uY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVzcG9uc2UiA5ACARJ4ChJDb3VudENvbnZlcnNhdGlvbnMSLS5jb252ZXJnZS5sZWRnZXIudjEuQ291bnRDb252ZXJzYXRpb25zUmVxdWVzdBouLmNvbnZlcmdlLmxlZGdlci52MS5Db3VudENvbnZlcnNhdGlvbnNSZXNwb25zZSIDkAIBEm8KEFJlYWRDb252ZXJzYXRpb24SKy5jb252ZXJnZS5sZWRnZXIudjEuUmVhZENvbnZlcnNhdGlvblJlcXVlc3QaLC5jb252ZXJnZS5sZWRnZXIudjEuUmVhZENvbnZlcnNhdGlvblJlc3BvbnNlMAESXQoKUmVhZElucHV0cxIlLmNvbnZlcmdlLmxlZGdlci52MS5SZWFkSW5wdXRzUmVxdWVzdBomLmNvbnZlcmdlLmxlZGdlci52MS5SZWFkSW5wdXRzUmVzcG9uc2UwARJgCgpMaXN0SGFsdmVzEiUuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RIYWx2ZXNSZXF1ZXN0GiYuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RIYWx2ZXNSZXNwb25zZSIDkAIBEmAKC1NlYWxFeHRyYWN0EiYuY29udmVyZ2UubGVkZ2VyLnYxLlNlYWxFeHRyYWN0UmVxdWVzdBonLmNvbnZlcmdlLmxlZGdlci52MS5TZWFsRXh0cmFjdFJlc3BvbnNlMAESYwoLTGlzdFNlbmRlcnMSJi5jb252ZXJnZS5sZWRnZXIudjEuTGlzdFNlbmRlcnNSZXF1ZXN0GicuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RTZW5kZXJzUmVzcG9uc2UiA5ACAWIGcHJvdG8z", [file_converge_ledger_v1_attributes, file_converge_ledger_v1_feedback, file_converge_ledger_v1_inputs, file_converge_ledger_v1_prices]);
+  fileDesc("CiZjb252ZXJnZS9sZWRnZXIvdjEvY29udmVyc2F0aW9ucy5wcm90bxISY29udmVyZ2UubGVkZ2VyLnYxIr0DChhMaXN0Q29udmVyc2F0aW9uc1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEgwKBHVzZXIYAiABKAkSDgoGc291cmNlGAMgASgJEhAKCHNpbmNlX25zGAQgASgEEhAKCHVudGlsX25zGAUgASgEEg4KBmZhaWxlZBgGIAEoCBINCgVsaW1pdBgHIAEoDRISCgpwYWdlX3Rva2VuGAggASgJEg0KBWJ5X2lkGAkgASgIEg4KBmR1cmluZxgKIAEoCRIRCgl0aW1lX3pvbmUYCyABKAkSDwoHd2FpdGluZxgMIAEoCBIMCgRzb3J0GA0gASgJEhIKCmpvaW5fdHdpbnMYDiABKAgSDQoFYWdlbnQYDyABKAkSDAoEdG9vbBgQIAEoCRINCgVtb2RlbBgRIAEoCRINCgVlcnJvchgSIAEoCRIQCghmZWVkYmFjaxgTIAEoCRIMCgR0ZXh0GBQgASgJEhUKDWNoYW5nZWRfZmlsZXMYFSADKAkSEAoIcHJlZml4ZXMYFiADKAkSEwoLYWxsb3dfc3RhbGUYFyABKAgSDgoGbGFiZWxzGBggAygJEg4KBmZpbmlzaBgZIAEoCSJmChlDb3VudENvbnZlcnNhdGlvbnNSZXF1ZXN0EjoKBGxpc3QYASABKAsyLC5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXF1ZXN0Eg0KBXF1aWNrGAIgASgIIvgCChpDb3VudENvbnZlcnNhdGlvbnNSZXNwb25zZRImCgNhbGwYASABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuVGFsbHkSKQoGZmFpbGVkGAIgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5EioKB3dhaXRpbmcYAyABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuVGFsbHkSKgoHZmxhZ2dlZBgEIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5UYWxseRIwCg1vdGhlcl9lbnRyaWVzGAUgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlRhbGx5Eg4KBmFnZW50cxgGIAMoCRIMCgRnYXBzGAcgAygJEi4KBmJlaGluZBgIIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Sb3dzQmVoaW5kEi8KBmxhYmVscxgJIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5MYWJlbFZhbHVlcyI9CgtMYWJlbFZhbHVlcxIMCgRuYW1lGAEgASgJEg4KBnZhbHVlcxgCIAMoCRIQCghoYXNfbW9yZRgDIAEoCCI/CgpSb3dzQmVoaW5kEg8KB2NoYW5nZWQYASABKA0SEAoIb3V0ZGF0ZWQYAiABKA0SDgoGbm90aWNlGAMgASgJIigKBVRhbGx5Eg0KBWNvdW50GAEgASgNEhAKCGF0X2xlYXN0GAIgASgIIlgKEUNvbnZlcnNhdGlvbk1hdGNoEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSDAoEcm9sZRgDIAEoCRIPCgdleGNlcnB0GAQgASgJItYBChlMaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlEj4KDWNvbnZlcnNhdGlvbnMYASADKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uU3VtbWFyeRIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkSDAoEZ2FwcxgDIAMoCRIQCghleGFtaW5lZBgEIAEoDRIQCghyZXZpc2lvbhgFIAEoDRIuCgZiZWhpbmQYBiABKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuUm93c0JlaGluZCKHBgoTQ29udmVyc2F0aW9uU3VtbWFyeRIKCgJpZBgBIAEoCRIOCgZzb3VyY2UYAiABKAkSDAoEdXNlchgDIAEoCRIWCg5maXJzdF9xdWVzdGlvbhgEIAEoCRINCgV0dXJucxgFIAEoDRISCgp0b29sX2NhbGxzGAYgASgNEhAKCGZhaWx1cmVzGAcgASgNEhQKDGlucHV0X3Rva2VucxgIIAEoBBIVCg1vdXRwdXRfdG9rZW5zGAkgASgEEhEKBGNvc3QYCiABKAFIAIgBARIVCg1zdGFydGVkX2F0X25zGAsgASgEEhUKDXVwZGF0ZWRfYXRfbnMYDCABKAQSFgoOZXJhc2VkX2VudHJpZXMYDSABKA0SDwoHcHJvYmxlbRgOIAEoCRINCgV0aXRsZRgPIAEoCRIOCgZmYWlsZWQYECABKAgSFQoNY2FjaGVkX3Rva2VucxgRIAEoBBIaChJjYWNoZV93cml0ZV90b2tlbnMYEiABKAQSGAoQcmVhc29uaW5nX3Rva2VucxgTIAEoBBINCgV0d2lucxgUIAMoCRITCgtlbmRlZF9hdF9ucxgVIAEoBBIYCgtkdXJhdGlvbl9tcxgWIAEoAUgBiAEBEhMKC2xhc3RfYW5zd2VyGBcgASgJEhIKCmxhc3RfZXJyb3IYGCABKAkSEQoJd2FpdHNfZm9yGBkgASgJEigKBXNwZW5kGBogASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEjUKCGZlZWRiYWNrGBsgASgLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkZlZWRiYWNrU3VtbWFyeRI0CgVtYXRjaBgcIAEoCzIlLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25NYXRjaBIZCgxjaGFuZ2VkX2ZpbGUYHSABKAlIAogBARIUCgdwcm9qZWN0GB4gASgJSAOIAQFCBwoFX2Nvc3RCDgoMX2R1cmF0aW9uX21zQg8KDV9jaGFuZ2VkX2ZpbGVCCgoIX3Byb2plY3QiXAoXUmVhZENvbnZlcnNhdGlvblJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRItCgR2aWV3GAIgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlZpZXdSZXF1ZXN0Iq8CChhSZWFkQ29udmVyc2F0aW9uUmVzcG9uc2USOAoHc3VtbWFyeRgBIAEoCzInLmNvbnZlcmdlLmxlZGdlci52MS5Db252ZXJzYXRpb25TdW1tYXJ5EjcKB21lbWJlcnMYAiADKAsyJi5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVtYmVyEjkKCG1lc3NhZ2VzGAMgAygLMicuY29udmVyZ2UubGVkZ2VyLnYxLkNvbnZlcnNhdGlvbk1lc3NhZ2USNgoQZ2VuZXJhbF9mZWVkYmFjaxgEIAMoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5GZWVkYmFjaxItCgR2aWV3GAUgASgLMh8uY29udmVyZ2UubGVkZ2VyLnYxLlZpZXdDaGFuZ2VzIpwBChFSZWFkSW5wdXRzUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEjEKB21lc3NhZ2UYAiABKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBsYWNlEkAKCmZsYWdnZWRfaW4YAyABKAsyLC5jb252ZXJnZS5sZWRnZXIudjEuTGlzdENvbnZlcnNhdGlvbnNSZXF1ZXN0IkMKElJlYWRJbnB1dHNSZXNwb25zZRItCgVpbnB1dBgBIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Nb2RlbElucHV0IqQFCgpNb2RlbElucHV0EhcKD2NvbnZlcnNhdGlvbl9pZBgBIAEoCRI3CgZhbnN3ZXIYAiABKAsyJy5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uTWVzc2FnZRIOCgZsYWJlbHMYAyADKAkSMQoHbWlzc2luZxgEIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5NaXNzaW5nSW5wdXQSMAoGcmVjb3JkGAUgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQbGFjZRINCgVtb2RlbBgGIAEoCRI2CgpwYXJhbWV0ZXJzGAcgAygLMiIuY29udmVyZ2UubGVkZ2VyLnYxLklucHV0UGFyYW1ldGVyEhQKDGluc3RydWN0aW9ucxgIIAEoCRIyCghtZXNzYWdlcxgJIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5JbnB1dE1lc3NhZ2USNAoJZG9jdW1lbnRzGAogAygLMiEuY29udmVyZ2UubGVkZ2VyLnYxLklucHV0RG9jdW1lbnQSLAoFdG9vbHMYCyADKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuSW5wdXRUb29sEhMKC3Rvb2xzX2tub3duGAwgASgIEjAKCmNvc3RfdGVybXMYDSADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuQ29zdFRlcm0SMQoHY2hhbmdlcxgOIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5JbnB1dENoYW5nZXMSMQoHaGlzdG9yeRgPIAEoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5JbnB1dEhpc3RvcnkSDwoHY2F2ZWF0cxgQIAMoCRINCgVmbGFncxgRIAMoCRINCgVlcnJvchgSIAEoCSJMCgxJbnB1dE1lc3NhZ2USDAoEcm9sZRgBIAEoCRIuCgVwYXJ0cxgCIAMoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5NZXNzYWdlUGFydCJSCg9TZXRUaXRsZVJlcXVlc3QSFwoPY29udmVyc2F0aW9uX2lkGAEgASgJEg0KBXRpdGxlGAIgASgJEhcKD2lkZW1wb3RlbmN5X2tleRgDIAEoCSI6ChBTZXRUaXRsZVJlc3BvbnNlEhcKD2NvbnZlcnNhdGlvbl9pZBgBIAEoCRINCgV0aXRsZRgCIAEoCSInChFMaXN0SGFsdmVzUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJIlgKEkxpc3RIYWx2ZXNSZXNwb25zZRI0CgZoYWx2ZXMYASADKAsyJC5jb252ZXJnZS5sZWRnZXIudjEuQ29udmVyc2F0aW9uSGFsZhIMCgRnYXBzGAIgAygJIkYKEENvbnZlcnNhdGlvbkhhbGYSCgoCaWQYASABKAkSDgoGc291cmNlGAIgASgJEhYKDm1hdGNoaW5nX3RyYWNlGAMgASgJIrMBChJTZWFsRXh0cmFjdFJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRI2CgxsYXN0X2VudHJpZXMYAiADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRXh0cmFjdEVudHJ5EjIKCHdpdGhob2xkGAMgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkV4dHJhY3RFbnRyeRIdChV3aXRoX2VhcmxpZXJfd29yZGluZ3MYBCABKAgiNAoMRXh0cmFjdEVudHJ5EhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQiSwoTU2VhbEV4dHJhY3RSZXNwb25zZRIPCgdyZWFkaW5nGAEgASgJEgwKBHNlYWwYAiABKAkSFQoNdmVyaWZpZXJfa2V5cxgDIAMoCSJZChJDb252ZXJzYXRpb25NZW1iZXISEgoKY29udGV4dF9pZBgBIAEoCRIMCgRyb2xlGAIgASgJEgwKBHNpemUYAyABKAQSEwoLc2hhcmVkX3dpdGgYBCADKAki+gQKE0NvbnZlcnNhdGlvbk1lc3NhZ2USEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIMCgRyb2xlGAMgASgJEi4KBXBhcnRzGAQgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQYXJ0Eg8KB3RpbWVfbnMYBSABKAQSDQoFbW9kZWwYBiABKAkSDQoFYWdlbnQYByABKAkSDwoHZHJvcHBlZBgIIAEoCRIUCgxpbnB1dF90b2tlbnMYCSABKAQSFQoNb3V0cHV0X3Rva2VucxgKIAEoBBIVCg1jYWNoZWRfdG9rZW5zGAsgASgEEhoKEmNhY2hlX3dyaXRlX3Rva2VucxgMIAEoBBIYChByZWFzb25pbmdfdG9rZW5zGA0gASgEEhgKC2R1cmF0aW9uX21zGA4gASgBSACIAQESEQoJc2lkZV9jYWxsGA8gASgIEjMKB2VhcmxpZXIYECADKAsyIi5jb252ZXJnZS5sZWRnZXIudjEuRWFybGllcldvcmRpbmcSKAoFc3BlbmQYESABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmQSDQoFaW5kZXgYEiABKA0SLgoIZmVlZGJhY2sYEyADKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuRmVlZGJhY2sSDgoGZmluaXNoGBUgASgJEgwKBHRpZXIYFiABKAkSFAoMZnJvbV9oaXN0b3J5GBcgASgJEg4KBmxhYmVscxgYIAMoCRIXCgptZXNzYWdlX2lkGBkgASgJSAGIAQFCDgoMX2R1cmF0aW9uX21zQg0KC19tZXNzYWdlX2lkImYKDkVhcmxpZXJXb3JkaW5nEhIKCmNvbnRleHRfaWQYASABKAkSEAoIc2VxdWVuY2UYAiABKAQSLgoFcGFydHMYAyADKAsyHy5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBhcnQimgEKC01lc3NhZ2VQYXJ0EgwKBGtpbmQYASABKAkSDAoEdGV4dBgCIAEoCRIMCgRuYW1lGAMgASgJEg8KB2NhbGxfaWQYBCABKAkSDgoGZmFpbGVkGAUgASgIEi4KBnJlc3VsdBgGIAEoCzIeLmNvbnZlcmdlLmxlZGdlci52MS5Ub29sUmVzdWx0EhAKCHJlamVjdGVkGAcgASgIImoKClRvb2xSZXN1bHQSEgoKY29udGV4dF9pZBgBIAEoCRIQCghzZXF1ZW5jZRgCIAEoBBIMCgR0ZXh0GAMgASgJEhgKC2R1cmF0aW9uX21zGAQgASgBSACIAQFCDgoMX2R1cmF0aW9uX21zIjYKEkxpc3RTZW5kZXJzUmVxdWVzdBIOCgZwcmVmaXgYASABKAkSEAoIc2luY2VfbnMYAiABKAQicwoTTGlzdFNlbmRlcnNSZXNwb25zZRIrCgdzZW5kZXJzGAEgAygLMhouY29udmVyZ2UubGVkZ2VyLnYxLlNlbmRlchIPCgdzYW1wbGVkGAIgASgIEhAKCGNvbnRleHRzGAMgASgNEgwKBGdhcHMYBCADKAkiwgIKBlNlbmRlchIOCgZzb3VyY2UYASABKAkSDgoGcHJlZml4GAIgASgJEg8KB3NlcnZpY2UYAyABKAkSPQoQaW5zdHJ1bWVudGF0aW9ucxgEIAMoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5JbnN0cnVtZW50YXRpb24SFAoMbGFzdF9zZWVuX25zGAUgASgEEhUKDWNvbnZlcnNhdGlvbnMYBiABKA0SDgoGb3RoZXJzGAcgASgNEg8KB3NhbXBsZWQYCCABKAgSLQoFbGFja3MYCSADKAsyHi5jb252ZXJnZS5sZWRnZXIudjEuU2VuZGVyTGFjaxISCgphdHRyaWJ1dGVzGAogAygJEjcKCHByb3Bvc2FsGAsgASgLMiUuY29udmVyZ2UubGVkZ2VyLnYxLkF0dHJpYnV0ZVByb3Bvc2FsIjAKD0luc3RydW1lbnRhdGlvbhIMCgRuYW1lGAEgASgJEg8KB3ZlcnNpb24YAiABKAkibwoKU2VuZGVyTGFjaxIMCgRraW5kGAEgASgJEg0KBWNvdW50GAIgASgNEg0KBWNhdXNlGAMgASgJEg4KBnJlbWVkeRgEIAEoCRIPCgdleGFtcGxlGAUgASgJEhQKDGxhc3Rfc2Vlbl9ucxgGIAEoBCL1AQoLVmlld1JlcXVlc3QSDwoHdmVyc2lvbhgBIAEoDRIOCgZzb3VyY2UYAiABKAkSCwoDa2V5GAMgASgJEg0KBXRva2VuGAQgASgMEjYKDGxhc3RfZW50cmllcxgFIAMoCzIgLmNvbnZlcmdlLmxlZGdlci52MS5FeHRyYWN0RW50cnkSFgoOYWZ0ZXJfc2VxdWVuY2UYBiABKAQSMwoJY2F1c2VzX29mGAcgASgLMiAuY29udmVyZ2UubGVkZ2VyLnYxLk1lc3NhZ2VQbGFjZRIPCgdpZF9vbmx5GAggASgIEhMKC3NvdXJjZV9vbmx5GAkgASgIIpABCgtWaWV3Q2hhbmdlcxItCgZwaWVjZXMYASADKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuVmlld1BpZWNlEg0KBXRva2VuGAIgASgMEhEKCXVuY2hhbmdlZBgDIAEoCBIwCgZjYXVzZXMYBCADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuTWVzc2FnZVBsYWNlIkAKCVZpZXdQaWVjZRIMCgRpdGVtGAEgASgJEhEKCWtlcHRfZnJvbRgCIAEoDRISCgprZXB0X2NvdW50GAMgASgNMtYGChNDb252ZXJzYXRpb25TZXJ2aWNlEnUKEUxpc3RDb252ZXJzYXRpb25zEiwuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RDb252ZXJzYXRpb25zUmVxdWVzdBotLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0Q29udmVyc2F0aW9uc1Jlc3BvbnNlIgOQAgESeAoSQ291bnRDb252ZXJzYXRpb25zEi0uY29udmVyZ2UubGVkZ2VyLnYxLkNvdW50Q29udmVyc2F0aW9uc1JlcXVlc3QaLi5jb252ZXJnZS5sZWRnZXIudjEuQ291bnRDb252ZXJzYXRpb25zUmVzcG9uc2UiA5ACARJvChBSZWFkQ29udmVyc2F0aW9uEisuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXF1ZXN0GiwuY29udmVyZ2UubGVkZ2VyLnYxLlJlYWRDb252ZXJzYXRpb25SZXNwb25zZTABEl0KClJlYWRJbnB1dHMSJS5jb252ZXJnZS5sZWRnZXIudjEuUmVhZElucHV0c1JlcXVlc3QaJi5jb252ZXJnZS5sZWRnZXIudjEuUmVhZElucHV0c1Jlc3BvbnNlMAESVQoIU2V0VGl0bGUSIy5jb252ZXJnZS5sZWRnZXIudjEuU2V0VGl0bGVSZXF1ZXN0GiQuY29udmVyZ2UubGVkZ2VyLnYxLlNldFRpdGxlUmVzcG9uc2USYAoKTGlzdEhhbHZlcxIlLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0SGFsdmVzUmVxdWVzdBomLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0SGFsdmVzUmVzcG9uc2UiA5ACARJgCgtTZWFsRXh0cmFjdBImLmNvbnZlcmdlLmxlZGdlci52MS5TZWFsRXh0cmFjdFJlcXVlc3QaJy5jb252ZXJnZS5sZWRnZXIudjEuU2VhbEV4dHJhY3RSZXNwb25zZTABEmMKC0xpc3RTZW5kZXJzEiYuY29udmVyZ2UubGVkZ2VyLnYxLkxpc3RTZW5kZXJzUmVxdWVzdBonLmNvbnZlcmdlLmxlZGdlci52MS5MaXN0U2VuZGVyc1Jlc3BvbnNlIgOQAgFiBnByb3RvMw", [file_converge_ledger_v1_attributes, file_converge_ledger_v1_feedback, file_converge_ledger_v1_inputs, file_converge_ledger_v1_prices]);
 
 /**
  * @generated from message converge.ledger.v1.ListConversationsRequest
@@ -157,7 +157,7 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
   feedback: string;
 
   /**
-   * Only those with a message that has all these words and quoted phrases. Each has a match.
+   * Only those with a message or a title that has all these words and quoted phrases. Each has a match.
    *
    * @generated from field: string text = 20;
    */
@@ -392,7 +392,7 @@ export const TallySchema: GenMessage<Tally> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_conversations, 5);
 
 /**
- * The message of a conversation that has the words of a search.
+ * The message of a conversation that has the words of a search. For its title: the main context, sequence 0 and the role title.
  *
  * @generated from message converge.ledger.v1.ConversationMatch
  */
@@ -576,7 +576,7 @@ export type ConversationSummary = Message<"converge.ledger.v1.ConversationSummar
   problem: string;
 
   /**
-   * The name that the program or the user has given it; empty if the source has none.
+   * The one of SetTitle, or else the name that its source has for it; empty if it has neither.
    *
    * @generated from field: string title = 15;
    */
@@ -976,6 +976,65 @@ export const InputMessageSchema: GenMessage<InputMessage> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_conversations, 14);
 
 /**
+ * @generated from message converge.ledger.v1.SetTitleRequest
+ */
+export type SetTitleRequest = Message<"converge.ledger.v1.SetTitleRequest"> & {
+  /**
+   * Any context of the conversation.
+   *
+   * @generated from field: string conversation_id = 1;
+   */
+  conversationId: string;
+
+  /**
+   * At most 200 characters. Each run of white space becomes one space. Empty returns to the title of the source.
+   *
+   * @generated from field: string title = 2;
+   */
+  title: string;
+
+  /**
+   * A repeated call with the same key changes nothing.
+   *
+   * @generated from field: string idempotency_key = 3;
+   */
+  idempotencyKey: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.SetTitleRequest.
+ * Use `create(SetTitleRequestSchema)` to create a new message.
+ */
+export const SetTitleRequestSchema: GenMessage<SetTitleRequest> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 15);
+
+/**
+ * @generated from message converge.ledger.v1.SetTitleResponse
+ */
+export type SetTitleResponse = Message<"converge.ledger.v1.SetTitleResponse"> & {
+  /**
+   * The id of its main context.
+   *
+   * @generated from field: string conversation_id = 1;
+   */
+  conversationId: string;
+
+  /**
+   * As in ConversationSummary.
+   *
+   * @generated from field: string title = 2;
+   */
+  title: string;
+};
+
+/**
+ * Describes the message converge.ledger.v1.SetTitleResponse.
+ * Use `create(SetTitleResponseSchema)` to create a new message.
+ */
+export const SetTitleResponseSchema: GenMessage<SetTitleResponse> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_conversations, 16);
+
+/**
  * @generated from message converge.ledger.v1.ListHalvesRequest
  */
 export type ListHalvesRequest = Message<"converge.ledger.v1.ListHalvesRequest"> & {
@@ -992,7 +1051,7 @@ export type ListHalvesRequest = Message<"converge.ledger.v1.ListHalvesRequest"> 
  * Use `create(ListHalvesRequestSchema)` to create a new message.
  */
 export const ListHalvesRequestSchema: GenMessage<ListHalvesRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 15);
+  messageDesc(file_converge_ledger_v1_conversations, 17);
 
 /**
  * @generated from message converge.ledger.v1.ListHalvesResponse
@@ -1018,7 +1077,7 @@ export type ListHalvesResponse = Message<"converge.ledger.v1.ListHalvesResponse"
  * Use `create(ListHalvesResponseSchema)` to create a new message.
  */
 export const ListHalvesResponseSchema: GenMessage<ListHalvesResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 16);
+  messageDesc(file_converge_ledger_v1_conversations, 18);
 
 /**
  * @generated from message converge.ledger.v1.ConversationHalf
@@ -1051,7 +1110,7 @@ export type ConversationHalf = Message<"converge.ledger.v1.ConversationHalf"> & 
  * Use `create(ConversationHalfSchema)` to create a new message.
  */
 export const ConversationHalfSchema: GenMessage<ConversationHalf> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 17);
+  messageDesc(file_converge_ledger_v1_conversations, 19);
 
 /**
  * @generated from message converge.ledger.v1.SealExtractRequest
@@ -1091,7 +1150,7 @@ export type SealExtractRequest = Message<"converge.ledger.v1.SealExtractRequest"
  * Use `create(SealExtractRequestSchema)` to create a new message.
  */
 export const SealExtractRequestSchema: GenMessage<SealExtractRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 18);
+  messageDesc(file_converge_ledger_v1_conversations, 20);
 
 /**
  * @generated from message converge.ledger.v1.ExtractEntry
@@ -1113,7 +1172,7 @@ export type ExtractEntry = Message<"converge.ledger.v1.ExtractEntry"> & {
  * Use `create(ExtractEntrySchema)` to create a new message.
  */
 export const ExtractEntrySchema: GenMessage<ExtractEntry> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 19);
+  messageDesc(file_converge_ledger_v1_conversations, 21);
 
 /**
  * @generated from message converge.ledger.v1.SealExtractResponse
@@ -1146,7 +1205,7 @@ export type SealExtractResponse = Message<"converge.ledger.v1.SealExtractRespons
  * Use `create(SealExtractResponseSchema)` to create a new message.
  */
 export const SealExtractResponseSchema: GenMessage<SealExtractResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 20);
+  messageDesc(file_converge_ledger_v1_conversations, 22);
 
 /**
  * A context that belongs to a conversation.
@@ -1186,7 +1245,7 @@ export type ConversationMember = Message<"converge.ledger.v1.ConversationMember"
  * Use `create(ConversationMemberSchema)` to create a new message.
  */
 export const ConversationMemberSchema: GenMessage<ConversationMember> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 21);
+  messageDesc(file_converge_ledger_v1_conversations, 23);
 
 /**
  * @generated from message converge.ledger.v1.ConversationMessage
@@ -1334,6 +1393,13 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
    * @generated from field: repeated string labels = 24;
    */
   labels: string[];
+
+  /**
+   * The id by which the application knows it, if the source has one. The steps of one answer may share it, and so may edits.
+   *
+   * @generated from field: optional string message_id = 25;
+   */
+  messageId?: string | undefined;
 };
 
 /**
@@ -1341,7 +1407,7 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
  * Use `create(ConversationMessageSchema)` to create a new message.
  */
 export const ConversationMessageSchema: GenMessage<ConversationMessage> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 22);
+  messageDesc(file_converge_ledger_v1_conversations, 24);
 
 /**
  * @generated from message converge.ledger.v1.EarlierWording
@@ -1368,7 +1434,7 @@ export type EarlierWording = Message<"converge.ledger.v1.EarlierWording"> & {
  * Use `create(EarlierWordingSchema)` to create a new message.
  */
 export const EarlierWordingSchema: GenMessage<EarlierWording> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 23);
+  messageDesc(file_converge_ledger_v1_conversations, 25);
 
 /**
  * @generated from message converge.ledger.v1.MessagePart
@@ -1428,7 +1494,7 @@ export type MessagePart = Message<"converge.ledger.v1.MessagePart"> & {
  * Use `create(MessagePartSchema)` to create a new message.
  */
 export const MessagePartSchema: GenMessage<MessagePart> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 24);
+  messageDesc(file_converge_ledger_v1_conversations, 26);
 
 /**
  * @generated from message converge.ledger.v1.ToolResult
@@ -1464,7 +1530,7 @@ export type ToolResult = Message<"converge.ledger.v1.ToolResult"> & {
  * Use `create(ToolResultSchema)` to create a new message.
  */
 export const ToolResultSchema: GenMessage<ToolResult> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 25);
+  messageDesc(file_converge_ledger_v1_conversations, 27);
 
 /**
  * @generated from message converge.ledger.v1.ListSendersRequest
@@ -1490,7 +1556,7 @@ export type ListSendersRequest = Message<"converge.ledger.v1.ListSendersRequest"
  * Use `create(ListSendersRequestSchema)` to create a new message.
  */
 export const ListSendersRequestSchema: GenMessage<ListSendersRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 26);
+  messageDesc(file_converge_ledger_v1_conversations, 28);
 
 /**
  * @generated from message converge.ledger.v1.ListSendersResponse
@@ -1530,7 +1596,7 @@ export type ListSendersResponse = Message<"converge.ledger.v1.ListSendersRespons
  * Use `create(ListSendersResponseSchema)` to create a new message.
  */
 export const ListSendersResponseSchema: GenMessage<ListSendersResponse> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 27);
+  messageDesc(file_converge_ledger_v1_conversations, 29);
 
 /**
  * A traced service, or a format below a prefix.
@@ -1617,7 +1683,7 @@ export type Sender = Message<"converge.ledger.v1.Sender"> & {
  * Use `create(SenderSchema)` to create a new message.
  */
 export const SenderSchema: GenMessage<Sender> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 28);
+  messageDesc(file_converge_ledger_v1_conversations, 30);
 
 /**
  * An instrumentation scope of OpenTelemetry.
@@ -1641,7 +1707,7 @@ export type Instrumentation = Message<"converge.ledger.v1.Instrumentation"> & {
  * Use `create(InstrumentationSchema)` to create a new message.
  */
 export const InstrumentationSchema: GenMessage<Instrumentation> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 29);
+  messageDesc(file_converge_ledger_v1_conversations, 31);
 
 /**
  * @generated from message converge.ledger.v1.SenderLack
@@ -1689,7 +1755,7 @@ export type SenderLack = Message<"converge.ledger.v1.SenderLack"> & {
  * Use `create(SenderLackSchema)` to create a new message.
  */
 export const SenderLackSchema: GenMessage<SenderLack> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 30);
+  messageDesc(file_converge_ledger_v1_conversations, 32);
 
 /**
  * What the console's page of a context shows. A view is a list of items in JSON, whose form may change with any release.
@@ -1766,7 +1832,7 @@ export type ViewRequest = Message<"converge.ledger.v1.ViewRequest"> & {
  * Use `create(ViewRequestSchema)` to create a new message.
  */
 export const ViewRequestSchema: GenMessage<ViewRequest> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 31);
+  messageDesc(file_converge_ledger_v1_conversations, 33);
 
 /**
  * @generated from message converge.ledger.v1.ViewChanges
@@ -1802,7 +1868,7 @@ export type ViewChanges = Message<"converge.ledger.v1.ViewChanges"> & {
  * Use `create(ViewChangesSchema)` to create a new message.
  */
 export const ViewChangesSchema: GenMessage<ViewChanges> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 32);
+  messageDesc(file_converge_ledger_v1_conversations, 34);
 
 /**
  * One item, or else a run of the items of the token's answer.
@@ -1831,7 +1897,7 @@ export type ViewPiece = Message<"converge.ledger.v1.ViewPiece"> & {
  * Use `create(ViewPieceSchema)` to create a new message.
  */
 export const ViewPieceSchema: GenMessage<ViewPiece> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_conversations, 33);
+  messageDesc(file_converge_ledger_v1_conversations, 35);
 
 /**
  * All calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
@@ -1879,6 +1945,17 @@ export const ConversationService: GenService<{
     methodKind: "server_streaming";
     input: typeof ReadInputsRequestSchema;
     output: typeof ReadInputsResponseSchema;
+  },
+  /**
+   * Names a conversation. The newest title wins. NOT_FOUND if the context belongs to no conversation. Servers up to version 0.5.0
+   * return UNIMPLEMENTED.
+   *
+   * @generated from rpc converge.ledger.v1.ConversationService.SetTitle
+   */
+  setTitle: {
+    methodKind: "unary";
+    input: typeof SetTitleRequestSchema;
+    output: typeof SetTitleResponseSchema;
   },
   /**
    * Names the halves of a chat that is both stored and traced. NOT_FOUND if the context belongs to no conversation. Servers up to
