@@ -13,6 +13,7 @@ const entries = [
   "client/verified.ts",
   "client/services.ts",
   "adapters/ai-sdk/index.ts",
+  "adapters/ai-sdk/page/index.ts",
   "adapters/claude-agent/index.ts",
   "adapters/langgraph/index.ts",
   "adapters/openai-agents/index.ts",

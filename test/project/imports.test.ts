@@ -62,8 +62,8 @@ const narrowFolders: Readonly<Record<string, readonly string[]>> = {
   client: ["gen", "core", "hash/portable.ts", "system/tasks/{or-aborted,serial}.ts"],
   // Adapters reach the ledger through what the package exports, like any program. They share its helpers.
   adapters: [
-    "core/{errors,hex,json-scan,label-list,labels,limits,metadata-labels,parsed-sentences,same-bytes,unless-thrown,utf8}.ts",
-    "system/tasks/serial.ts",
+    "core/{backoff,errors,hex,json-scan,label-list,labels,limits,metadata-labels,parsed-sentences,same-bytes,unless-thrown,utf8}.ts",
+    "system/tasks/{or-aborted,serial}.ts",
     "client/{addresses,entry,index,ledger-client,option-names,pause,unknown-options}.ts",
   ],
   // The engines know the ports that they implement, and none of their callers.

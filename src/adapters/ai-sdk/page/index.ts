@@ -1,0 +1,104 @@
+/**
+ * What `converge-ledger/ai-sdk/page` exports: the browser's side of the chat store. It imports no framework and no ledger client.
+ *
+ * @module
+ */
+
+import { ChatApi, type ChatClientOptions, ChatRequestError, pathOf } from "./api.ts";
+import { ChatSync, type ChatView } from "./chat-sync.ts";
+import type { Branches, StoredState } from "./feed.ts";
+import type { PageMessage, SdkChat, SdkChatInit, SendOptions } from "./sdk.ts";
+import { Turn } from "./turn.ts";
+
+export { type Branches, type ChatClientOptions, ChatRequestError, type ChatView };
+
+/** What `open` adds to the SDK's `Chat`. Its `stop()` also stops the model on the server. */
+export interface StoredChat {
+  /** Loads the chat and keeps it current. Returns the function that ends this, which leaves a running answer running. */
+  follow(onChange?: (view: ChatView) => void): () => void;
+  /** Shows another alternative of a message, in every tab. */
+  switchBranch(messageId: string, index: number): Promise<void>;
+}
+
+export interface ChatListOptions {
+  readonly text?: string | undefined;
+  readonly pageToken?: string | undefined;
+  readonly limit?: number | undefined;
+}
+
+export interface ChatList {
+  /** `updatedAt` is in the form of ISO 8601. */
+  readonly chats: readonly { readonly id: string; readonly title: string; readonly updatedAt: string }[];
+  readonly nextPageToken?: string;
+}
+
+export interface ChatClient {
+  /** Creates a chat from the `Chat` class of `@ai-sdk/react`, `@ai-sdk/vue` or `@ai-sdk/svelte`. It makes no request yet. */
+  open<Init extends object, Chat extends object>(
+    Chat: new (init: Init) => Chat,
+    init: NoInfer<Omit<Init, "transport">> & { readonly id: string },
+  ): Chat & StoredChat;
+  load<Message = PageMessage>(id: string): Promise<Message[]>;
+  list(options?: ChatListOptions): Promise<ChatList>;
+  rename(id: string, title: string): Promise<void>;
+  vote(id: string, messageId: string, vote: "up" | "down" | null): Promise<void>;
+  votes(id: string): Promise<Record<string, "up" | "down">>;
+  /** Stops a running answer and erases the chat. */
+  delete(id: string): Promise<void>;
+}
+
+export function createChatClient(options: ChatClientOptions = {}): ChatClient {
+  const api = new ChatApi(options);
+  const turns = new Map<string, Turn>();
+  const turnOf = (id: string): Turn => {
+    const turn = turns.get(id) ?? new Turn(api.address + pathOf(id));
+    turns.set(id, turn);
+    return turn;
+  };
+  const post = async (id: string, action: string, body: object): Promise<void> => {
+    await api.call("POST", pathOf(id, action), { body });
+  };
+  return {
+    open: (Chat, init) => openChat(Chat as never, init, api, turnOf) as never,
+    load: async (id) => (await api.read<StoredState>(pathOf(id))).messages as never,
+    list({ text, pageToken, limit } = {}) {
+      const query = new URLSearchParams();
+      for (const [name, value] of Object.entries({ text, pageToken, limit }))
+        if (value !== undefined) query.set(name, `${value}`);
+      return api.read(`?${query.toString()}`);
+    },
+    rename: (id, title) => post(id, "title", { title }),
+    vote: (id, messageId, vote) => post(id, "vote", { messageId, vote }),
+    votes: async (id) => await api.read(pathOf(id, "votes")),
+    async delete(id) {
+      // A question that is still being sent would create the chat again.
+      turnOf(id).abandon();
+      await turnOf(id).inOrder(() => api.call("DELETE", pathOf(id)));
+    },
+  };
+}
+
+function openChat(
+  Chat: new (init: SdkChatInit) => SdkChat,
+  init: SdkChatInit,
+  api: ChatApi,
+  turnOf: (id: string) => Turn,
+): SdkChat & StoredChat {
+  const chat: SdkChat = new Chat({
+    ...init,
+    transport: { sendMessages: (options: SendOptions) => Promise.resolve(sync.send(options)) },
+    onToolCall: ({ toolCall }) => sync.onToolCall(toolCall),
+    onFinish: (finish) => sync.onFinish(finish),
+  });
+  const sync = new ChatSync(chat, init, api, turnOf);
+  const stopReading = chat.stop;
+  return Object.assign(chat, {
+    follow: (onChange?: (view: ChatView) => void) => sync.follow(onChange),
+    async switchBranch(messageId: string, index: number) {
+      await api.call("POST", pathOf(init.id, "branch"), { body: { messageId, index } });
+    },
+    stop: () => sync.stop(stopReading),
+    dispose: () => sync.dispose(stopReading),
+    resumeStream: () => Promise.resolve(sync.reload()),
+  });
+}
