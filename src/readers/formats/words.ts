@@ -43,6 +43,8 @@ export interface FrameworkEntry {
   readonly isStreamed?: boolean;
   /** Of chunks of the AI SDK: the sequence at which their producer began. */
   readonly stream?: number;
+  /** Of an answer of the AI SDK's chat store: the `stream` of the chunks that it repeats. */
+  readonly endedStream?: number;
 }
 
 /** Returns undefined for an entry of another format. `json` is the decoded payload. */

@@ -92,8 +92,13 @@ export class Repeats {
     );
     const own = matches.filter(({ compared }) => !compared.message.mayRepeat && compared.kind !== "header");
     if (source.isStreamed) {
+      if (postpone !== undefined && source.copies === "all") return postpone();
       const texts = unseen.map(({ passage }) => passage.text);
-      if (!this.#streams.take(scope.id, entry.sequence, source.stream, texts)) return undefined;
+      const isNew = this.#streams.take(scope.id, entry.sequence, source.stream, texts, source);
+      // Later versions of the message have these texts too.
+      if (!isNew && source.stream === undefined)
+        for (const { compared } of unseen) this.#messages.add(scope, compared);
+      if (!isNew) return undefined;
     } else if (unseen.length === 0 && own.length === 0) return undefined;
 
     const message = bestMessage(unseen);

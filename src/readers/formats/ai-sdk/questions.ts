@@ -21,11 +21,13 @@ export class Questions {
   readonly #places = new Map<string | undefined, number>();
 
   /** Takes the payload of each `start` entry, in order. */
-  replyOf(start: JsonObject): Reply | undefined {
-    if (start["continues"]) return this.#replies.at(-1);
+  replyOf(start: JsonObject): Reply {
     const questionId = firstText(start["questionId"]);
+    const last = this.#replies.at(-1);
+    if (start["continues"] && last !== undefined && (questionId ?? last.questionId) === last.questionId)
+      return last;
     const previous = this.#places.get(firstText(start["previousQuestionId"]));
-    const isRepeated = questionId !== undefined && questionId === this.#replies.at(-1)?.questionId;
+    const isRepeated = questionId !== undefined && questionId === last?.questionId;
     const place =
       this.#places.get(questionId) ?? (previous === undefined ? this.#replies.length : previous + 1);
     for (const discarded of this.#replies.splice(place)) {

@@ -174,7 +174,10 @@ export function rewritten(wordings: readonly StoredMessage[]): StoredMessage {
   const { parts, sequence, alsoIn } = newest;
   // An answer that is saved while it grows has its whole usage at its end.
   const complete = earlier[0] ?? newest;
-  const { tokens, cost = first.cost, model = first.model, finish = first.finish } = complete;
+  const counted =
+    (complete.tokens ?? first.tokens) ? complete : wordings.findLast((wording) => wording.tokens);
+  const { tokens, cost = first.cost, model = first.model } = counted ?? complete;
+  const { finish = first.finish } = complete;
   return {
     ...first,
     ...(tokens && { tokens, cost, model }),

@@ -22,20 +22,25 @@ export function notedPlaceOf(metadata: Readonly<Record<string, string>>): TreePl
 interface TreeNode {
   readonly parent: string;
   readonly updated: number;
-  readonly wordings: StoredMessage[];
+  /** By the id of each message. An answer of the AI SDK is read as several. */
+  readonly wordings: Map<string | undefined, StoredMessage[]>;
   /** Undefined after a change. */
-  message?: StoredMessage | undefined;
+  messages?: StoredMessage[] | undefined;
 }
 
 export class Branches {
   /** By id, parents first. */
   readonly #nodes = new Map<string, TreeNode>();
 
-  /** An empty message is undefined: it only links its children to its parent. */
-  add(message: StoredMessage | undefined, { id, parent, updated }: TreePlace): void {
-    const node = this.#nodes.get(id) ?? { parent, updated, wordings: [] };
-    if (message !== undefined) node.wordings.push(message);
-    node.message = undefined;
+  /** A node without messages only links its children to its parent. */
+  add(
+    said: readonly { message: StoredMessage; id: string | undefined }[],
+    { id, parent, updated }: TreePlace,
+  ): void {
+    const node: TreeNode = this.#nodes.get(id) ?? { parent, updated, wordings: new Map() };
+    for (const each of said)
+      node.wordings.set(each.id, [...(node.wordings.get(each.id) ?? []), each.message]);
+    node.messages = undefined;
     this.#nodes.set(id, node);
   }
 
@@ -49,9 +54,8 @@ export class Branches {
     const abandoned = new Set<string>();
     return [...this.#nodes].flatMap(([id, node]) => {
       if (abandoned.has(node.parent) || currentChild.get(node.parent)?.id !== id) abandoned.add(id);
-      if (node.wordings.length === 0) return [];
-      node.message ??= rewritten(node.wordings);
-      return marked(node.message, abandoned.has(id) ? "branch" : undefined);
+      node.messages ??= Array.from(node.wordings.values(), rewritten);
+      return node.messages.map((message) => marked(message, abandoned.has(id) ? "branch" : undefined));
     });
   }
 }

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { type Source, type StoredMessage, storedMessage } from "../../message.ts";
+import { type Message, type Source, type StoredMessage, storedMessage } from "../../message.ts";
 import { hasSameContent, type Said } from "../history/alignment.ts";
 import {
   compare,
@@ -33,7 +33,7 @@ export class MessageLog {
   /** The first message of each list that repeated nothing. It may be a call beside the chat, which no later list discards. */
   readonly #beginnings = new Set<Occurrence | undefined>();
   readonly #discarded = new Set<Occurrence>();
-  /** The newest wording of the single messages, by role and id. */
+  /** The newest wording of the messages that may be saved again by themselves, by role and id. */
   readonly #named = new Map<string, Occurrence>();
   /** The first message after the instructions. */
   #opening: Occurrence | undefined;
@@ -60,6 +60,11 @@ export class MessageLog {
   }
 
   addList(list: readonly Said[], source: Source): void {
+    // Without a question nothing is compared, so only its id tells that an answer is saved again.
+    if (list.every(({ message, id }) => isNamed(message, id) && !/^(?:user|summary)$/.test(message.role))) {
+      for (const { message, id } of list) this.addMessage(storedMessage(message, source), id);
+      return;
+    }
     const after = list.map(({ message, id }) => this.#timeline.add(storedMessage(message, source), id));
     this.#credit += creditPerMessage * after.length;
     const instructions = after[0]?.message.role === "system" ? after.shift() : undefined;
@@ -75,6 +80,10 @@ export class MessageLog {
       for (const occurrence of after) this.#history.push(occurrence);
     }
     if (instructions !== undefined) this.#addInstructions(instructions, after, repeats);
+    for (const occurrence of after) {
+      const { message, id } = occurrence;
+      if (isNamed(message, id)) this.#named.set(`${message.role} ${id}`, occurrence);
+    }
     this.#timeline.settle();
   }
 
@@ -133,6 +142,10 @@ export class MessageLog {
       this.#discarded.add(firstOf(occurrence));
     }
   }
+}
+
+function isNamed({ messageId }: Message, id: string | undefined): boolean {
+  return messageId !== undefined && id !== undefined;
 }
 
 /** A list with one question, or with two in a row, may be a new turn with the words of an earlier one. */

@@ -9,12 +9,14 @@ import type { Labels } from "../../../core/labels.ts";
 import { type Message, type StoredMessage, storedMessage } from "../../message.ts";
 import { labelSourcesIn, StoredLabels } from "../../labels/stored-labels.ts";
 import { abridged, type Abridger } from "../abridger.ts";
+import { isUiMessage, savedAnswerOf } from "../ai-sdk/saved-answer.ts";
+import { namesOf } from "../ai-sdk/message-names.ts";
 import { EntryUsers } from "../entry-users.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { Sample } from "../format.ts";
 import type { Said } from "../history/alignment.ts";
 import { withSummaryRole } from "../history/summaries.ts";
-import { bytesOf } from "../history/timeline.ts";
+import { bytesOfAll } from "../history/timeline.ts";
 import { answerFactsOf, messageOf, userIn } from "../message-of.ts";
 import { partsOf } from "../parts.ts";
 import { asList, asObject, firstText } from "../../../core/json-values.ts";
@@ -40,14 +42,14 @@ const ownMetadata =
 /** Returns the messages of one payload; none if it has another shape. */
 export function messagesIn(payload: Uint8Array): Message[] {
   const json = parseJson(payload);
-  const single = singleMessageOf(json);
-  return single === undefined ? listIn(json).map(({ message }) => message) : [single];
+  const own = ownMessagesOf(json);
+  return own.length === 0 ? listIn(json).map(({ message }) => message) : own;
 }
 
 /** Returns what the reader will make of an entry. */
 export function plainFactsOf(entry: Sample): { hasMessages: boolean; user: string | undefined } {
   const json = parseJson(entry.payload);
-  const hasMessages = singleMessageOf(json, entry) !== undefined || listIn(json).length > 0;
+  const hasMessages = ownMessagesOf(json, entry).length > 0 || listIn(json).length > 0;
   return { hasMessages, user: userOf(json, entry) };
 }
 
@@ -57,42 +59,61 @@ function userOf(json: unknown, entry: Sample): string | undefined {
   return userIn(json, metadata, entry.metadata) ?? firstText(asObject(account)["uuid"]);
 }
 
-function singleMessageOf(json: unknown, entry?: Sample): Message | undefined {
-  return (
+/** Returns none unless the value is one message. An answer of the AI SDK is read as several. */
+function ownMessagesOf(json: unknown, entry?: Sample): Message[] {
+  const steps = savedAnswerOf(json);
+  if (steps.length > 0) return steps;
+  const message =
     chatGptMessageOf(json, entry?.metadata["parent"]) ??
     claudeMessageOf(json) ??
     openWebUiMessageOf(json) ??
     failedAnswerOf(json) ??
     messageOf(json) ??
-    shareGptMessageOf(json, entry?.key)
-  );
+    shareGptMessageOf(json, entry?.key);
+  return message === undefined ? [] : [withMessageId(message, json)];
+}
+
+function itemMessagesOf(item: unknown): Message[] {
+  const steps = savedAnswerOf(item);
+  const message = steps.length > 0 ? undefined : (claudeMessageOf(item) ?? messageOf(item));
+  return message === undefined ? steps : [withMessageId(message, item)];
+}
+
+function withMessageId(message: Message, json: unknown): Message {
+  const messageId = isUiMessage(json) ? firstText(asObject(json)["id"]) : undefined;
+  return messageId === undefined ? message : { ...message, messageId };
+}
+
+/** Gives each of the messages that one value is read as an id of its own. */
+function saidOf(messages: readonly Message[], id: string | undefined): Said[] {
+  const names = namesOf(messages);
+  return messages.map((message, at) => ({
+    message: withSummaryRole(message),
+    id: id === undefined || names[at] === "" ? id : `${id} ${names[at]}`,
+  }));
 }
 
 function listIn(json: unknown): ListedMessage[] {
   const outer = asObject(json);
   const lists = ["input", ...listNames, "choices", "output"].map((name) => outer[name]);
   const items = [json, ...lists].flatMap(asList);
-  const found = items.map((item) => claudeMessageOf(item) ?? messageOf(item));
+  const found = items.map(itemMessagesOf);
   const isResponse = outer["object"] === "response" && Array.isArray(outer["output"]);
-  if (!isResponse && found.every((message) => message === undefined)) return [];
-  const [last, facts] = [found.at(-1), answerFactsOf(outer)];
+  if (!isResponse && found.every(({ length }) => length === 0)) return [];
+  const [last, facts] = [found.at(-1)?.at(-1), answerFactsOf(outer)];
   // The Responses API has the reason on the whole response, which may have no item to show.
   const ending = isResponse && facts.finish !== undefined ? { finish: facts.finish } : undefined;
-  if (last?.role === "assistant") found[found.length - 1] = { ...facts, ...defined(last), ...ending };
+  if (last?.role === "assistant") found.at(-1)?.splice(-1, 1, { ...facts, ...defined(last), ...ending });
   const all = items.flatMap((item, at): ListedMessage[] => {
-    const message = found[at] ?? (isEmptyMessage(item) ? undefined : unknownItem("item", item));
-    return message === undefined
-      ? []
-      : [{ message: withSummaryRole(message), id: idOf(item), labelSources: labelSourcesIn(asObject(item)) }];
+    const known = found[at] ?? [];
+    const messages = known.length > 0 || isEmptyMessage(item) ? known : [unknownItem("item", item)];
+    const labelSources = labelSourcesIn(asObject(item));
+    return saidOf(messages, idOf(item)).map((said) => ({ ...said, labelSources }));
   });
   if (last?.role !== "assistant" && ending !== undefined && asList(outer["output"]).every(isEmptyMessage))
     all.push({ message: { role: "assistant", parts: [], ...facts }, id: undefined });
   const instructions = partsOf(outer["system"]);
   return instructions.length === 0 ? all : [{ message: { role: "system", parts: instructions } }, ...all];
-}
-
-function isUiMessage(json: unknown): boolean {
-  return asList(asObject(json)["parts"]).some((part) => "type" in asObject(part));
 }
 
 function isEmptyMessage(item: unknown): boolean {
@@ -131,12 +152,16 @@ export class PlainReader implements FormatReader {
   }
 
   add(value: StoredValue): Outcome {
-    const json = parseJson(value.payload);
+    return this.addParsed(parseJson(value.payload), value);
+  }
+
+  /** For a reader that has parsed the payload, and knows if its author may name a user. */
+  addParsed(json: unknown, value: StoredValue, { namesUser = true } = {}): Outcome {
     const isRead = this.#addMessages(json, {
       ...value,
       timeNs: timeNsOf(value.metadata["time"]) ?? value.timeNs,
     });
-    if (isRead || value.key === conversationKey) this.#users.add(userOf(json, value), value);
+    if (namesUser && (isRead || value.key === conversationKey)) this.#users.add(userOf(json, value), value);
     if (value.key === conversationKey) {
       this.#title = titleOf(json) ?? this.#title;
       this.#chatLabels = this.#labelsOf(json, value);
@@ -164,10 +189,10 @@ export class PlainReader implements FormatReader {
 
   /** Returns false if the value has no message. */
   #addMessages(json: unknown, value: StoredValue): boolean {
-    const single = singleMessageOf(json, value);
+    const own = ownMessagesOf(json, value);
     const place = notedPlaceOf(value.metadata) ?? this.#claudeTree.placeOf(json, value);
-    if (single === undefined) {
-      if (place !== undefined) this.#branches.add(undefined, place);
+    if (own.length === 0) {
+      if (place !== undefined) this.#branches.add([], place);
       const found = listIn(json);
       const ofList = found.length > 0 ? this.#labelsOf(json, value) : undefined;
       const list = found.map(({ id, message, labelSources = [] }) => {
@@ -178,14 +203,19 @@ export class PlainReader implements FormatReader {
       return list.length > 0;
     }
     const labels = this.#labelsOf(json, value);
-    const message = storedMessage(abridged({ ...withSummaryRole(single), labels }, this.#abridger), value);
-    if (place !== undefined) {
-      this.#branches.add(message, place);
-      this.#treeBytes += this.#abridger === undefined ? value.payload.length : bytesOf(message);
-      return true;
-    }
     // The AI SDK's messages are saved again when they grow. In other shapes `id` may be that of the chat.
-    this.#log.addMessage(message, isUiMessage(json) ? idOf(json) : undefined);
+    const said = saidOf(own, place?.id ?? (isUiMessage(json) ? idOf(json) : undefined)).map(
+      ({ id, message }) => ({
+        id,
+        message: storedMessage(abridged({ ...message, labels }, this.#abridger), value),
+      }),
+    );
+    if (place === undefined) for (const { message, id } of said) this.#log.addMessage(message, id);
+    else {
+      this.#branches.add(said, place);
+      const messages = said.map(({ message }) => message);
+      this.#treeBytes += this.#abridger === undefined ? value.payload.length : bytesOfAll(messages);
+    }
     return true;
   }
 }

@@ -1,0 +1,146 @@
+/**
+ * Puts the streamed answers among the messages that the application has saved in the same context, each message once.
+ *
+ * @module
+ */
+
+import { firstIndexWhere } from "../../../core/bisect.ts";
+import { defined } from "../../../core/defined.ts";
+import type { StoredMessage } from "../../message.ts";
+import { marked } from "../history-order.ts";
+import { joinedAnswer } from "./joined-answer.ts";
+import type { StreamedAnswer } from "./recorded-streams.ts";
+import { type SavedAnswer, streamsOfCopies } from "./saved-copies.ts";
+
+/** A saved question, instruction or answer. */
+interface Item extends SavedAnswer {
+  readonly messages: StoredMessage[];
+  readonly isAnswer: boolean;
+  /** The highest of the first sequences of this item and those before it. */
+  readonly since: bigint;
+}
+
+export function withStreams(
+  saved: readonly StoredMessage[],
+  streamed: readonly StreamedAnswer[],
+): StoredMessage[] {
+  const steering = new Set(
+    streamed.flatMap(({ runs }) => runs.flatMap(({ messages }) => messages.filter(isQuestion).map(idOf))),
+  );
+  const items = itemsOf(
+    saved.filter((message) => !isQuestion(message) || !steering.has(idOf(message) ?? "")),
+  );
+  const streams = streamsOfCopies(
+    items.filter(({ isAnswer }) => isAnswer),
+    streamed,
+  );
+  const copies = Map.groupBy(streams.keys(), (copy) => streams.get(copy));
+  const answersAt = Map.groupBy(streamed, placer(items, streams));
+  // The streams of a question are in their order, so the last tells if the chat still has it.
+  const lastReplies = new Map(streamed.map(({ reply }) => [reply?.questionId, reply]));
+  lastReplies.delete(undefined);
+  const all: StoredMessage[] = [];
+  for (let at = 0; at <= items.length; at += 1) {
+    for (const answer of answersAt.get(at) ?? []) {
+      const own = (copies.get(answer) ?? []).map(({ messages }) => messages);
+      const isDropped = answer.reply?.isDiscarded === true || (own.length > 0 && own.every(isOnBranch));
+      const opensTurn = answer.opensTurn && all.at(-1)?.role !== "user";
+      for (const message of messagesOf(answer, own, opensTurn))
+        all.push(marked(message, isDropped ? "branch" : undefined));
+    }
+    const item = items[at];
+    if (item === undefined || streams.has(item)) continue;
+    for (const message of item.messages) {
+      const isDiscarded = isQuestion(message) && lastReplies.get(idOf(message))?.isDiscarded === true;
+      all.push(isDiscarded ? marked(message, "branch") : message);
+    }
+  }
+  return all;
+}
+
+/** Returns a function that gives the index of the item before which an answer stands. */
+function placer(
+  items: readonly Item[],
+  streams: ReadonlyMap<SavedAnswer, StreamedAnswer>,
+): (answer: StreamedAnswer) => number {
+  const questions = new Map<string | undefined, number>();
+  const firstCopies = new Map<StreamedAnswer | undefined, number>();
+  for (const [at, item] of items.entries()) {
+    const [first] = item.messages;
+    if (first !== undefined && isQuestion(first) && idOf(first) !== undefined) questions.set(idOf(first), at);
+    if (items[at - 1]?.isAnswer === false) firstCopies.getOrInsert(streams.get(item), at);
+  }
+  return (answer) => {
+    const question = questions.get(answer.reply?.questionId);
+    if (question === undefined) {
+      const next = firstIndexWhere(items.length, (at) => (items[at]?.since ?? 0n) > answer.sequence);
+      // A list that is saved after the answer brings its question too.
+      return firstCopies.get(answer) ?? next;
+    }
+    let at = question + 1;
+    const isEarlier = (item: Item | undefined): boolean =>
+      item?.isAnswer === true && !streams.has(item) && item.since < answer.sequence;
+    while (isEarlier(items[at])) at += 1;
+    return at;
+  };
+}
+
+function messagesOf(
+  { runs, messageId, told }: StreamedAnswer,
+  copies: readonly (readonly StoredMessage[])[],
+  opensTurn: boolean,
+): readonly StoredMessage[] {
+  const id = copies.at(-1)?.[0]?.messageId ?? messageId;
+  return told.of([id, opensTurn, ...runs, ...copies.flat()], () => {
+    const messages = joinedAnswer(runs, copies);
+    const first = opensTurn ? messages.find(({ role }) => role === "assistant") : undefined;
+    return messages.map(({ dropped: _, ...message }, at) => ({
+      ...message,
+      ...(!isQuestion(message) && defined({ messageId: id })),
+      ...(messages[at] === first && { opensTurn }),
+    }));
+  });
+}
+
+/** The messages of an answer have one id. Without ids, they follow each other. */
+function itemsOf(saved: readonly StoredMessage[]): Item[] {
+  const items: Item[] = [];
+  const answers = new Map<string | undefined, Item>();
+  let questionId: string | undefined;
+  for (const message of saved) {
+    const { role, parts, messageId, sequence, earlier, dropped } = message;
+    const isAnswer = role === "assistant" || role === "tool" || parts[0]?.kind === "notice";
+    const last = items.at(-1);
+    const [before] = last?.messages ?? [];
+    const continuesLast =
+      last?.isAnswer === true && before?.messageId === undefined && before?.dropped === dropped;
+    const known = messageId === undefined ? (continuesLast ? last : undefined) : answers.get(messageId);
+    if (isAnswer && known !== undefined) {
+      known.messages.push(message);
+      continue;
+    }
+    if (isQuestion(message)) questionId = messageId;
+    const own = earlier?.[0]?.sequence ?? sequence;
+    const item = {
+      messages: [message],
+      isAnswer,
+      questionId,
+      since: last && last.since > own ? last.since : own,
+    };
+    items.push(item);
+    if (isAnswer) answers.set(messageId, item);
+  }
+  return items;
+}
+
+function isOnBranch(messages: readonly StoredMessage[]): boolean {
+  return messages.every(({ dropped }) => dropped === "branch");
+}
+
+function isQuestion({ role }: Pick<StoredMessage, "role">): boolean {
+  return role === "user";
+}
+
+function idOf({ messageId }: StoredMessage): string | undefined {
+  return messageId;
+}

@@ -1,0 +1,151 @@
+/**
+ * One message of the chat store, over all its versions.
+ *
+ * @module
+ */
+
+import { defined } from "../../../core/defined.ts";
+import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
+import type { Labels } from "../../../core/labels.ts";
+import type { Message, Source, StoredMessage } from "../../message.ts";
+import type { Abridger } from "../abridger.ts";
+import { finishNamed } from "../response/finish.ts";
+import { objectsIn } from "../words.ts";
+import { endingNamed, factsOfCall, factsOfMetadata, failure } from "./facts.ts";
+import { abridgePiece, bytesOfPiece, keepSources, type Piece, pieceOf, stepStartType } from "./piece.ts";
+import { addPiece, type Facts, lastStepOf, messagesOfRun, newStep, placeOf, type Step } from "./run.ts";
+import { ToldMessages } from "./told-messages.ts";
+
+export interface Version {
+  readonly source: Source;
+  readonly labels: Labels | undefined;
+  /** The `start` entry of the run that the version ends, with the sequences of that run's batches. */
+  readonly start?: { readonly source: Source; readonly batches: readonly bigint[] } | undefined;
+}
+
+/** The parts that one request has written, or those with which the message was moved in. */
+interface Run extends Version {
+  readonly firstPart: number;
+  readonly calls: readonly Facts[];
+  /** Of the application's metadata. */
+  readonly total: Facts;
+  readonly ending: Step["ending"];
+}
+
+const runBytes = 256;
+const batchBytes = 8;
+
+export class ChatNode {
+  readonly parent: ChatNode | undefined;
+  messageId: string | undefined;
+  #role = "assistant";
+  /** By their index in the whole message. Those of an erased version are missing. */
+  #pieces: (readonly [index: number, piece: Piece])[] = [];
+  readonly #runs: Run[] = [];
+  readonly #told = new ToldMessages();
+  #messages: readonly StoredMessage[] | undefined;
+  #keptBytes = 0;
+
+  constructor(parent: ChatNode | undefined) {
+    this.parent = parent;
+  }
+
+  get keptBytes(): number {
+    return this.#keptBytes;
+  }
+
+  addVersion(json: JsonObject, version: Version, abridger: Abridger | undefined): void {
+    const keeps = countOf(json["keeps"]);
+    const replaced = new Map(this.#pieces.filter(([index]) => index >= keeps));
+    this.#pieces = this.#pieces.filter(([index]) => index < keeps);
+    for (const piece of replaced.values()) this.#keptBytes -= bytesOfPiece(piece);
+    for (const [offset, part] of objectsIn(json["parts"]).entries()) {
+      const [piece, earlier] = [pieceOf(part, version.source), replaced.get(keeps + offset)];
+      abridgePiece(piece, abridger);
+      if (earlier !== undefined) keepSources(piece, earlier);
+      this.#pieces.push([keeps + offset, piece]);
+      this.#keptBytes += bytesOfPiece(piece);
+    }
+    this.#role = firstText(json["role"]) ?? this.#role;
+    this.messageId = firstText(json["id"]) ?? this.messageId;
+    if (json["run"] !== undefined || this.#runs.length === 0) {
+      this.#runs.push(runOf(json, version));
+      this.#keptBytes += runBytes + batchBytes * (version.start?.batches.length ?? 0);
+    }
+    this.#messages = undefined;
+  }
+
+  messages(): readonly StoredMessage[] {
+    this.#messages ??= this.#told.of([this.#pieces], () =>
+      this.#role === "assistant" ? this.#answer() : this.#question(),
+    );
+    return this.#messages;
+  }
+
+  #question(): Message[] {
+    const stages = this.#pieces.flatMap(([, { content }]) => content ?? []);
+    const place = placeOf(stages.flatMap(({ source }) => source ?? []));
+    const marks = defined({ messageId: this.messageId, labels: this.#runs[0]?.labels });
+    return [{ role: this.#role, parts: stages.flatMap(({ parts }) => parts), ...place, ...marks }];
+  }
+
+  #answer(): Message[] {
+    let at = 0;
+    return this.#runs.flatMap((run, number) => {
+      const end = this.#runs[number + 1]?.firstPart ?? Infinity;
+      const steps: Step[] = [];
+      for (let next = this.#pieces[at]; next !== undefined && next[0] < end; next = this.#pieces[(at += 1)])
+        addPiece(steps, next[1]);
+      settle(steps, run);
+      return messagesOfRun(steps, { messageId: this.messageId, labels: run.labels });
+    });
+  }
+}
+
+function runOf(json: JsonObject, version: Version): Run {
+  const run = asObject(json["run"]);
+  const firstPart = countOf(run["firstPart"]);
+  const metadata = firstPart > 0 || "metadata" in run ? run["metadata"] : json["metadata"];
+  const error = firstText(run["cause"], run["ending"] === "interrupted" ? undefined : run["error"]);
+  return {
+    ...version,
+    firstPart,
+    calls: objectsIn(run["calls"]).map(factsOfCall),
+    total: {
+      ...factsOfMetadata(asObject(metadata)),
+      ...defined({ finish: finishNamed(run["finishReason"]) }),
+    },
+    ending: error === undefined ? endingNamed(run["ending"]) : failure(error),
+  };
+}
+
+/** Gives the steps of a run its calls, its ending and its entries. */
+function settle(steps: Step[], { calls, total, ending, source, start }: Run): void {
+  const started = steps.filter(({ pieces }) => pieces.some(({ type }) => type === stepStartType));
+  const called = started.length > 0 ? started : [...steps];
+  for (const [at, facts] of calls.entries()) {
+    if (called[at] === undefined) steps.push(newStep());
+    (called[at] ?? lastStepOf(steps)).facts = facts;
+  }
+  const last = lastStepOf(steps);
+  const { tokens, cost, ...names } = total;
+  const lacks = (name: "tokens" | "cost"): boolean => calls.every((call) => call[name] === undefined);
+  const firstTimeNs = (start?.source ?? source).timeNs;
+  last.facts = {
+    ...names,
+    ...(lacks("tokens") && defined({ tokens })),
+    ...(lacks("cost") && cost !== undefined && { cost, costSinceNs: firstTimeNs }),
+    ...last.facts,
+  };
+  last.ending = ending;
+  for (const step of steps) {
+    // Feedback on the running answer, and a hit in its deltas, are at the entries of its run.
+    const alsoIn = [...(step === last ? (start?.batches ?? []) : []), ...(source.alsoIn ?? [])];
+    step.sources.push({ ...source, alsoIn });
+    step.timeNs = step === steps[0] ? firstTimeNs : source.timeNs;
+  }
+}
+
+function countOf(value: unknown): number {
+  return typeof value === "number" && Number.isSafeInteger(value) && value > 0 ? value : 0;
+}

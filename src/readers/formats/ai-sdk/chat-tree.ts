@@ -1,0 +1,108 @@
+/**
+ * The entries of the chat store: a tree of messages, in which edits and regenerations are branches.
+ *
+ * @module
+ */
+
+import { asObject, firstText, isJsonObject } from "../../../core/json-values.ts";
+import type { StoredLabels } from "../../labels/stored-labels.ts";
+import type { StoredMessage } from "../../message.ts";
+import type { Abridger } from "../abridger.ts";
+import type { Outcome, StoredValue } from "../format-reader.ts";
+import type { Sample } from "../format.ts";
+import { marked } from "../history-order.ts";
+import { parseJson } from "../values.ts";
+import { ChatNode } from "./chat-node.ts";
+import { OpenRun } from "./open-run.ts";
+import { sourceOf } from "./run.ts";
+
+const nodeBytes = 128;
+
+/** True for the entries that name a place in the tree. */
+export function isTreeEntry({ key, metadata }: Pick<Sample, "key" | "metadata">): boolean {
+  return (
+    (key === "message" || key === "start" || key === "branch") && "node" in metadata && "claim" in metadata
+  );
+}
+
+export class ChatTree {
+  /** Parents first. */
+  readonly #nodes = new Map<string, ChatNode>();
+  readonly #labels: StoredLabels;
+  readonly #abridger: Abridger | undefined;
+  #newest: ChatNode | undefined;
+  /** The end of the current branch. */
+  #end: ChatNode | undefined;
+  #run: OpenRun | undefined;
+  #nodeBytes = 0;
+
+  constructor(labels: StoredLabels, abridger: Abridger | undefined) {
+    this.#labels = labels;
+    this.#abridger = abridger;
+  }
+
+  get isEmpty(): boolean {
+    return this.#nodes.size === 0;
+  }
+
+  get keptBytes(): number {
+    return this.#nodeBytes + (this.#run?.keptBytes ?? 0);
+  }
+
+  /** Takes the entries of `isTreeEntry`. Each ends the open run. */
+  add(value: StoredValue): Outcome {
+    const { key, metadata } = value;
+    const run = this.#run;
+    this.#run = undefined;
+    if (key === "branch") {
+      this.#end = this.#nodes.get(metadata["node"] ?? "") ?? this.#end;
+      return "read";
+    }
+    const node = this.#nodeOf(metadata);
+    this.#end = node;
+    const json = parseJson(value.payload);
+    if (!isJsonObject(json)) return "unreadable";
+    const source = sourceOf(value);
+    if (key === "start") {
+      const start = { node, source, messageId: firstText(json["messageId"]), labels: this.#labels.of(value) };
+      this.#run = new OpenRun(start, this.#abridger);
+      return "read";
+    }
+    // The metadata of a question comes from the page.
+    const labels = this.#labels.of(value, json["role"] === "assistant" ? asObject(json["metadata"]) : {});
+    const start = run?.start.node === node ? { source: run.start.source, batches: run.batches } : undefined;
+    this.#nodeBytes -= node.keptBytes;
+    node.addVersion(json, { source, labels, start }, this.#abridger);
+    this.#nodeBytes += node.keptBytes;
+    return "read";
+  }
+
+  /** Only the batches of the open run count. */
+  addBatch(value: StoredValue): void {
+    const run = this.#run;
+    if (run !== undefined && value.metadata["producer"] === String(run.start.source.sequence))
+      run.addBatch(value);
+  }
+
+  messages(): StoredMessage[] {
+    const current = new Set<ChatNode>();
+    for (let node = this.#end; node !== undefined; node = node.parent) current.add(node);
+    const all: StoredMessage[] = [];
+    for (const node of this.#nodes.values()) {
+      const dropped = current.has(node) ? undefined : "branch";
+      const told = this.#run?.start.node === node ? this.#run : node;
+      for (const message of told.messages()) all.push(marked(message, dropped));
+    }
+    return all;
+  }
+
+  /** A node whose parent is erased hangs below the node before it. */
+  #nodeOf({ node: id = "", parent }: StoredValue["metadata"]): ChatNode {
+    const known = this.#nodes.get(id);
+    if (known !== undefined) return known;
+    this.#newest = new ChatNode(parent === undefined ? undefined : (this.#nodes.get(parent) ?? this.#newest));
+    this.#nodes.set(id, this.#newest);
+    this.#nodeBytes += nodeBytes;
+    return this.#newest;
+  }
+}
