@@ -31,7 +31,8 @@ export class Nodes {
     #begin(address, limitMs) {
         const late = new AbortController();
         const check = { late, waiting: 0, isAlive: this.#check(address, limitMs, late) };
-        this.#checks.set(address, check);
+        if (!isolatesRequests())
+            this.#checks.set(address, check);
         return check;
     }
     async #check(address, limitMs, late) {
@@ -55,6 +56,10 @@ export class Nodes {
             clearTimeout(timer);
         }
     }
+}
+function isolatesRequests() {
+    const { navigator } = globalThis;
+    return navigator?.userAgent === "Cloudflare-Workers";
 }
 export class Failover {
     #nodes;

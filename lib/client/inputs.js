@@ -58,7 +58,11 @@ export function inputCalls(service, call, url) {
 }
 async function* inputsOf(service, call, request, signal) {
     const ended = new AbortController();
-    const how = { signal: signal === undefined ? ended.signal : AbortSignal.any([signal, ended.signal]) };
+    // Edge runtimes have no AbortSignal.any.
+    const abort = () => ended.abort(signal?.reason);
+    signal?.throwIfAborted();
+    signal?.addEventListener("abort", abort);
+    const how = { signal: ended.signal };
     try {
         const { responses, first } = await call(signal, async (bounds) => {
             const opened = service.readInputs(request, { ...bounds, ...how })[Symbol.asyncIterator]();
@@ -69,6 +73,7 @@ async function* inputsOf(service, call, request, signal) {
                 yield readable(next.value.input);
     }
     finally {
+        signal?.removeEventListener("abort", abort);
         ended.abort();
     }
 }

@@ -24,8 +24,12 @@ export async function verifyEd25519({ publicKey, message, signature }: SignedByt
       throw new Error(noEd25519, { cause: error });
     throw error;
   }
+  // For another length workerd throws, where other runtimes return false.
+  if (signature.length !== signatureBytes) return false;
   return await subtle.verify("Ed25519", key, signature.slice(), message.slice());
 }
+
+const signatureBytes = 64;
 
 const noSubtleCrypto =
   "signatures cannot be checked here: this runtime has no WebCrypto; open the page over https or from localhost";

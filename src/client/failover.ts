@@ -52,7 +52,7 @@ export class Nodes {
   #begin(address: string, limitMs: number): HealthCheck {
     const late = new AbortController();
     const check = { late, waiting: 0, isAlive: this.#check(address, limitMs, late) };
-    this.#checks.set(address, check);
+    if (!isolatesRequests()) this.#checks.set(address, check);
     return check;
   }
 
@@ -75,6 +75,12 @@ export class Nodes {
       clearTimeout(timer);
     }
   }
+}
+
+/** In workerd, connections and timers belong to one incoming request and end with it. Another request must not wait for them. */
+function isolatesRequests(): boolean {
+  const { navigator } = globalThis as { readonly navigator?: { readonly userAgent: string } };
+  return navigator?.userAgent === "Cloudflare-Workers";
 }
 
 /** The attempts of one call. Once a node has timed out, every other gets an attempt before the call fails. */

@@ -113,7 +113,11 @@ async function* inputsOf(
   signal: AbortSignal | undefined,
 ): AsyncGenerator<ModelInput, void> {
   const ended = new AbortController();
-  const how = { signal: signal === undefined ? ended.signal : AbortSignal.any([signal, ended.signal]) };
+  // Edge runtimes have no AbortSignal.any.
+  const abort = (): void => ended.abort(signal?.reason);
+  signal?.throwIfAborted();
+  signal?.addEventListener("abort", abort);
+  const how = { signal: ended.signal };
   try {
     const { responses, first } = await call(signal, async (bounds) => {
       const opened = service.readInputs(request, { ...bounds, ...how })[Symbol.asyncIterator]();
@@ -122,6 +126,7 @@ async function* inputsOf(
     for (let next = first; next.done !== true; next = await responses.next())
       if (next.value.input !== undefined) yield readable(next.value.input);
   } finally {
+    signal?.removeEventListener("abort", abort);
     ended.abort();
   }
 }
