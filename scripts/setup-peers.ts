@@ -11,6 +11,7 @@ import { buildGoPrograms } from "./steps/go-programs.ts";
 import { findPython, pythonEnvironment } from "./steps/python-environment.ts";
 import { writesBytecode } from "./steps/pytest.ts";
 import { capture, run } from "./steps/run.ts";
+import { installRuntimes } from "./steps/runtime-peers.ts";
 
 interface Peer {
   readonly debianPackage: string;
@@ -70,6 +71,7 @@ if (missing.length > 0 && process.getuid?.() === 0 && Bun.which("apt-get") !== n
 const goBuilt = buildGoPrograms();
 for (const name of await installCondaPeers()) missing.push(`${name} (from conda-forge, by micromamba)`);
 if (!(await installPgvector())) missing.push("pgvector (from conda-forge, by micromamba)");
+if (!(await installRuntimes())) missing.push("workerd, deno and next (from npm)");
 if (!hasEmbeddingPeer() || !hasRerankPeer()) await installEmbeddingPeer();
 if (!hasEmbeddingPeer()) missing.push("all-MiniLM-L6-v2 (from Hugging Face, with onnxruntime from PyPI)");
 if (!hasRerankPeer()) missing.push("ms-marco-MiniLM-L6-v2 (from Hugging Face)");

@@ -46,7 +46,7 @@ export const testsElsewhere: Readonly<Record<string, readonly string[]>> = {
   deploy: ["deploy"],
   "deploy/postgres": ["postgres/servers"],
   examples: ["examples", "docs", "adapters/langgraph/example"],
-  lib: ["package/package"],
+  lib: ["package/package", "runtimes/{servers,workerd}"],
   "{proto,src/gen}": ["project/{proto-numbers,generated-pages}", "cli/proto", "rpc", "python/client"],
   wasm: ["hash", "search/vectors", "search/segments"],
 

@@ -27,6 +27,7 @@ const longFolders = [
   "interop",
   "package",
   "postgres",
+  "runtimes",
   "sim",
   "trials",
 ];
@@ -339,6 +340,8 @@ const releaseFiles = [
   "coding-agents/real-programs",
   "coding-agents/resume-programs",
   "tracers/real-sdks",
+  // This repeats runtimes/servers, after two builds of Next.js that take minutes.
+  "runtimes/next",
   // These build the previous release from the git history.
   "released/previous/*",
 ];

@@ -104,12 +104,16 @@ describe("a verifying client finds out every lie within one event", () => {
     30_000,
   );
 
-  test.skipIf(!runtimes.chromium)(
-    "in headless Chromium (needs chromium)",
-    async () => {
+  test.skipIf(!runtimes.chromium).each([
+    ["with WebAssembly", "'unsafe-inline' 'wasm-unsafe-eval'"],
+    ["under a policy that forbids WebAssembly", "'unsafe-inline'"],
+  ])(
+    "in headless Chromium, %s (needs chromium)",
+    async (_name, sources) => {
       await using world = await startWorld();
       const program = await programFor("");
-      const outcomes = world.serve(`<!doctype html><script type="module">${program}</script>`);
+      const policy = `<meta http-equiv="content-security-policy" content="script-src ${sources}">`;
+      const outcomes = world.serve(`<!doctype html>${policy}<script type="module">${program}</script>`);
       expect(await runInChromium(`${world.base}/`, outcomes)).toEqual(expected);
     },
     60_000,

@@ -22,6 +22,11 @@ describe("source files", () => {
     expect(paths(({ path, code }) => path.startsWith("src/") && code.includes("...{"))).toEqual([]);
   });
 
+  test("of the client and the adapters do without AbortSignal.any, which the edge runtime of Next.js lacks", () => {
+    const isShipped = /^src\/(?:client|adapters)\//;
+    expect(paths(({ path, code }) => isShipped.test(path) && code.includes("AbortSignal.any("))).toEqual([]);
+  });
+
   test("have names of lower-case words and hyphens that say more than utils", () => {
     const good = /^(?:[a-z0-9]+(?:-[a-z0-9]+)*)(?:\.[a-z]+)*\.tsx?$/;
     const vague = /^(?:utils?|helpers?|common|types|misc)\.tsx?$/;
@@ -31,7 +36,7 @@ describe("source files", () => {
   test("name the extension of the modules they import", () => {
     expect(
       paths(({ text }) =>
-        /\bfrom "\.[^"]*(?<!\.tsx?|frozen\.js|\.json|\.sql|\.proto|\.go|\.sh|\.txt|\.wasm|\.html|\.css)"/.test(
+        /\bfrom "\.[^"]*(?<!\.tsx?|frozen\.js|\.mjs|\.json|\.sql|\.proto|\.go|\.sh|\.txt|\.wasm|\.html|\.css)"/.test(
           text,
         ),
       ),

@@ -13,6 +13,8 @@ export async function linkPackages(folder: string): Promise<void> {
   };
   await link(projectRoot, "converge-ledger");
   await link(`${projectRoot}/bin/converge-ledger.js`, ".bin/converge-ledger");
+  // npm puts these dependencies of the package beside it.
+  await link(`${projectRoot}/node_modules/@connectrpc`, "@connectrpc");
   for (const home of [frameworksFolder, projectRoot]) {
     const { devDependencies } = (await Bun.file(`${home}/package.json`).json()) as {
       devDependencies: object;

@@ -1,0 +1,27 @@
+import { afterAll, afterEach, beforeAll, expect } from "bun:test";
+import type { Host } from "./hosts.ts";
+import { startWorld, type World } from "./world.ts";
+
+/** Runs a host for the tests of a block. A test fails if the runtime writes a line to stderr that is not `expected`. */
+export function hostOfBlock(
+  start: (folder: string) => Promise<Host>,
+  expected?: RegExp,
+): () => World & Pick<Host, "url"> {
+  let world: World;
+  let host: Host | undefined;
+  let seen = 0;
+  beforeAll(async () => {
+    world = await startWorld();
+    host = await start(world.folder);
+  }, 900_000);
+  afterEach(() => {
+    const complaints = host?.complaints.slice(seen) ?? [];
+    seen += complaints.length;
+    expect(complaints.filter((line) => expected?.test(line) !== true)).toEqual([]);
+  });
+  afterAll(async () => {
+    await host?.[Symbol.asyncDispose]();
+    await world[Symbol.asyncDispose]();
+  });
+  return () => ({ ...world, url: host?.url ?? "" });
+}

@@ -1,0 +1,26 @@
+import { describe, expect, test } from "bun:test";
+import { hostOfBlock } from "./host-of-block.ts";
+import { installed, startDeno, startNode, startWorkerd } from "./hosts.ts";
+import { json, testApplication } from "./scenarios.ts";
+
+for (const [name, program, start] of [
+  ["Node (needs node)", installed.node, startNode],
+  ["Deno (needs deno)", installed.deno, startDeno],
+] as const)
+  describe.skipIf(program === null)(name, () => {
+    const host = hostOfBlock(start);
+    testApplication(() => ({ api: `${host().url}/api`, model: host().model }));
+  });
+
+for (const [name, options] of [
+  ["without Node's modules", { compatibilityDate: "2025-01-01" }],
+  ["with Node's modules", { compatibilityDate: "2026-12-01" }],
+] as const)
+  describe.skipIf(installed.workerd === null)(`workerd ${name} (needs workerd)`, () => {
+    const host = hostOfBlock((folder) => startWorkerd(folder, options));
+    testApplication(() => ({ api: `${host().url}/api`, model: host().model }));
+
+    test("forbids compiling WebAssembly", async () => {
+      expect(await json<boolean>(`${host().url}/api/compiles`)).toBe(false);
+    });
+  });
