@@ -64,7 +64,8 @@ const narrowFolders: Readonly<Record<string, readonly string[]>> = {
   adapters: [
     "core/{backoff,errors,hex,json-scan,label-list,labels,limits,metadata-labels,parsed-sentences,same-bytes,unless-thrown,utf8}.ts",
     "system/tasks/{or-aborted,serial}.ts",
-    "client/{addresses,entry,index,ledger-client,option-names,pause,unknown-options}.ts",
+    "core/ui-message",
+    "client/{addresses,entry,index,ledger-client,option-names,pause,read-pages,split-value,unknown-options}.ts",
   ],
   // The engines know the ports that they implement, and none of their callers.
   "record/store": [

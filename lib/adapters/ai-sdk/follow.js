@@ -1,8 +1,7 @@
 import { readFailure } from "../../client/index.js";
-import { atMost } from "./at-most.js";
 import { doneEvent } from "./chunks.js";
 import { changeIn, chunksKey } from "./stream-log.js";
-const reconnectMs = 2500;
+import { watchProducer } from "./watch-producer.js";
 export function follow(log, stream, signal) {
     return batchesIn(log, stream, (ifSilent) => stream.state === "running"
         ? liveEntries(log, stream, () => log.change(stream, ifSilent()), signal)
@@ -48,37 +47,24 @@ async function* batchesIn(log, stream, entriesOf) {
     return mayLackEnd ? "deleted" : ifSilent;
 }
 async function* liveEntries(log, { start, silenceMs }, giveUp, signal) {
-    const left = new AbortController();
-    signal?.addEventListener("abort", () => left.abort());
-    const items = log.ledger.watch(log.contextId, { after: start, signal: left.signal });
     let seen = start;
-    // Waits while the ledger is away: its silence is not the producer's.
-    const hasMore = async () => (await log.latestSequence()) > seen;
-    try {
-        for (let next = items.next();;) {
-            const item = (await atMost(silenceMs, next))?.value;
-            if (item === undefined) {
-                if ((await hasMore()) || (await atMost(Math.min(silenceMs, reconnectMs), next)) || (await hasMore()))
-                    continue;
-                await giveUp().catch(unlessRefused);
-                if (await hasMore())
-                    continue;
+    for await (const item of watchProducer(log.ledger, log.contextId, {
+        after: start,
+        silenceMs: () => silenceMs,
+        signal,
+    })) {
+        if (item === "silent") {
+            await giveUp().catch(unlessRefused);
+            if ((await log.latestSequence()) <= seen)
                 return;
-            }
-            if (item.kind === "entry") {
-                seen = item.entry.sequence;
-                yield item.entry;
-            }
-            else if (item.kind !== "caught-up")
-                return;
-            next = items.next();
+        }
+        else {
+            seen = item.sequence;
+            yield item;
         }
     }
-    finally {
-        left.abort();
-    }
 }
-function unlessRefused(error) {
+export function unlessRefused(error) {
     if (!["PERMISSION_DENIED", "RESOURCE_EXHAUSTED"].includes(readFailure(error).code))
         throw error;
 }

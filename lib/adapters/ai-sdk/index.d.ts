@@ -1,5 +1,5 @@
 /**
- * What `converge-ledger/ai-sdk` exports: resumable streams for the Vercel AI SDK.
+ * What `converge-ledger/ai-sdk` exports: the chat store and resumable streams for the Vercel AI SDK.
  *
  * @module
  */
@@ -9,6 +9,11 @@ import { type UserId, type UserOption } from "../user.js";
 import type { Chunk } from "./chunks.js";
 import { type Message } from "./message.js";
 import { type MakeStream } from "./produce.js";
+export { type ChatMessage, type ChatStore, createChatStore } from "./chats/index.js";
+export { ChatRefusal } from "./chats/refusal.js";
+export type { Generate } from "./chats/respond.js";
+export type { ChatStoreOptions } from "./chats/settings.js";
+export type { ChatState } from "./chats/state.js";
 export type { Chunk, MakeStream };
 export type ResumableStreamOptions = AdapterOptions & {
     /** Keeps a serverless function alive until a stream is stored, such as `after` of Next.js. */

@@ -5,12 +5,16 @@ import { KeyedSerialQueue } from "../../system/tasks/serial.js";
 import { givenLabels, labelsMetadata } from "../labels.js";
 import { requiredNameOf } from "../names.js";
 import { givenUser, userMetadata, userResolver } from "../user.js";
+import { checkWhole } from "./check-whole.js";
 import { follow } from "./follow.js";
+import { eventStreamHeaders } from "./headers.js";
 import { requestOf } from "./message.js";
 import { produce } from "./produce.js";
 import { replay } from "./replay.js";
 import { chunksKey, StreamLog } from "./stream-log.js";
 import { followMessage, readAll, startEventOf } from "./whole-message.js";
+export { createChatStore } from "./chats/index.js";
+export { ChatRefusal } from "./chats/refusal.js";
 const contextNames = {
     ...adapterNames,
     waitUntil: true,
@@ -21,12 +25,6 @@ const contextNames = {
 };
 const recordNames = { messages: true, userId: true, labels: true };
 const resumeNames = { lastMessageId: true, lastPartCount: true };
-const headers = {
-    "content-type": "text/event-stream",
-    "cache-control": "no-cache",
-    "x-vercel-ai-ui-message-stream": "v1",
-    "x-accel-buffering": "no",
-};
 export function createResumableStreamContext(options) {
     const ledger = connect(options);
     // oxlint-disable-next-line no-console -- streams are stored in the background, where no caller can catch
@@ -135,7 +133,7 @@ async function respond(log, page) {
     if (stream === undefined || !(isOpen(stream) || (await isMissed(log, stream, page))))
         return new Response(null, { status: 204, headers: { "cache-control": "no-cache" } });
     const text = replay(log, stream, { keepAlive: ":\n\n", isWholeMessage: true });
-    return new Response(text.pipeThrough(new TextEncoderStream()), { headers });
+    return new Response(text.pipeThrough(new TextEncoderStream()), { headers: eventStreamHeaders });
 }
 async function isMissed(log, stream, page) {
     if (typeof page.lastMessageId !== "string")
@@ -167,8 +165,4 @@ async function erase(log) {
         if ((await log.newest(chunksKey)) !== undefined && (await log.current()) === undefined)
             await eraseAll();
     }
-}
-function checkWhole(field, value, min, max) {
-    if (!Number.isInteger(value) || value < min || value > max)
-        throw new RangeError(`${field} is ${value}: give a whole number from ${min} to ${max}`);
 }

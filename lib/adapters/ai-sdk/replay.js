@@ -1,9 +1,10 @@
 import { doneEvent, textOf } from "./chunks.js";
 import { follow } from "./follow.js";
 import { followMessage } from "./whole-message.js";
+export const interruptedText = "The answer was interrupted.";
 const errorTexts = {
     failed: "The answer failed.",
-    interrupted: "The answer was interrupted.",
+    interrupted: interruptedText,
     incomplete: "The beginning of the answer is erased.",
 };
 export function replay(log, stream, { skipCharacters = 0, keepAlive = "", isWholeMessage = false }) {

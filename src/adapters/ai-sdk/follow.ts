@@ -5,9 +5,9 @@
  */
 
 import { type LedgerEntry, readFailure } from "../../client/index.ts";
-import { atMost } from "./at-most.ts";
 import { type Chunk, doneEvent } from "./chunks.ts";
 import { type Change, changeIn, chunksKey, type Stream, type StreamLog } from "./stream-log.ts";
+import { watchProducer } from "./watch-producer.ts";
 
 /** `incomplete`: the beginning of the message that the stream continues is erased. */
 export type Ending = Exclude<Change, "running"> | "incomplete";
@@ -16,9 +16,6 @@ export type Ending = Exclude<Change, "running"> | "incomplete";
 export type Batches = AsyncGenerator<Chunk[], Ending>;
 
 type SilentEnding = "interrupted" | "finished";
-
-/** After an outage of the ledger, a producer needs this long at most to try again. */
-const reconnectMs = 2500;
 
 export function follow(log: StreamLog, stream: Stream, signal?: AbortSignal): Batches {
   return batchesIn(log, stream, (ifSilent) =>
@@ -73,34 +70,23 @@ async function* liveEntries(
   giveUp: () => Promise<unknown>,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<LedgerEntry, void> {
-  const left = new AbortController();
-  signal?.addEventListener("abort", () => left.abort());
-  const items = log.ledger.watch(log.contextId, { after: start, signal: left.signal });
   let seen = start;
-  // Waits while the ledger is away: its silence is not the producer's.
-  const hasMore = async (): Promise<boolean> => (await log.latestSequence()) > seen;
-  try {
-    for (let next = items.next(); ;) {
-      const item = (await atMost(silenceMs, next))?.value;
-      if (item === undefined) {
-        if ((await hasMore()) || (await atMost(Math.min(silenceMs, reconnectMs), next)) || (await hasMore()))
-          continue;
-        await giveUp().catch(unlessRefused);
-        if (await hasMore()) continue;
-        return;
-      }
-      if (item.kind === "entry") {
-        seen = item.entry.sequence;
-        yield item.entry;
-      } else if (item.kind !== "caught-up") return;
-      next = items.next();
+  for await (const item of watchProducer(log.ledger, log.contextId, {
+    after: start,
+    silenceMs: () => silenceMs,
+    signal,
+  })) {
+    if (item === "silent") {
+      await giveUp().catch(unlessRefused);
+      if ((await log.latestSequence()) <= seen) return;
+    } else {
+      seen = item.sequence;
+      yield item;
     }
-  } finally {
-    left.abort();
   }
 }
 
 /** A reader that may not write still ends its own stream. */
-function unlessRefused(error: unknown): void {
+export function unlessRefused(error: unknown): void {
   if (!["PERMISSION_DENIED", "RESOURCE_EXHAUSTED"].includes(readFailure(error).code)) throw error;
 }

@@ -1,5 +1,5 @@
 /**
- * What `converge-ledger/ai-sdk` exports: resumable streams for the Vercel AI SDK.
+ * What `converge-ledger/ai-sdk` exports: the chat store and resumable streams for the Vercel AI SDK.
  *
  * @module
  */
@@ -11,14 +11,21 @@ import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
 import { givenLabels, labelsMetadata, type LabelsOption } from "../labels.ts";
 import { requiredNameOf } from "../names.ts";
 import { givenUser, type UserId, userMetadata, type UserOption, userResolver } from "../user.ts";
+import { checkWhole } from "./check-whole.ts";
 import type { Chunk } from "./chunks.ts";
 import { follow } from "./follow.ts";
+import { eventStreamHeaders } from "./headers.ts";
 import { type ChatRequest, type Message, requestOf } from "./message.ts";
 import { type MakeStream, produce } from "./produce.ts";
 import { replay } from "./replay.ts";
 import { chunksKey, type Stream, StreamLog } from "./stream-log.ts";
 import { followMessage, readAll, startEventOf } from "./whole-message.ts";
 
+export { type ChatMessage, type ChatStore, createChatStore } from "./chats/index.ts";
+export { ChatRefusal } from "./chats/refusal.ts";
+export type { Generate } from "./chats/respond.ts";
+export type { ChatStoreOptions } from "./chats/settings.ts";
+export type { ChatState } from "./chats/state.ts";
 export type { Chunk, MakeStream };
 
 export type ResumableStreamOptions = AdapterOptions & {
@@ -92,13 +99,6 @@ const contextNames: OptionNames<ResumableStreamOptions> = {
 };
 const recordNames: OptionNames<RecordOptions> = { messages: true, userId: true, labels: true };
 const resumeNames: OptionNames<ResumeOptions> = { lastMessageId: true, lastPartCount: true };
-
-const headers = {
-  "content-type": "text/event-stream",
-  "cache-control": "no-cache",
-  "x-vercel-ai-ui-message-stream": "v1",
-  "x-accel-buffering": "no",
-};
 
 export function createResumableStreamContext(options: ResumableStreamOptions): ResumableStreamContext {
   const ledger = connect(options);
@@ -232,7 +232,7 @@ async function respond(log: StreamLog, page: ResumeOptions): Promise<Response> {
   if (stream === undefined || !(isOpen(stream) || (await isMissed(log, stream, page))))
     return new Response(null, { status: 204, headers: { "cache-control": "no-cache" } });
   const text = replay(log, stream, { keepAlive: ":\n\n", isWholeMessage: true });
-  return new Response(text.pipeThrough(new TextEncoderStream()), { headers });
+  return new Response(text.pipeThrough(new TextEncoderStream()), { headers: eventStreamHeaders });
 }
 
 /** An answer without a message id is never replayed after its end: a page that has it would show it twice. */
@@ -262,9 +262,4 @@ async function erase(log: StreamLog): Promise<void> {
     // A batch can arrive between the last erased entry and the record, where its producer does not notice the erasure.
     if ((await log.newest(chunksKey)) !== undefined && (await log.current()) === undefined) await eraseAll();
   }
-}
-
-function checkWhole(field: string, value: number, min: number, max: number): void {
-  if (!Number.isInteger(value) || value < min || value > max)
-    throw new RangeError(`${field} is ${value}: give a whole number from ${min} to ${max}`);
 }

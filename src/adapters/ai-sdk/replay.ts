@@ -17,9 +17,11 @@ interface ReplayOptions {
   readonly isWholeMessage?: boolean;
 }
 
+export const interruptedText = "The answer was interrupted.";
+
 const errorTexts: Partial<Record<Ending, string>> = {
   failed: "The answer failed.",
-  interrupted: "The answer was interrupted.",
+  interrupted: interruptedText,
   incomplete: "The beginning of the answer is erased.",
 };
 

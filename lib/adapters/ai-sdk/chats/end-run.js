@@ -1,0 +1,47 @@
+import { MessageFold } from "../../../core/ui-message/fold.js";
+import { labelsMetadataName } from "../../labels.js";
+import { userMetadataName } from "../../user.js";
+import { atMost } from "../at-most.js";
+import { keys, placeMetadata, versionOf } from "./layout.js";
+const stopWaitMs = 2000;
+export function storeAnswer(log, run, ending, lastBatch) {
+    const fold = new MessageFold(run.continued?.message ?? run.fold.message.id);
+    for (const event of [...run.events, ...(lastBatch?.value ?? [])])
+        fold.add(event);
+    const ofTurn = Object.entries(run.metadata).filter(([name]) => name === userMetadataName || name === labelsMetadataName);
+    const answer = {
+        key: keys.message,
+        metadata: { ...Object.fromEntries(ofTurn), ...placeMetadata(run), start: String(run.start) },
+        value: { ...versionOf(fold.message, run.continued?.message), run: fold.run(ending) },
+    };
+    return log.claim(lastBatch === undefined ? [answer] : [lastBatch, answer]);
+}
+export async function stopRun(log, run) {
+    const isOpen = () => log.history.run === run;
+    await log.append({ key: keys.stop, metadata: { start: String(run.start) }, value: {} });
+    const isDead = () => (run.stopAtMs ?? 0) - run.aliveAtMs > run.pauseMs;
+    if (isOpen())
+        await untilEnd(log, isOpen);
+    // The last batches may have arrived while the watch connected.
+    if (isOpen())
+        await log.catchUp();
+    if (isOpen())
+        await storeAnswer(log, run, isDead() ? "interrupted" : "stopped");
+}
+async function untilEnd(log, isOpen) {
+    const left = new AbortController();
+    const items = log.watch({ signal: left.signal });
+    const dueAt = performance.now() + stopWaitMs;
+    try {
+        while (isOpen()) {
+            const item = (await atMost(Math.max(0, dueAt - performance.now()), items.next()))?.value;
+            if (item?.kind === "entry")
+                await log.add(item.entry);
+            else if (item?.kind !== "caught-up")
+                return;
+        }
+    }
+    finally {
+        left.abort();
+    }
+}

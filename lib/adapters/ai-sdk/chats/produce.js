@@ -1,0 +1,147 @@
+import { atMost } from "../at-most.js";
+import { doneEvent } from "../chunks.js";
+import { answerEvents } from "./answer-events.js";
+import { storeAnswer } from "./end-run.js";
+import { keys } from "./layout.js";
+import { heartbeatMsOf, pauseMsOf, silenceMsOf } from "./pace.js";
+import { endingTextOf, endsStream, keepAlive, pageTextOf } from "./page-events.js";
+const drainMs = 1000;
+export class Producer {
+    #log;
+    #run;
+    #settings;
+    #send;
+    #unwanted = new AbortController();
+    #pending = [];
+    #batches = 0;
+    #messageId;
+    #hasSourceEnded = false;
+    #hasToldEnding = false;
+    #wake = () => { };
+    constructor(log, run, settings, send) {
+        [this.#log, this.#run, this.#settings, this.#send] = [log, run, settings, send];
+    }
+    async produce(generate, close) {
+        const { signal } = this.#unwanted;
+        const { onError } = this.#settings;
+        const done = new AbortController();
+        const reading = this.#read(answerEvents(() => generate(signal), done.signal, (error) => signal.aborted || onError(error)));
+        const left = new AbortController();
+        // The next batch finds a request to stop too, only later.
+        this.#watchStops(left.signal).catch(() => { });
+        try {
+            await this.#storeBatches();
+            const isStored = this.#isOpen() && (await this.#storeAnswer());
+            const stored = this.#log.history.tree.get(this.#run.node)?.run;
+            this.#send(isStored && this.#hasToldEnding
+                ? doneEvent
+                : endingTextOf(isStored || !this.#log.isOutdated ? stored : undefined));
+        }
+        catch (error) {
+            onError(error);
+            this.#send(endingTextOf({ ending: "failed", firstPart: 0, error: "The answer could not be stored." }));
+        }
+        left.abort();
+        close();
+        if (!this.#hasSourceEnded)
+            this.#stop();
+        await atMost(drainMs, reading);
+        done.abort();
+    }
+    #isOpen() {
+        return this.#log.history.run === this.#run;
+    }
+    #stop() {
+        this.#unwanted.abort();
+        this.#wake();
+    }
+    async #watchStops(signal) {
+        for await (const item of this.#log.watch({ key: keys.stop, signal }))
+            if (item.kind === "entry" && item.entry.metadata["start"] === String(this.#run.start))
+                return this.#stop();
+    }
+    async #read(events) {
+        for await (const event of events) {
+            if (this.#unwanted.signal.aborted)
+                continue;
+            if (this.#messageId === undefined && event.type !== "start")
+                this.#add(this.#named({ type: "start" }));
+            this.#add(event.type === "start" ? this.#named(event) : event);
+        }
+        this.#hasSourceEnded = true;
+        this.#wake();
+    }
+    #named(start) {
+        const { messageId } = start;
+        const isFree = (id) => id !== "" && this.#run.continued === undefined && this.#log.history.tree.withId(id).length === 0;
+        this.#messageId ??=
+            typeof messageId === "string" && isFree(messageId) ? messageId : this.#run.fold.message.id;
+        return { ...start, messageId: this.#messageId };
+    }
+    #add(event) {
+        this.#send(pageTextOf(event));
+        this.#hasToldEnding ||= endsStream(event);
+        if (event["transient"] === true)
+            return;
+        const joined = joinedDeltas(this.#pending.at(-1), event);
+        if (joined !== undefined)
+            this.#pending[this.#pending.length - 1] = joined;
+        else if (this.#pending.push(event) === 1)
+            this.#wake();
+    }
+    async #storeBatches() {
+        const [log, settings] = [this.#log, this.#settings];
+        const startedAt = performance.now();
+        let pauseMs = pauseMsOf(settings, log.requests, 0);
+        while (await this.#untilDue(pauseMs)) {
+            // This batch's request counts too.
+            pauseMs = pauseMsOf(settings, log.requests + 1, performance.now() - startedAt);
+            const result = await log.append(this.#takeBatch(silenceMsOf(settings, pauseMs)));
+            if (result !== "stored" || !this.#isOpen() || this.#run.stopAtMs !== undefined)
+                this.#stop();
+        }
+    }
+    async #untilDue(pauseMs) {
+        const heartbeatMs = heartbeatMsOf(this.#settings);
+        const since = performance.now();
+        while (!this.#hasSourceEnded && !this.#unwanted.signal.aborted) {
+            const leftMs = since + Math.max(pauseMs, this.#pending.length > 0 ? 0 : heartbeatMs) - performance.now();
+            if (leftMs < 1)
+                return true;
+            const woken = new Promise((resolve) => (this.#wake = () => resolve(true)));
+            const isWoken = await atMost(Math.min(leftMs, heartbeatMs), woken);
+            if (!isWoken && leftMs > heartbeatMs / 2)
+                this.#send(keepAlive);
+        }
+        return false;
+    }
+    #takeBatch(silenceMs = this.#run.silenceMs) {
+        const value = this.#pending;
+        this.#pending = [];
+        this.#batches += 1;
+        const metadata = {
+            producer: String(this.#run.start),
+            batch: String(this.#batches),
+            ...(silenceMs !== this.#run.silenceMs && { silenceMs: String(silenceMs) }),
+        };
+        return { key: keys.chunks, metadata, value };
+    }
+    async #storeAnswer() {
+        const ending = this.#unwanted.signal.aborted ? "stopped" : "finished";
+        const lastBatch = this.#pending.length > 0 ? this.#takeBatch() : undefined;
+        return (await storeAnswer(this.#log, this.#run, ending, lastBatch)) === "stored";
+    }
+}
+const deltaFields = {
+    "text-delta": ["id", "delta"],
+    "reasoning-delta": ["id", "delta"],
+    "tool-input-delta": ["toolCallId", "inputTextDelta"],
+};
+function joinedDeltas(earlier, later) {
+    if (earlier?.type !== later.type || !Object.hasOwn(deltaFields, later.type))
+        return undefined;
+    const [id = "", text = ""] = deltaFields[later.type] ?? [];
+    return earlier[id] === later[id]
+        ? { ...earlier, ...later, [text]: String(earlier[text]) + String(later[text]) }
+        : undefined;
+}

@@ -1,0 +1,62 @@
+import { encodeUtf8 } from "../../../core/utf8.js";
+import { eventStreamHeaders } from "../headers.js";
+import { change } from "./change.js";
+import { keys, placeMetadata } from "./layout.js";
+import { pauseMsOf, silenceMsOf } from "./pace.js";
+import { endingTextOf, eventResponse } from "./page-events.js";
+import { planOf } from "./plan.js";
+import { Producer } from "./produce.js";
+import { replayAnswer, replayRun } from "./resume.js";
+import { forModel } from "./tool-calls.js";
+const requestsToStart = 3;
+export async function respond(log, request, generate, settings) {
+    let response;
+    let node;
+    const result = await change(log, (history) => {
+        const plan = planOf(history, request);
+        if (plan.kind === "join")
+            response = replayRun(log, { isWhole: request.message.role === "user" });
+        if (plan.kind === "replay")
+            response = replayAnswer(plan.answer);
+        if (plan.kind !== "answer")
+            return [];
+        ({ node } = plan.place);
+        const start = {
+            silenceMs: silenceMsOf(settings, pauseMsOf(settings, log.requests + requestsToStart, 0)),
+            messageId: history.tree.get(node)?.message.id ?? settings.generateId(),
+        };
+        return [
+            ...plan.messages.map(({ place, message }) => ({
+                key: keys.message,
+                metadata: { ...settings.metadata, ...placeMetadata(place) },
+                value: message,
+            })),
+            { key: keys.start, metadata: { ...settings.metadata, ...placeMetadata(plan.place) }, value: start },
+        ];
+    });
+    if (response !== undefined)
+        return { response };
+    const { run } = log.history;
+    if (result === "deleted" || run === undefined || run.node !== node)
+        return { response: eventResponse(() => [endingTextOf(undefined)].values()) };
+    return produce(log, run, generate, settings);
+}
+function produce(log, run, generate, settings) {
+    let page;
+    const body = new ReadableStream({
+        start: (controller) => void (page = controller),
+        cancel: () => (page = undefined),
+    });
+    const send = (text) => void (text === "" || page?.enqueue(encodeUtf8(text)));
+    const stored = new Producer(log, run, settings, send).produce((signal) => generate(historyOf(log, run), signal), () => page?.close());
+    return { response: new Response(body, { headers: eventStreamHeaders }), stored };
+}
+function historyOf({ history: { tree } }, run) {
+    const messages = tree.pathTo(tree.head).map((node) => forModel(node, node === run.continued));
+    // The SDK changes the message that it continues.
+    return messages.flatMap((message, at) => {
+        if (at === messages.length - 1)
+            return [structuredClone(message)];
+        return message.parts.some(({ type }) => type !== "step-start") ? [message] : [];
+    });
+}

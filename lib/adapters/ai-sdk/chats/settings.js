@@ -1,0 +1,44 @@
+import { warnOfUnknownOptions } from "../../../client/unknown-options.js";
+import { adapterNames } from "../../connect.js";
+import { givenLabels, labelsMetadata } from "../../labels.js";
+import { givenUser, userMetadata } from "../../user.js";
+import { checkWhole } from "../check-whole.js";
+import { randomName } from "./layout.js";
+const names = {
+    ...adapterNames,
+    userId: true,
+    waitUntil: true,
+    labels: true,
+    onError: true,
+    generateId: true,
+    flushMs: true,
+    silenceMs: true,
+    maxRequests: true,
+    maxMessageBytes: true,
+};
+export function settingsOf(options) {
+    warnOfUnknownOptions("createChatStore", options, names);
+    const { prefix = "chats/", flushMs = 250, silenceMs = 15_000, maxRequests = Infinity, maxMessageBytes = 16 * 1024 * 1024, } = options;
+    // oxlint-disable-next-line no-console -- answers are stored in the background, where no caller can catch
+    const { waitUntil, onError = console.error, generateId = randomName } = options;
+    const userId = givenUser(options.userId);
+    if (userId === undefined)
+        throw new TypeError("userId is missing: give the opaque id of the signed-in user");
+    checkWhole("flushMs", flushMs, 1, 3_600_000);
+    checkWhole("silenceMs", silenceMs, 100, 3_600_000);
+    if (maxRequests !== Infinity)
+        checkWhole("maxRequests", maxRequests, 20, Number.MAX_SAFE_INTEGER);
+    checkWhole("maxMessageBytes", maxMessageBytes, 1, 256 * 1024 * 1024);
+    return {
+        prefix,
+        userId,
+        metadata: { ...userMetadata(userId), ...labelsMetadata(givenLabels(options.labels)) },
+        waitUntil: (stored) => waitUntil?.(stored),
+        onError,
+        generateId,
+        flushMs,
+        silenceMs,
+        maxRequests,
+        maxMessageBytes,
+    };
+}

@@ -1,0 +1,71 @@
+import { isToolPart } from "../../../core/ui-message/message.js";
+import { approvalOf } from "../../../core/ui-message/tool-part.js";
+const noResult = "The answer ended before this call had a result. The call may or may not have taken effect.";
+function isApproved(part) {
+    return part["state"] === "approval-responded" && approvalOf(part)["approved"] === true;
+}
+function awaitsResult(part) {
+    const { state, preliminary } = part;
+    return (isToolPart(part) &&
+        (state === "input-available" ||
+            isApproved(part) ||
+            (state === "output-available" && preliminary === true)));
+}
+export function abandonedCallsOf({ parts }, run) {
+    if (run === undefined)
+        return [];
+    if (run.ending === "finished" && ["stop", "tool-calls", undefined].includes(run.finishReason))
+        return [];
+    return parts.flatMap((part, at) => (awaitsResult(part) ? [at] : []));
+}
+export function withPageChanges({ message, run, abandonedCalls }, copy) {
+    // Some providers use the same id in every step, so calls are told apart by their order.
+    const copies = copy.parts.filter(isToolPart).values();
+    const parts = message.parts.map((part, at) => {
+        const copied = isToolPart(part) ? copies.next().value : undefined;
+        if (copied === undefined || copied["toolCallId"] !== part["toolCallId"] || abandonedCalls.has(at))
+            return part;
+        if (part["state"] === "approval-requested")
+            return withDecision(part, copied);
+        // An approved call is the page's only once a run has passed it without running its tool.
+        const isOfPage = part["state"] === "input-available" || (isApproved(part) && run !== undefined);
+        return isOfPage && part["providerExecuted"] !== true ? withOutput(part, copied) : part;
+    });
+    return parts.every((part, at) => part === message.parts[at]) ? message : { ...message, parts };
+}
+function withDecision(part, copied) {
+    const { id, approved, reason } = approvalOf(copied);
+    if (id !== approvalOf(part)["id"] || typeof approved !== "boolean")
+        return part;
+    const approval = { ...approvalOf(part), approved, ...(typeof reason === "string" && { reason }) };
+    return { ...part, state: "approval-responded", approval };
+}
+function withOutput(part, { state, output, errorText }) {
+    if (state === "output-available")
+        return { ...part, state, ...(output !== undefined && { output }) };
+    return state === "output-error" && typeof errorText === "string" ? { ...part, state, errorText } : part;
+}
+export function isInStep(stored, copy) {
+    return outlineOf(stored) === outlineOf(copy);
+}
+function outlineOf({ parts }) {
+    const contents = parts.filter(({ type }) => type !== "step-start");
+    return JSON.stringify(contents.map((part) => (isToolPart(part) ? [part["state"], approvalOf(part)["approved"]] : part.type)));
+}
+export function forModel({ message, abandonedCalls }, isContinued) {
+    const parts = message.parts.flatMap((part, at) => {
+        if (isToolPart(part) && ["input-streaming", "approval-requested"].includes(String(part["state"])))
+            return [];
+        if (!awaitsResult(part))
+            return [part];
+        // A provider may give the result of its own tool in a later step.
+        const isPending = isApproved(part) || part["providerExecuted"] === true;
+        if (isPending && isContinued && !abandonedCalls.has(at))
+            return [part];
+        if (part["providerExecuted"] === true)
+            return [];
+        const { output: _output, preliminary: _preliminary, ...call } = part;
+        return [{ ...call, state: "output-error", errorText: noResult }];
+    });
+    return { ...message, parts };
+}

@@ -1,0 +1,51 @@
+import { abandonedCallsOf } from "./tool-calls.js";
+export class ChatTree {
+    head;
+    #nodes = new Map();
+    #children = new Map();
+    #newest;
+    add(place, { id, role, metadata, parts, keeps = 0, run }) {
+        const { node } = place;
+        const previous = this.#nodes.get(node);
+        const { parent } = previous ?? this.placed(place);
+        const kept = previous?.message.parts.slice(0, keeps) ?? [];
+        const message = { id, role, ...(metadata !== undefined && { metadata }), parts: [...kept, ...parts] };
+        const abandonedCalls = new Set([...(previous?.abandonedCalls ?? []), ...abandonedCallsOf(message, run)]);
+        this.#nodes.set(node, { node, parent, message, run, abandonedCalls });
+        this.head = node;
+        if (previous !== undefined)
+            return;
+        this.#newest = node;
+        const siblings = this.#children.get(parent) ?? [];
+        this.#children.set(parent, siblings);
+        siblings.push(node);
+    }
+    placed({ node, parent }) {
+        return { node, parent: parent === undefined || this.#nodes.has(parent) ? parent : this.#newest };
+    }
+    get(node) {
+        return node === undefined ? undefined : this.#nodes.get(node);
+    }
+    childrenOf(node) {
+        return (this.#children.get(node) ?? []).flatMap((child) => this.get(child) ?? []);
+    }
+    pathTo(end) {
+        const path = [];
+        for (let node = this.get(end); node !== undefined; node = this.get(node.parent))
+            path.push(node);
+        return path.toReversed();
+    }
+    withId(messageId) {
+        const all = [...this.#nodes.values()].filter(({ message }) => message.id === messageId).toReversed();
+        const current = all.length > 1 ? this.pathTo(this.head).find((node) => all.includes(node)) : undefined;
+        return current === undefined ? all : [current, ...all.filter((node) => node !== current)];
+    }
+    newestBelow(top) {
+        const below = new Set([top]);
+        let newest = top;
+        for (const { node, parent } of this.#nodes.values())
+            if (parent !== undefined && below.has(parent))
+                below.add((newest = node));
+        return newest;
+    }
+}

@@ -1,0 +1,3 @@
+export function isToolPart({ type }) {
+    return type === "dynamic-tool" || type.startsWith("tool-");
+}

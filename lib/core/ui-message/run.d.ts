@@ -1,0 +1,39 @@
+/**
+ * The record of one request to a chat store: the facts of an answer that its `UIMessage` lacks.
+ *
+ * @module
+ */
+import type { UiMessage } from "./message.js";
+/** The type of a stored event with the fields of a `ModelCall`. Pages never get this event. */
+export declare const modelCallType = "model-call";
+export interface ModelCall {
+    readonly model?: string;
+    readonly provider?: string;
+    readonly responseId?: string;
+    readonly finishReason?: string;
+    readonly rawFinishReason?: string;
+    /** The SDK's `LanguageModelUsage`. */
+    readonly usage?: unknown;
+    readonly providerMetadata?: unknown;
+}
+export type RunEnding = "finished" | "stopped" | "failed" | "interrupted";
+export interface Run {
+    readonly ending: RunEnding;
+    /** The index of the run's first part in the whole message. */
+    readonly firstPart: number;
+    readonly finishReason?: string;
+    /** The error as the page saw it. */
+    readonly error?: string;
+    /** The error before it was masked for the page. */
+    readonly cause?: string;
+    /** One for each finished step, if the store saw the model's result. */
+    readonly calls?: readonly ModelCall[];
+    /** Only for a run that continues a message: the metadata that this run wrote. */
+    readonly metadata?: unknown;
+}
+/** The payload of a chat store's `message` entry. */
+export interface StoredMessage extends UiMessage {
+    /** The number of leading parts of the previous version that come before `parts`. */
+    readonly keeps?: number;
+    readonly run?: Run;
+}

@@ -1,0 +1,79 @@
+/**
+ * The stored messages of a chat, with all branches.
+ *
+ * @module
+ */
+
+import type { UiMessage } from "../../../core/ui-message/message.ts";
+import type { Run, StoredMessage } from "../../../core/ui-message/run.ts";
+import type { Place } from "./layout.ts";
+import { abandonedCallsOf } from "./tool-calls.ts";
+
+export interface ChatNode extends Place {
+  readonly message: UiMessage;
+  /** The run that stored the newest version, if a run did. */
+  readonly run: Run | undefined;
+  /** The indexes of tool calls that a run left without a result. */
+  readonly abandonedCalls: ReadonlySet<number>;
+}
+
+export class ChatTree {
+  /** The end of the current branch. */
+  head: string | undefined;
+  readonly #nodes = new Map<string, ChatNode>();
+  readonly #children = new Map<string | undefined, string[]>();
+  #newest: string | undefined;
+
+  /** Adds a message or a newer version, and makes it the head. */
+  add(place: Place, { id, role, metadata, parts, keeps = 0, run }: StoredMessage): void {
+    const { node } = place;
+    const previous = this.#nodes.get(node);
+    const { parent } = previous ?? this.placed(place);
+    const kept = previous?.message.parts.slice(0, keeps) ?? [];
+    const message = { id, role, ...(metadata !== undefined && { metadata }), parts: [...kept, ...parts] };
+    const abandonedCalls = new Set([...(previous?.abandonedCalls ?? []), ...abandonedCallsOf(message, run)]);
+    this.#nodes.set(node, { node, parent, message, run, abandonedCalls });
+    this.head = node;
+    if (previous !== undefined) return;
+    this.#newest = node;
+    const siblings = this.#children.get(parent) ?? [];
+    this.#children.set(parent, siblings);
+    siblings.push(node);
+  }
+
+  /** A node whose parent is erased hangs below the newest node. */
+  placed({ node, parent }: Place): Place {
+    return { node, parent: parent === undefined || this.#nodes.has(parent) ? parent : this.#newest };
+  }
+
+  get(node: string | undefined): ChatNode | undefined {
+    return node === undefined ? undefined : this.#nodes.get(node);
+  }
+
+  /** The oldest first. Those of `undefined` are the first messages. */
+  childrenOf(node: string | undefined): ChatNode[] {
+    return (this.#children.get(node) ?? []).flatMap((child) => this.get(child) ?? []);
+  }
+
+  pathTo(end: string | undefined): ChatNode[] {
+    const path: ChatNode[] = [];
+    for (let node = this.get(end); node !== undefined; node = this.get(node.parent)) path.push(node);
+    return path.toReversed();
+  }
+
+  /** Returns the nodes with a message's id: that of the current branch, then the newest first. */
+  withId(messageId: string): ChatNode[] {
+    const all = [...this.#nodes.values()].filter(({ message }) => message.id === messageId).toReversed();
+    const current = all.length > 1 ? this.pathTo(this.head).find((node) => all.includes(node)) : undefined;
+    return current === undefined ? all : [current, ...all.filter((node) => node !== current)];
+  }
+
+  /** Returns the newest node at or below a node. Nodes come after their parents, so it has no children. */
+  newestBelow(top: string): string {
+    const below = new Set([top]);
+    let newest = top;
+    for (const { node, parent } of this.#nodes.values())
+      if (parent !== undefined && below.has(parent)) below.add((newest = node));
+    return newest;
+  }
+}
