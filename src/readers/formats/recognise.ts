@@ -5,13 +5,14 @@
  */
 
 import type { Abridger } from "./abridger.ts";
+import { AiSdkReader } from "./ai-sdk/reader.ts";
 import { ConversationReader, type ValueOptions } from "./conversation-reader.ts";
-import type { HistoryOptions } from "./format-reader.ts";
+import type { FormatReader, HistoryOptions } from "./format-reader.ts";
 import type { Sample } from "./format.ts";
 import { type Framework, frameworks } from "./formats.ts";
 import { SharedContents } from "./otel/shared-contents.ts";
 import { TraceReader } from "./otel/trace-reader.ts";
-import { messagesIn, PlainReader } from "./plain/reader.ts";
+import { messagesIn } from "./plain/reader.ts";
 
 export type Format = Framework | "plain";
 
@@ -49,8 +50,12 @@ export function readerOf(
     return new ConversationReader(() => new TraceReader(new SharedContents(abridger)), {
       wholeBytes: options?.wholeBytes,
     });
-  const Reader = format === "plain" ? PlainReader : frameworks[format].Reader;
-  return new ConversationReader(() => new Reader(abridger), {
+  // Streams may follow more saved messages, or a larger one, than the sample of a context has.
+  const newReader = (): FormatReader =>
+    format === "plain"
+      ? new AiSdkReader(abridger, { isPlain: true })
+      : new frameworks[format].Reader(abridger);
+  return new ConversationReader(newReader, {
     ...options,
     hasUserMetadata: format !== "plain",
   });

@@ -24,6 +24,7 @@ export function withStreams(
   saved: readonly StoredMessage[],
   streamed: readonly StreamedAnswer[],
 ): StoredMessage[] {
+  if (streamed.length === 0) return [...saved];
   const steering = new Set(
     streamed.flatMap(({ runs }) => runs.flatMap(({ messages }) => messages.filter(isQuestion).map(idOf))),
   );
@@ -42,7 +43,8 @@ export function withStreams(
   const all: StoredMessage[] = [];
   for (let at = 0; at <= items.length; at += 1) {
     for (const answer of answersAt.get(at) ?? []) {
-      const own = (copies.get(answer) ?? []).map(({ messages }) => messages);
+      const versions = Map.groupBy(copies.get(answer) ?? [], (copy) => copy.messages[0]?.messageId ?? copy);
+      const own = Array.from(versions.values(), (parts) => parts.flatMap(({ messages }) => messages));
       const isDropped = answer.reply?.isDiscarded === true || (own.length > 0 && own.every(isOnBranch));
       const opensTurn = answer.opensTurn && all.at(-1)?.role !== "user";
       for (const message of messagesOf(answer, own, opensTurn))
@@ -102,21 +104,18 @@ function messagesOf(
   });
 }
 
-/** The messages of an answer have one id. Without ids, they follow each other. */
+/** A steering message, or a late decision, splits an answer into several items with one id. */
 function itemsOf(saved: readonly StoredMessage[]): Item[] {
   const items: Item[] = [];
-  const answers = new Map<string | undefined, Item>();
   let questionId: string | undefined;
   for (const message of saved) {
-    const { role, parts, messageId, sequence, earlier, dropped } = message;
+    const { role, parts, messageId, sequence, earlier } = message;
     const isAnswer = role === "assistant" || role === "tool" || parts[0]?.kind === "notice";
     const last = items.at(-1);
-    const [before] = last?.messages ?? [];
     const continuesLast =
-      last?.isAnswer === true && before?.messageId === undefined && before?.dropped === dropped;
-    const known = messageId === undefined ? (continuesLast ? last : undefined) : answers.get(messageId);
-    if (isAnswer && known !== undefined) {
-      known.messages.push(message);
+      last?.isAnswer === true && mayFollow(message, last.messages.at(-1) as StoredMessage);
+    if (isAnswer && continuesLast) {
+      last.messages.push(message);
       continue;
     }
     if (isQuestion(message)) questionId = messageId;
@@ -128,9 +127,19 @@ function itemsOf(saved: readonly StoredMessage[]): Item[] {
       since: last && last.since > own ? last.since : own,
     };
     items.push(item);
-    if (isAnswer) answers.set(messageId, item);
   }
   return items;
+}
+
+/** An answer without an id ends with a step that calls no tool, so a later entry has a regenerated one. */
+function mayFollow({ dropped, sequence, messageId }: StoredMessage, before: StoredMessage): boolean {
+  if ((messageId ?? before.messageId) !== undefined) return messageId === before.messageId;
+  if (before.dropped !== dropped) return false;
+  return (
+    before.sequence === sequence ||
+    before.role !== "assistant" ||
+    before.parts.some(({ kind }) => kind === "call")
+  );
 }
 
 function isOnBranch(messages: readonly StoredMessage[]): boolean {

@@ -11,13 +11,13 @@ export function isStep({ role, parts }: Message): boolean {
   return role === "assistant" && parts.some(({ kind }) => kind !== "notice");
 }
 
-/** Returns names that the messages of an answer keep while it grows. That of the first is empty. */
-export function namesOf(messages: readonly Message[]): string[] {
+/** Returns an id for each message of an answer, which it keeps while the answer grows. The first has that of the answer. */
+export function idsWithin(id: string, messages: readonly Message[]): string[] {
   let number = 0;
   return messages.map((message, at) => {
     if (message.role === "assistant") number += 1;
-    if (at === 0) return "";
-    return message.role === "assistant" ? String(number) : `${number} ${keyOf(message)}`;
+    if (at === 0) return id;
+    return message.role === "assistant" ? `${id} ${number}` : `${id} ${number} ${keyOf(message)}`;
   });
 }
 

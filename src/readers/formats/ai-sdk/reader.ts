@@ -5,12 +5,14 @@
  * @module
  */
 
-import { asObject, isJsonObject } from "../../../core/json-values.ts";
+import { userMetadataName } from "../../../adapters/user.ts";
+import { asObject } from "../../../core/json-values.ts";
 import { StoredLabels } from "../../labels/stored-labels.ts";
 import type { StoredMessage } from "../../message.ts";
 import type { Abridger } from "../abridger.ts";
+import { EntryUsers } from "../entry-users.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
-import type { FrameworkFormat } from "../format.ts";
+import type { FrameworkFormat, Sample } from "../format.ts";
 import { PlainReader } from "../plain/reader.ts";
 import { parseJson } from "../values.ts";
 import { withStreams } from "./beside-streams.ts";
@@ -20,16 +22,19 @@ import { savedAnswerOf } from "./saved-answer.ts";
 import { aiSdkGuide } from "./sender-guide.ts";
 import { aiSdkEntry } from "./words.ts";
 
-class AiSdkReader implements FormatReader {
+export class AiSdkReader implements FormatReader {
   readonly #labels = new StoredLabels();
   readonly #tree: ChatTree;
   readonly #streams: RecordedStreams;
   readonly #saved: PlainReader;
+  readonly #isPlain: boolean;
 
-  constructor(abridger?: Abridger) {
+  /** `isPlain`: the first entries of the context are the application's own, and the adapter may never write to it. */
+  constructor(abridger?: Abridger, { isPlain = false } = {}) {
+    this.#isPlain = isPlain;
     this.#tree = new ChatTree(this.#labels, abridger);
     this.#streams = new RecordedStreams(this.#labels, abridger);
-    this.#saved = new PlainReader(abridger);
+    this.#saved = new PlainReader(abridger, { hasSdkIds: !isPlain });
   }
 
   get keptBytes(): number {
@@ -42,26 +47,33 @@ class AiSdkReader implements FormatReader {
 
   add(value: StoredValue): Outcome {
     const { key, metadata } = value;
-    if (isTreeEntry(value)) return this.#tree.add(value);
-    if (key === "chunks" && metadata["producer"] !== undefined) return this.#addBatch(value);
+    if (!this.#isPlain && isTreeEntry(value)) return this.#tree.add(value);
+    if (key === "chunks" && (this.#isPlain ? isBatch(value) : "producer" in metadata))
+      return this.#addBatch(value);
     // Only the answer tells if a request to stop it has come in time.
-    if (key === "stop" && "start" in metadata) return "read";
+    if (key === "stop" && "start" in metadata && !this.#isPlain) return "read";
     const json = parseJson(value.payload);
-    if (key === "start" && !("role" in asObject(json))) this.#streams.addStart(asObject(json), value);
-    else if (/^state:\d+$/.test(key)) this.#streams.addState(asObject(json)["state"], value);
-    else if (key === "message" && !isJsonObject(json) && !Array.isArray(json)) return "unreadable";
+    const fields = asObject(json);
+    const [, start] = /^state:(\d+)$/.exec(key) ?? [];
+    if (key === "start" && (this.#isPlain ? "silenceMs" in fields : !("role" in fields))) {
+      this.#streams.addStart(fields, value);
+      // Only the metadata of an adapter's context is searched for users.
+      if (this.#isPlain) this.#streams.users.add(metadata[userMetadataName], value);
+    } else if (start !== undefined && (!this.#isPlain || this.#streams.has(start)))
+      this.#streams.addState(fields["state"], value);
     else return this.#addSaved(json, value);
     return "read";
   }
 
   history(): History {
     const saved = this.#saved.history();
-    const users = this.#streams.users.size > 0 ? this.#streams.users : saved.entryUsers;
+    const [own, recorded] = [saved.entryUsers ?? new EntryUsers(), this.#streams.users];
     const others = withStreams(saved.messages, this.#streams.answers());
     return {
       ...saved,
       messages: interleaved(this.#tree.messages(), others),
-      ...(users && { users, entryUsers: users }),
+      users: new Set([...recorded, ...own]),
+      entryUsers: recorded.size > own.size ? recorded : own,
     };
   }
 
@@ -79,17 +91,17 @@ class AiSdkReader implements FormatReader {
 
   /** The adapter stores the message that a stream continues as the page has sent it, so it may name anyone as its user. */
   #addSaved(json: unknown, value: StoredValue): Outcome {
-    const isFromPage = value.key === "message" && asObject(json)["role"] === "assistant";
-    if (isFromPage) this.#streams.addCopy(savedAnswerOf(json), value);
-    const outcome = this.#saved.addParsed(json, value, { namesUser: !isFromPage });
-    return isFromPage ? "read" : outcome;
+    const mayBeCopy = value.key === "message" && (!this.#isPlain || !this.#streams.isEmpty);
+    const isCopy = mayBeCopy && asObject(json)["role"] === "assistant" && "parts" in asObject(json);
+    if (isCopy) this.#streams.addCopy(savedAnswerOf(json), value);
+    const outcome = this.#saved.addParsed(json, value, { namesUser: this.#isPlain || !isCopy });
+    if (this.#isPlain || !mayBeCopy) return outcome;
+    return isCopy ? "read" : json === undefined ? "unreadable" : outcome;
   }
 }
 
 export const aiSdk: FrameworkFormat = {
-  recognises: (entry) =>
-    isTreeEntry(entry) ||
-    (entry.key === "chunks" && "producer" in entry.metadata && "batch" in entry.metadata),
+  recognises: (entry) => isTreeEntry(entry) || isBatch(entry),
   Reader: AiSdkReader,
   wordsOf: aiSdkEntry,
   senderGuide: aiSdkGuide,
@@ -101,6 +113,10 @@ export const aiSdk: FrameworkFormat = {
     bookkeeping: /^(?:keeps|run\.(?:ending|firstPart)|entry\.(?:node|parent|claim|start))$/,
   },
 };
+
+function isBatch({ key, metadata }: Sample): boolean {
+  return key === "chunks" && "producer" in metadata && "batch" in metadata;
+}
 
 /** Keeps the order of each list. */
 function interleaved(one: StoredMessage[], other: StoredMessage[]): StoredMessage[] {

@@ -54,6 +54,8 @@ interface Run {
 }
 
 const runBytes = 256;
+/** An application may save all its answers under the key of the copies. */
+const copiesMax = 16;
 
 export class RecordedStreams {
   readonly users = new EntryUsers();
@@ -76,6 +78,10 @@ export class RecordedStreams {
     return this.#keptBytes;
   }
 
+  get isEmpty(): boolean {
+    return this.#runs.length === 0;
+  }
+
   has(producer: string): boolean {
     return this.#byProducer.has(producer);
   }
@@ -84,6 +90,8 @@ export class RecordedStreams {
     const messageId = messages.find(({ role }) => role === "assistant")?.messageId;
     const stepCount = messages.filter(isStep).length;
     this.#copies.set(Number(sequence), { messageId, stepCount, callIds: new Set(callIdsOf(messages)) });
+    for (const oldest of this.#copies.keys().take(Math.max(0, this.#copies.size - copiesMax)))
+      this.#copies.delete(oldest);
   }
 
   addStart(start: JsonObject, value: StoredValue): void {

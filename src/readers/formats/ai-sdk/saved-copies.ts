@@ -34,8 +34,11 @@ export function streamsOfCopies(
   if (streams.size === saved.length) return streams;
   const finder = new Finder(streamed, new Set(streams.values()));
   for (const copy of saved) {
-    const answer = streams.has(copy) ? undefined : finder.take(copy);
-    if (answer !== undefined) streams.set(copy, answer);
+    const messageId = copy.messages[0]?.messageId;
+    const answer = byId.get(messageId) ?? finder.take(copy);
+    if (answer === undefined) continue;
+    streams.set(copy, answer);
+    if (messageId !== undefined) byId.set(messageId, answer);
   }
   return streams;
 }

@@ -16,6 +16,7 @@ import { asksForSummary, isHeadedAsSummary, rolesOfInserted } from "./summaries.
 /** One appearance of a message in a history. */
 export interface Occurrence extends Said {
   message: StoredMessage;
+  id?: string | undefined;
   /** The first occurrence, if this one is a copy or an edit. */
   original?: Occurrence | undefined;
   /** The occurrence with the same wording, if this one is a copy. */

@@ -6,6 +6,7 @@
  */
 
 import { type Message, type Source, type StoredMessage, storedMessage } from "../../message.ts";
+import { idsWithin } from "../ai-sdk/message-names.ts";
 import { hasSameContent, type Said } from "../history/alignment.ts";
 import {
   compare,
@@ -45,6 +46,38 @@ export class MessageLog {
 
   get keptBytes(): number {
     return this.#timeline.settledBytes;
+  }
+
+  /** Without `generateMessageId`, the AI SDK's answer has no id until the page sends it back. Call this before adding `next`. */
+  nameLastAnswer(next: readonly Said[]): void {
+    const last = this.#history.at(-1);
+    if (last === undefined || last.id !== undefined || !next.some(({ message, id }) => isNamed(message, id)))
+      return;
+    const start = this.#history.findLastIndex(
+      ({ id, message }) =>
+        id !== undefined || message.role === "user" || message.sequence !== last.message.sequence,
+    );
+    const answer = this.#history.slice(start + 1);
+    const [first] = answer;
+    const named = next.find(
+      (said) =>
+        said.id !== undefined &&
+        said.id === said.message.messageId &&
+        !this.#named.has(`assistant ${said.id}`) &&
+        first?.message.role === "assistant" &&
+        (hasSameContent(first, said) || haveSameCall(first.message, said.message)),
+    );
+    if (named?.id === undefined) return;
+    const ids = idsWithin(
+      named.id,
+      answer.map(({ message }) => message),
+    );
+    for (const [at, occurrence] of answer.entries()) {
+      occurrence.id = ids[at];
+      for (const each of [occurrence, firstOf(occurrence)])
+        each.message = { ...each.message, messageId: named.id };
+      this.#named.set(`${occurrence.message.role} ${occurrence.id}`, occurrence);
+    }
   }
 
   addMessage(message: StoredMessage, id: string | undefined): void {
@@ -142,6 +175,11 @@ export class MessageLog {
       this.#discarded.add(firstOf(occurrence));
     }
   }
+}
+
+function haveSameCall(one: Message, other: Message): boolean {
+  const [id, otherId] = [one, other].map(({ parts }) => parts.find((part) => part.kind === "call")?.id);
+  return Boolean(id) && id === otherId;
 }
 
 function isNamed({ messageId }: Message, id: string | undefined): boolean {

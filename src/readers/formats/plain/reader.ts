@@ -10,7 +10,7 @@ import { type Message, type StoredMessage, storedMessage } from "../../message.t
 import { labelSourcesIn, StoredLabels } from "../../labels/stored-labels.ts";
 import { abridged, type Abridger } from "../abridger.ts";
 import { isUiMessage, savedAnswerOf } from "../ai-sdk/saved-answer.ts";
-import { namesOf } from "../ai-sdk/message-names.ts";
+import { idsWithin } from "../ai-sdk/message-names.ts";
 import { EntryUsers } from "../entry-users.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { Sample } from "../format.ts";
@@ -80,20 +80,20 @@ function itemMessagesOf(item: unknown): Message[] {
 }
 
 function withMessageId(message: Message, json: unknown): Message {
-  const messageId = isUiMessage(json) ? firstText(asObject(json)["id"]) : undefined;
+  const messageId = uiMessageIdOf(json);
   return messageId === undefined ? message : { ...message, messageId };
 }
 
-/** Gives each of the messages that one value is read as an id of its own. */
-function saidOf(messages: readonly Message[], id: string | undefined): Said[] {
-  const names = namesOf(messages);
-  return messages.map((message, at) => ({
-    message: withSummaryRole(message),
-    id: id === undefined || names[at] === "" ? id : `${id} ${names[at]}`,
-  }));
+function uiMessageIdOf(json: unknown): string | undefined {
+  return isUiMessage(json) ? firstText(asObject(json)["id"]) : undefined;
 }
 
-function listIn(json: unknown): ListedMessage[] {
+function saidOf(messages: readonly Message[], id: string | undefined): Said[] {
+  const ids = id === undefined ? [] : idsWithin(id, messages);
+  return messages.map((message, at) => ({ message: withSummaryRole(message), id: ids[at] }));
+}
+
+function listIn(json: unknown, idIn = idOf): ListedMessage[] {
   const outer = asObject(json);
   const lists = ["input", ...listNames, "choices", "output"].map((name) => outer[name]);
   const items = [json, ...lists].flatMap(asList);
@@ -108,7 +108,7 @@ function listIn(json: unknown): ListedMessage[] {
     const known = found[at] ?? [];
     const messages = known.length > 0 || isEmptyMessage(item) ? known : [unknownItem("item", item)];
     const labelSources = labelSourcesIn(asObject(item));
-    return saidOf(messages, idOf(item)).map((said) => ({ ...said, labelSources }));
+    return saidOf(messages, idIn(item)).map((said) => ({ ...said, labelSources }));
   });
   if (last?.role !== "assistant" && ending !== undefined && asList(outer["output"]).every(isEmptyMessage))
     all.push({ message: { role: "assistant", parts: [], ...facts }, id: undefined });
@@ -138,8 +138,11 @@ export class PlainReader implements FormatReader {
   #treeBytes = 0;
   readonly #labels = new StoredLabels();
   readonly #abridger: Abridger | undefined;
+  readonly #idIn: typeof idOf;
 
-  constructor(abridger?: Abridger) {
+  /** `hasSdkIds`: the ids of `UIMessage`s are known to be those of a page, even if they are small numbers. */
+  constructor(abridger?: Abridger, { hasSdkIds = false } = {}) {
+    this.#idIn = hasSdkIds ? (item) => uiMessageIdOf(item) ?? idOf(item) : idOf;
     this.#abridger = abridger;
   }
 
@@ -193,25 +196,28 @@ export class PlainReader implements FormatReader {
     const place = notedPlaceOf(value.metadata) ?? this.#claudeTree.placeOf(json, value);
     if (own.length === 0) {
       if (place !== undefined) this.#branches.add([], place);
-      const found = listIn(json);
+      const found = listIn(json, this.#idIn);
       const ofList = found.length > 0 ? this.#labelsOf(json, value) : undefined;
       const list = found.map(({ id, message, labelSources = [] }) => {
         const labels = labelSources.some(Boolean) ? this.#labels.of(value, ...labelSources, ofList) : ofList;
         return { id, message: abridged({ ...message, labels }, this.#abridger) };
       });
+      this.#log.nameLastAnswer(list);
       if (list.length > 0) this.#log.addList(list, value);
       return list.length > 0;
     }
     const labels = this.#labelsOf(json, value);
     // The AI SDK's messages are saved again when they grow. In other shapes `id` may be that of the chat.
-    const said = saidOf(own, place?.id ?? (isUiMessage(json) ? idOf(json) : undefined)).map(
+    const said = saidOf(own, place?.id ?? (isUiMessage(json) ? this.#idIn(json) : undefined)).map(
       ({ id, message }) => ({
         id,
         message: storedMessage(abridged({ ...message, labels }, this.#abridger), value),
       }),
     );
-    if (place === undefined) for (const { message, id } of said) this.#log.addMessage(message, id);
-    else {
+    if (place === undefined) {
+      this.#log.nameLastAnswer(said);
+      for (const { message, id } of said) this.#log.addMessage(message, id);
+    } else {
       this.#branches.add(said, place);
       const messages = said.map(({ message }) => message);
       this.#treeBytes += this.#abridger === undefined ? value.payload.length : bytesOfAll(messages);
