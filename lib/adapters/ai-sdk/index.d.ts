@@ -14,6 +14,8 @@ export { ChatRefusal } from "./chats/refusal.js";
 export type { Generate } from "./chats/respond.js";
 export type { ChatStoreOptions } from "./chats/settings.js";
 export type { ChatState } from "./chats/state.js";
+export type { HandleOptions } from "./routes/handle.js";
+export type { GenerateWithFields } from "./routes/routes.js";
 export type { Chunk, MakeStream };
 export type ResumableStreamOptions = AdapterOptions & {
     /** Keeps a serverless function alive until a stream is stored, such as `after` of Next.js. */

@@ -26,6 +26,8 @@ export { ChatRefusal } from "./chats/refusal.ts";
 export type { Generate } from "./chats/respond.ts";
 export type { ChatStoreOptions } from "./chats/settings.ts";
 export type { ChatState } from "./chats/state.ts";
+export type { HandleOptions } from "./routes/handle.ts";
+export type { GenerateWithFields } from "./routes/routes.ts";
 export type { Chunk, MakeStream };
 
 export type ResumableStreamOptions = AdapterOptions & {

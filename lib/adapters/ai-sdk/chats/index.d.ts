@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { type HandleOptions } from "../routes/handle.js";
+import type { GenerateWithFields } from "../routes/routes.js";
 import { type Generate } from "./respond.js";
 import { type ChatStoreOptions } from "./settings.js";
 import { type ChatState } from "./state.js";
@@ -19,6 +21,8 @@ export interface FollowOptions {
 }
 /** The chats of one user. A chat begins with its first question, and one that does not exist has no messages. */
 export interface ChatStore<Message = ChatMessage> {
+    /** Answers any request of the page, or of the SDK's transport, with one of the calls below. */
+    handle(request: Request, generate: GenerateWithFields<Message>, options?: HandleOptions): Promise<Response>;
     /**
      * Stores the question of a request's body, and streams and stores the answer of `generate`. The body is that of the SDK's
      * transport, or `{ id, message, parentId }`. A body that is refused gets a response with a status from 400.

@@ -1,5 +1,6 @@
 import { connect } from "../../connect.js";
 import { nameOf } from "../../names.js";
+import { handle } from "../routes/handle.js";
 import { change } from "./change.js";
 import { ChatLog } from "./chat-log.js";
 import { eraseChat } from "./delete.js";
@@ -33,7 +34,8 @@ export function createChatStore(options) {
             throw error;
         }
     };
-    return {
+    const chats = {
+        handle: (request, generate, how) => handle({ chats, request, generate, onError: settings.onError }, how),
         contextOf,
         async respond(body, generate) {
             if (typeof generate !== "function")
@@ -60,6 +62,7 @@ export function createChatStore(options) {
             await eraseChat(log);
         },
     };
+    return chats;
 }
 async function stop(log) {
     const { run } = (await log.readIfRunning()).history;

@@ -48,7 +48,7 @@ export class ChatSync {
         const stored = this.#feed.state?.messages ?? [];
         const at = stored.findIndex(({ id }) => id === messages.at(-1)?.id);
         const request = copyOf({
-            body: { ...body, id: this.#init.id, messages: messages.slice(-2), trigger, messageId },
+            body: { ...body, id: this.#init.id, messages: lastOf(messages), trigger, messageId },
             replaces: at === -1 ? undefined : stored[at + 1]?.id,
         });
         const controller = this.#begin();
@@ -201,14 +201,16 @@ export class ChatSync {
         const chat = this.#chat;
         const hasEnded = chat.status === "streaming" && state.status !== "streaming";
         const stored = state.messages.at(-1);
-        const last = stored && withOwnDecisions(stored, chat.messages.at(-1));
+        const isWaiting = state.status === "ready" && state.ending !== "stopped";
+        const keepsDecisions = (isWaiting || state.status === "streaming") && this.#ending !== "stale";
+        const last = stored && keepsDecisions ? withOwnDecisions(stored, chat.messages.at(-1)) : stored;
+        this.#ending = undefined;
         // Outside React the SDK changes a continued message in place, and the feed builds on its own copy.
         chat.messages = last === undefined ? [] : [...state.messages.slice(0, -1), copyOf(last)];
         const error = state.status === "error" ? errorWith(state.error, chat.error) : undefined;
         chat.setStatus({ status: state.status, error });
         if (hasEnded && error !== undefined)
             this.#init.onError?.(error);
-        const isWaiting = state.status === "ready" && !state.isStopped;
         this.#runOwnTools(state, isWaiting ? last : undefined).catch(this.#fail);
         // The SDK sends no decision that was made while the answer was still running.
         if (hasEnded && isWaiting && last !== stored)
@@ -247,6 +249,9 @@ export class ChatSync {
         for (const { onChange } of this.#followers)
             onChange?.(view);
     }
+}
+function lastOf(messages) {
+    return messages.slice(messages.at(-2)?.role === "assistant" ? -2 : -1);
 }
 function copyOf(value) {
     return JSON.parse(JSON.stringify(value));

@@ -29,11 +29,13 @@ export interface ChatList {
     }[];
     readonly nextPageToken?: string;
 }
+type InitOf<Class> = Class extends new (init: infer Init) => object ? Init : never;
+type ChatOf<Class> = Class extends new (...init: infer _) => infer Chat ? Chat : never;
 export interface ChatClient {
     /** Creates a chat from the `Chat` class of `@ai-sdk/react`, `@ai-sdk/vue` or `@ai-sdk/svelte`. It makes no request yet. */
-    open<Init extends object, Chat extends object>(Chat: new (init: Init) => Chat, init: NoInfer<Omit<Init, "transport">> & {
+    open<Class extends new (init: never) => object>(Chat: Class, init: Omit<InitOf<Class>, "transport"> & {
         readonly id: string;
-    }): Chat & StoredChat;
+    }): ChatOf<Class> & StoredChat;
     load<Message = PageMessage>(id: string): Promise<Message[]>;
     list(options?: ChatListOptions): Promise<ChatList>;
     rename(id: string, title: string): Promise<void>;

@@ -6,6 +6,8 @@
 
 import { connect } from "../../connect.ts";
 import { nameOf } from "../../names.ts";
+import { handle, type HandleOptions } from "../routes/handle.ts";
+import type { GenerateWithFields } from "../routes/routes.ts";
 import { change } from "./change.ts";
 import { ChatLog } from "./chat-log.ts";
 import { eraseChat } from "./delete.ts";
@@ -36,6 +38,8 @@ export interface FollowOptions {
 
 /** The chats of one user. A chat begins with its first question, and one that does not exist has no messages. */
 export interface ChatStore<Message = ChatMessage> {
+  /** Answers any request of the page, or of the SDK's transport, with one of the calls below. */
+  handle(request: Request, generate: GenerateWithFields<Message>, options?: HandleOptions): Promise<Response>;
   /**
    * Stores the question of a request's body, and streams and stores the answer of `generate`. The body is that of the SDK's
    * transport, or `{ id, message, parentId }`. A body that is refused gets a response with a status from 400.
@@ -86,7 +90,8 @@ export function createChatStore<Message = ChatMessage>(options: ChatStoreOptions
       throw error;
     }
   };
-  return {
+  const chats: ChatStore<Message> = {
+    handle: (request, generate, how) => handle({ chats, request, generate, onError: settings.onError }, how),
     contextOf,
     async respond(body, generate) {
       if (typeof generate !== "function")
@@ -118,6 +123,7 @@ export function createChatStore<Message = ChatMessage>(options: ChatStoreOptions
       await eraseChat(log);
     },
   };
+  return chats;
 }
 
 async function stop(log: ChatLog): Promise<boolean> {

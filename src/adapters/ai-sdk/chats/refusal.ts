@@ -2,7 +2,7 @@
 export class ChatRefusal extends Error {
   override readonly name = "ChatRefusal";
   /** The HTTP status that fits. */
-  readonly status: 400 | 404 | 409 | 413;
+  readonly status: 400 | 404 | 409 | 413 | 415;
 
   constructor(status: ChatRefusal["status"], message: string) {
     super(message);

@@ -16,7 +16,7 @@ export interface StoredState {
   readonly messages: readonly PageMessage[];
   readonly status: "ready" | "streaming" | "error";
   readonly error?: string;
-  readonly isStopped?: boolean;
+  readonly ending?: string;
   readonly branches: Branches;
   readonly version: string;
   /** Tells the next connection which messages the page has. */

@@ -1,0 +1,64 @@
+/**
+ * Serves the state of a chat, and then each change of it, as server-sent events.
+ *
+ * @module
+ */
+
+import type { ChatState } from "../chats/state.ts";
+import { changeOf } from "../json-change.ts";
+import { cursorOf, knownCount } from "./cursor.ts";
+
+const headers = {
+  "content-type": "text/event-stream",
+  "cache-control": "no-store, no-transform",
+  "x-accel-buffering": "no",
+};
+
+/** Throws if the first state cannot be read. A later failure ends the response, and the page reconnects. */
+export async function liveFeed(
+  request: Request,
+  follow: (signal: AbortSignal) => AsyncIterable<ChatState>,
+  onError: (error: unknown) => void,
+): Promise<Response> {
+  const gone = new AbortController();
+  const states = follow(gone.signal)[Symbol.asyncIterator]();
+  const leave = async (): Promise<void> => {
+    gone.abort();
+    await states.return?.().catch(onError);
+  };
+  if (request.signal.aborted) gone.abort();
+  request.signal.addEventListener("abort", () => void leave().catch(onError));
+  const eventOf = eventWriter(new URL(request.url).searchParams.get("cursor") ?? "");
+  const first = await states.next();
+  const body = new ReadableStream<Uint8Array>({
+    start: (stream) => (first.done ? stream.close() : stream.enqueue(eventOf(first.value))),
+    async pull(stream) {
+      const next = await states.next().catch((error: unknown) => {
+        if (!gone.signal.aborted) onError(error);
+      });
+      if (next === undefined || next.done) stream.close();
+      else stream.enqueue(eventOf(next.value));
+    },
+    cancel: leave,
+  });
+  return new Response(body, { headers });
+}
+
+function eventWriter(pageCursor: string): (state: ChatState) => Uint8Array {
+  const encoder = new TextEncoder();
+  let sent: object | undefined;
+  let marked:
+    { readonly count: number; readonly last: object | undefined; readonly cursor: string } | undefined;
+  return (state) => {
+    const { messages, status } = state;
+    // A running answer changes with each event.
+    const settled =
+      status === "streaming" && messages.at(-1)?.role === "assistant" ? messages.slice(0, -1) : messages;
+    if (marked?.count !== settled.length || marked.last !== settled.at(-1))
+      marked = { count: settled.length, last: settled.at(-1), cursor: cursorOf(settled) };
+    const keep = sent === undefined ? knownCount(messages, pageCursor) : undefined;
+    const before = sent ?? { messages: messages.slice(0, keep) };
+    sent = { ...state, cursor: marked.cursor };
+    return encoder.encode(`data: ${JSON.stringify({ keep, change: changeOf(before, sent) ?? {} })}\n\n`);
+  };
+}
