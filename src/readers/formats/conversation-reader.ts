@@ -225,6 +225,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
 
   #addErased({ sequence, appendedAtNs }: Entry): void {
     this.#erased += 1;
+    this.format.addErased?.();
     const begun = this.#gaps.at(-1)?.to === sequence - 1n ? this.#gaps.pop() : undefined;
     if (begun === undefined) this.#ownBytes += markBytes;
     this.#gaps.push({ from: sequence, timeNs: appendedAtNs, ...begun, to: sequence });

@@ -57,5 +57,7 @@ export interface FormatReader {
   /** Of an abridging reader whose entries may have many messages. Limits count them like entries. */
   readonly keptMessages?: number | undefined;
   add(value: StoredValue): Outcome;
+  /** Is called in the place of `add` for an erased entry. */
+  addErased?(): void;
   history(options?: HistoryOptions): History;
 }

@@ -20,9 +20,10 @@ const nodeBytes = 128;
 
 /** True for the entries that name a place in the tree. */
 export function isTreeEntry({ key, metadata }: Pick<Sample, "key" | "metadata">): boolean {
-  return (
-    (key === "message" || key === "start" || key === "branch") && "node" in metadata && "claim" in metadata
-  );
+  if (key !== "message" && key !== "start" && key !== "branch") return false;
+  const { node, claim } = metadata;
+  // An application may name the nodes of its graph in the same field.
+  return node !== undefined && (claim !== undefined || /^[\da-f]{16}$/.test(node));
 }
 
 export class ChatTree {
@@ -82,6 +83,11 @@ export class ChatTree {
     const run = this.#run;
     if (run !== undefined && value.metadata["producer"] === String(run.start.source.sequence))
       run.addBatch(value);
+  }
+
+  /** The erased entry may have been the run's answer, whose words must not come back from its batches. */
+  addErased(): void {
+    this.#run = undefined;
   }
 
   messages(): StoredMessage[] {

@@ -65,6 +65,10 @@ export class AiSdkReader implements FormatReader {
     return "read";
   }
 
+  addErased(): void {
+    this.#tree.addErased();
+  }
+
   history(): History {
     const saved = this.#saved.history();
     const [own, recorded] = [saved.entryUsers ?? new EntryUsers(), this.#streams.users];
