@@ -50,13 +50,20 @@ function inputEvents(part) {
     const start = { type: "tool-input-start", ...call, providerMetadata };
     switch (state) {
         case "input-streaming":
+            return [
+                { ...start, inputEncoding: part["inputEncoding"] },
+                ...inputDelta(toolCallId, rawInput ?? JSON.stringify(input)),
+            ];
         case "output-available":
-            return [start, { type: "tool-input-delta", toolCallId, inputTextDelta: JSON.stringify(input) ?? "" }];
+            return [start, ...inputDelta(toolCallId, JSON.stringify(input))];
         case "output-error":
             return [start, { type: "tool-input-error", ...call, input: input ?? rawInput ?? null, errorText }];
         default:
             return [{ type: "tool-input-available", ...call, providerMetadata, input }];
     }
+}
+function inputDelta(toolCallId, inputTextDelta) {
+    return typeof inputTextDelta === "string" ? [{ type: "tool-input-delta", toolCallId, inputTextDelta }] : [];
 }
 function approvalEvents({ toolCallId, approval }) {
     if (typeof approval !== "object" || approval === null)

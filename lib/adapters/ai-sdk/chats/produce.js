@@ -122,6 +122,8 @@ export class Producer {
         const metadata = {
             producer: String(this.#run.start),
             batch: String(this.#batches),
+            // Tells search that the whole answer follows.
+            node: this.#run.node,
             ...(silenceMs !== this.#run.silenceMs && { silenceMs: String(silenceMs) }),
         };
         return { key: keys.chunks, metadata, value };

@@ -212,7 +212,7 @@ test("each beginning of a JSON text has the SDK's value", async () => {
 });
 
 test("any text, and events in any order, are read without an error", () => {
-  const garbled = fc.string({ unit: fc.constantFrom(...'{}[]",:\\u0e-.tn ') });
+  const garbled = fc.string({ unit: fc.constantFrom(...'{}[]",:\\u0e-.tn '.split("")) });
   const shuffled = stream.chain((events) => fc.shuffledSubarray(events));
   fc.assert(
     fc.property(garbled, shuffled, (input, events) => {
