@@ -39,6 +39,7 @@ const longFiles = [
   "access/tokens",
   "adapters/ai-sdk/browser",
   "adapters/ai-sdk/edge",
+  "adapters/ai-sdk/reading/chat-store",
   "adapters/ai-sdk/streams",
   "adapters/claude-agent/query",
   "adapters/claude-agent/store",

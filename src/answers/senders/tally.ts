@@ -4,6 +4,7 @@
  * @module
  */
 
+import { idOf } from "../../adapters/names.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Sender } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import type { Conversation } from "../../readers/conversation.ts";
@@ -49,7 +50,7 @@ export class Tally {
       return;
     }
     const main = { id, changedNs: reading.changedNs };
-    const sender = this.#storeOf(source, id);
+    const sender = this.#storeOf(conversation);
     const { remedies } = frameworkFormatOf(source)?.senderGuide ?? plainGuide;
     if (reading.isListed) sender.addConversation(main, lacksOf(conversation, remedies, reading.isCut));
     else sender.addOther(main, noMessages);
@@ -134,9 +135,11 @@ export class Tally {
     }
   }
 
-  #storeOf(source: string, contextId: string): SenderFacts {
-    const ownPart = frameworkFormatOf(source)?.senderGuide.ownPart;
-    const path = folderPathOf(ownPart === undefined ? contextId : contextId.replace(ownPart, ""));
+  #storeOf({ source, id, user }: Conversation): SenderFacts {
+    const { ownPart, mayHaveUserFolder = false } = frameworkFormatOf(source)?.senderGuide ?? {};
+    const folder = id.split("/").at(-2);
+    const isOfUser = mayHaveUserFolder && folder !== undefined && user !== undefined && idOf(folder) === user;
+    const path = folderPathOf(isOfUser ? parentOf(id) : ownPart === undefined ? id : id.replace(ownPart, ""));
     const crowded = this.#survey.root.chainTo(path).find((folder) => folder.path !== "" && folder.isCrowded);
     return this.#senderOf(source, crowded?.path ?? path, "");
   }

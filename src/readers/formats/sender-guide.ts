@@ -15,6 +15,8 @@ export interface SenderGuide {
   readonly remedies: Remedies;
   /** Matches what follows the sender's prefix in the ids of its contexts. Missing if that is only the last segment. */
   readonly ownPart?: RegExp;
+  /** True if the id of a conversation may have its user as the last folder, which is no part of the sender's prefix. */
+  readonly mayHaveUserFolder?: boolean;
 }
 
 export interface Lack {

@@ -1,6 +1,7 @@
 import type { SenderGuide } from "../sender-guide.ts";
 
 export const aiSdkGuide: SenderGuide = {
+  mayHaveUserFolder: true,
   remedies: {
     user: "give userId in the options of record (see docs/guide/adapters.md)",
     tokens:

@@ -42,14 +42,17 @@ async function newChat(): Promise<Chat> {
 async function played(name: keyof typeof twelveChats): Promise<Chat> {
   const chat = await newChat();
   const { chats, assistant } = chat;
-  const open = async (): Promise<Page> => new Page(id, handlerOf(chats, assistant.answer), await chats.load(id));
+  const open = async (): Promise<Page> =>
+    new Page(id, handlerOf(chats, assistant.answer), await chats.load(id));
   return { ...chat, page: await twelveChats[name].play({ assistant, open, stop: () => chats.stop(id) }) };
 }
 
 /** `~` marks a message of an abandoned branch. */
 async function outlineOf({ context }: Chat): Promise<string> {
   const { messages } = await ledger.conversation(context);
-  const texts = messages.map(({ dropped, parts }) => (dropped ? "~" : "") + parts.map(({ text }) => text).join("+"));
+  const texts = messages.map(
+    ({ dropped, parts }) => (dropped ? "~" : "") + parts.map(({ text }) => text).join("+"),
+  );
   return texts.join("|");
 }
 
@@ -65,7 +68,11 @@ test("each call of the model counts once over continuations and branches", async
   expect({ source, user, turns }).toEqual({ source: "ai-sdk", user: userId, turns: 1 });
   const calls = messages.filter(({ role }) => role === "assistant");
   expect(calls).toMatchObject(
-    assistant.calls.map(({ tokens }) => ({ model: "gpt-4o-mini", inputTokens: tokens?.input, outputTokens: tokens?.output })),
+    assistant.calls.map(({ tokens }) => ({
+      model: "gpt-4o-mini",
+      inputTokens: tokens?.input,
+      outputTokens: tokens?.output,
+    })),
   );
   expect(calls.map(({ dropped }) => dropped)).toEqual(["branch", "branch", "", ""]);
   expect(calls.at(-1)?.messageId).toBe(page.lastMessage?.id);
@@ -76,16 +83,21 @@ test("each call of the model counts once over continuations and branches", async
 test("an edit is a branch, and a switch makes the other one current", async () => {
   const chat = await played("edit");
   const first = "Which river runs through Lisbon?|The Tagus runs through Lisbon.";
-  expect(await outlineOf(chat)).toBe(`${first}|~And through Porto?|~That is the Douro.|And through Coimbra?|That is the Mondego.`);
+  expect(await outlineOf(chat)).toBe(
+    `${first}|~And through Porto?|~That is the Douro.|And through Coimbra?|That is the Mondego.`,
+  );
   await chat.chats.switchBranch(id, chat.page.messages[2]?.id ?? "", 0);
-  expect(await outlineOf(chat)).toBe(`${first}|And through Porto?|That is the Douro.|~And through Coimbra?|~That is the Mondego.`);
+  expect(await outlineOf(chat)).toBe(
+    `${first}|And through Porto?|That is the Douro.|~And through Coimbra?|~That is the Mondego.`,
+  );
 });
 
 test("a failure has its cause, and a stop is none", async () => {
   const [failed, stopped] = [await played("error"), await played("stop")];
   expect(await outlineOf(failed)).toEndWith("That is the+Error: The model is overloaded.");
   expect(await outlineOf(stopped)).toContain("Once upon a time+The answer was stopped.");
-  const failures = async ({ context }: Chat): Promise<number> => (await ledger.conversation(context)).failures;
+  const failures = async ({ context }: Chat): Promise<number> =>
+    (await ledger.conversation(context)).failures;
   expect([await failures(failed), await failures(stopped)]).toEqual([1, 0]);
 });
 
@@ -96,7 +108,10 @@ test("a running answer is shown and found, and keeps its feedback when it is sto
   await until("the answer is shown", async () => (await outlineOf(chat)).endsWith("|The estuary is"));
   expect(await hitsOf("estuary", chat)).toEqual(["chunks"]);
   const running = (await ledger.conversation(chat.context)).messages.at(-1);
-  await ledger.addFeedback(chat.context, { thumb: "down", message: { context: chat.context, sequence: running?.sequence ?? 0n } });
+  await ledger.addFeedback(chat.context, {
+    thumb: "down",
+    message: { context: chat.context, sequence: running?.sequence ?? 0n },
+  });
   hold.release();
   await sent;
   const stored = (await ledger.conversation(chat.context)).messages.at(-1);
@@ -129,10 +144,15 @@ test("without the model's result, each run has the tokens of the metadata that i
     ),
   );
   assistant.willReply([{ tool: "locate", input: {} }], ["In Coimbra."]);
-  await page.sendMessage({ text: "Where?", metadata: { totalUsage: { inputTokens: 9999 }, userId: "another" } });
+  await page.sendMessage({
+    text: "Where?",
+    metadata: { totalUsage: { inputTokens: 9999 }, userId: "another" },
+  });
   await page.locate("Coimbra");
   const { messages } = await ledger.conversation(chat.context);
-  expect(messages.slice(1).map(({ inputTokens }) => inputTokens)).toEqual(assistant.calls.map(({ tokens }) => tokens?.input));
+  expect(messages.slice(1).map(({ inputTokens }) => inputTokens)).toEqual(
+    assistant.calls.map(({ tokens }) => tokens?.input ?? -1),
+  );
   expect(messages[0]?.inputTokens ?? 0).toBe(0);
   expect((await ledger.conversations({ user: "another" })).conversations).toEqual([]);
 });
@@ -150,7 +170,8 @@ test("a chat that begins with a value of more than 4 MiB is one of the AI SDK", 
 test("an erased message is gone, and its deltas do not bring it back", async () => {
   const chat = await played("plain");
   const { messages } = await ledger.conversation(chat.context);
-  for (const at of [2, 3]) await ledger.eraseValue(chat.context, messages[at]?.sequence ?? 0n, { reason: "asked" });
+  for (const at of [2, 3])
+    await ledger.eraseValue(chat.context, messages[at]?.sequence ?? 0n, { reason: "asked" });
   expect(await outlineOf(chat)).toMatch(/^Which river [^|]*\|The Tagus [^|]*(?:\|entry \d+ is erased){2}$/);
   await ledger.eraseValue(chat.context, messages[0]?.sequence ?? 0n, { reason: "asked" });
   expect(await outlineOf(chat)).toStartWith("entry 1 is erased|The Tagus runs through Lisbon.|");
@@ -167,9 +188,17 @@ test.each(["deny", "regenerate", "error"] as const)(
     expect(extract.contexts.flatMap(({ entries }) => entries.map(({ key }) => key))).not.toContain("chunks");
     const keys = [await server.server.logKey()];
     for (const { text } of [whole, extract])
-      expect(await verifyConversation(text, { keys, hasher })).toMatchObject({ page: "same", differences: [] });
+      expect(await verifyConversation(text, { keys, hasher })).toMatchObject({
+        page: "same",
+        differences: [],
+      });
   },
 );
+
+test("the chats of all users have one sender", async () => {
+  await Promise.all([played("wait"), played("wait")]);
+  expect((await ledger.senders()).senders).toMatchObject([{ source: "ai-sdk", prefix: "chats/" }]);
+});
 
 test("a chat waits until its approval is decided", async () => {
   const { userId, assistant, page } = await played("wait");

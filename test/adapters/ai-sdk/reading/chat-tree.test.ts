@@ -18,7 +18,11 @@ const asked = (node: number, words: string): Line => ({
   metadata: place(node, node > 1 ? node - 1 : undefined),
   json: { id: `q${node}`, role: "user", parts: [text(words)] },
 });
-const started = (node: number): Line => ({ key: "start", metadata: place(node, node - 1), json: { messageId: "a" } });
+const started = (node: number): Line => ({
+  key: "start",
+  metadata: place(node, node - 1),
+  json: { messageId: "a" },
+});
 const batch = (start: number, ...json: object[]): Line => ({
   key: "chunks",
   metadata: { producer: String(start), batch: "1" },
@@ -54,14 +58,20 @@ test("the batches of stored answers are neither parsed nor counted", () => {
 
 test("a further batch changes only the running answer, and is parsed once", () => {
   const lines = [...longChat(3, 2), asked(7, "And?"), started(8)];
-  const entries = entriesOf([...lines, batch(lines.length, delta("So ")), batch(lines.length, delta("it is."))]);
+  const entries = entriesOf([
+    ...lines,
+    batch(lines.length, delta("So ")),
+    batch(lines.length, delta("it is.")),
+  ]);
   const reader = readerOf("ai-sdk");
   for (const entry of entries.slice(0, -1)) reader.add(entry);
   const before = reader.conversation().messages;
   using parse = spyOn(JSON, "parse");
   for (const entry of entries.slice(-1)) reader.add(entry);
   const after = reader.conversation().messages;
-  expect(after.filter((message) => !before.includes(message))).toMatchObject([{ parts: [{ text: "So it is." }] }]);
+  expect(after.filter((message) => !before.includes(message))).toMatchObject([
+    { parts: [{ text: "So it is." }] },
+  ]);
   expect(parse).toHaveBeenCalledTimes(1);
 });
 
@@ -81,17 +91,27 @@ test("a continuation reads the same while it runs as when it is stored", () => {
     answered(2, [step, { ...pay, state: "approval-requested", approval: { id: "ask" } }]),
     answered(2, [{ ...pay, state: "approval-responded", approval }], { keeps: 1, run: undefined }),
     started(2),
-    batch(4, { type: "tool-output-available", toolCallId: "c", output: "paid" }, { type: "start-step" }, delta("Done.")),
+    batch(
+      4,
+      { type: "tool-output-available", toolCallId: "c", output: "paid" },
+      { type: "start-step" },
+      delta("Done."),
+    ),
   ];
   const parts = [{ ...pay, state: "output-available", output: "paid", approval }, step, text("Done.")];
   const stored = [...decided, answered(2, parts, { keeps: 1, run: { ending: "finished", firstPart: 2 } })];
   for (const lines of [decided, stored])
-    expect(outlineOf("ai-sdk", lines)).toBe("Pay.|pay()|The run waits for approval of pay.|The call is approved.|paid|Done.");
+    expect(outlineOf("ai-sdk", lines)).toBe(
+      "Pay.|pay()|The run waits for approval of pay.|The call is approved.|paid|Done.",
+    );
   expect(read("ai-sdk", stored).messages.map(({ sequence }) => sequence)).toEqual([1n, 2n, 2n, 3n, 6n, 6n]);
 });
 
 test.each<[object, string]>([
-  [{ ending: "interrupted", error: "The answer was interrupted." }, "The answer broke off: its producer has died."],
+  [
+    { ending: "interrupted", error: "The answer was interrupted." },
+    "The answer broke off: its producer has died.",
+  ],
   [{ ending: "failed" }, "The answer broke off: its stream has failed."],
   [{ ending: "failed", error: "An error occurred.", cause: "No credit" }, "No credit"],
 ])("an answer without parts that ends as %j is a failure", (run, words) => {
@@ -107,24 +127,37 @@ test("the batches of a run that another entry has ended count for nothing", () =
 test("any entries of the adapter are read, also one by one", () => {
   const word = fc.constantFrom("0", "1", "assistant", "user", "output-available", "stopped");
   const value = fc.oneof(word, fc.nat(3), fc.boolean(), fc.jsonValue({ maxDepth: 1 }));
-  const types = `text text-start text-delta text-end step-start start-step reset-step start finish abort error model-call
+  const types =
+    `text text-start text-delta text-end step-start start-step reset-step start finish abort error model-call
     tool-a dynamic-tool tool-input-available tool-output-available tool-approval-request tool-approval-response data-a file
     steering-message`.split(/\s+/);
   const objectOf = (names: string, members: object): fc.Arbitrary<object> =>
-    fc.record({ ...Object.fromEntries(names.split(" ").map((name) => [name, value])), ...members }, { requiredKeys: Object.keys(members) as never });
-  const part = objectOf("id text delta state toolCallId approvalId approval approved parts messageId messageMetadata", {
-    type: fc.constantFrom(...types),
+    fc.record(
+      { ...Object.fromEntries(names.split(" ").map((name) => [name, value])), ...members },
+      { requiredKeys: Object.keys(members) as never },
+    );
+  const part = objectOf(
+    "id text delta state toolCallId approvalId approval approved parts messageId messageMetadata",
+    {
+      type: fc.constantFrom(...types),
+    },
+  );
+  const parts = fc.array(fc.oneof({ arbitrary: part, weight: 9 }, { arbitrary: value, weight: 1 }), {
+    maxLength: 5,
   });
-  const parts = fc.array(fc.oneof({ arbitrary: part, weight: 9 }, { arbitrary: value, weight: 1 }), { maxLength: 5 });
   const run = objectOf("ending firstPart calls metadata cause", {});
   const line = fc.record({
     key: fc.constantFrom("message", "start", "chunks", "branch", "stop", "state:1"),
     metadata: fc.record({ node: word, parent: word, claim: word, producer: word }, { requiredKeys: [] }),
-    json: fc.oneof(parts, objectOf("id keeps metadata continues questionId state", { role: word, parts, run })),
+    json: fc.oneof(
+      parts,
+      objectOf("id keeps metadata continues questionId state", { role: word, parts, run }),
+    ),
   });
   fc.assert(
     fc.property(fc.array(line, { maxLength: 8 }), (lines) => {
-      for (const { sequence } of read("ai-sdk", lines).messages) expect(sequence).toBeLessThanOrEqual(lines.length);
+      for (const { sequence } of read("ai-sdk", lines).messages)
+        expect(sequence).toBeLessThanOrEqual(lines.length);
     }),
     { numRuns: sized(300, 20_000) },
   );
