@@ -6,11 +6,13 @@
 
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../core/json-values.ts";
 import { type Attachment, dataPart, jsonOf, type Part, type ToolCall } from "../message.ts";
+import { approvalAnswer, approvalRequest } from "./approvals.ts";
 
 const textType = /^(?:(?:input_|output_)?text|refusal)$/;
 const reasoningType = /^(?:(?:redacted_)?thinking|reasoning)$/;
 const callType = /^(?:function|tool-call|\w*tool_use|\w+_call)$/;
 const resultType = /^(?:tool-result|\w*tool_result|\w+_call_(?:output|result))$/;
+const approvalType = /^tool[-_]approval[-_](?:request|response)$/;
 const fileType = /^(?:input_)?(?:image(?:_url)?|file|document|audio|video)$/;
 const address = /^(?:data:|[a-z][\w+.-]{0,20}:\/\/)/i;
 
@@ -71,6 +73,8 @@ function partsOfBlock(block: unknown): Part[] {
   if (reasoningType.test(type)) return reasoningParts(block);
   if (callType.test(type)) return [callOf(block), ...(block["output"] ? resultOf(block) : [])];
   if (resultType.test(type)) return resultOf(block);
+  const approval = approvalNoticeOf(type, block);
+  if (approval !== undefined) return [approval];
   if (type === "dynamic-tool" || type.startsWith("tool-")) return invocationParts(type, block);
   const file = fileType.test(type) ? fileOf(block) : undefined;
   return [file !== undefined && hasSource(file) ? file : dataPart(type, block)];
@@ -101,7 +105,14 @@ function resultOf(block: JsonObject): Part[] {
   return resultParts(callIdOf(block), name, value ?? output, isError);
 }
 
-function denialParts(callId: string, name: string | undefined, reason: unknown): Part[] {
+/** The AI SDK has these parts in a model's messages, and spells them with underscores in its spans. */
+function approvalNoticeOf(type: string, block: JsonObject): Part | undefined {
+  const id = firstText(block["approvalId"], block["approval_id"]);
+  if (id === undefined || !approvalType.test(type)) return undefined;
+  return type.endsWith("request") ? approvalRequest(id) : approvalAnswer(id, block["approved"] === true);
+}
+
+export function denialParts(callId: string, name: string | undefined, reason: unknown): Part[] {
   return resultParts(callId, name, firstText(reason) ?? "The call was denied.", false).map(asRejected);
 }
 

@@ -104,9 +104,11 @@ function repeatsUsage(call: SpanFacts, span: SpanFacts, modelCallNs: bigint): bo
   return isNext && isBeside && span.callId === undefined && span.tokens?.output === call.tokens?.output;
 }
 
-/** A failed call and a retrieval have no usage to compare. */
+/** A failed call, a stopped call and a retrieval have no usage to compare. */
 function isSameAttempt(first: SpanFacts, second: SpanFacts): boolean {
-  const isAlike = first.kind === "retriever" || (first.isError && second.isError);
+  const hasSameModel = first.model !== undefined && first.model === second.model;
+  const isAlike =
+    first.kind === "retriever" || (first.isError ? second.isError : hasSameModel && !second.isError);
   return isAlike && second.startNs < first.endNs;
 }
 

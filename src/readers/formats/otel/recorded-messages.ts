@@ -159,8 +159,8 @@ function aiSdkAnswerOf(attributes: JsonObject): MessageList {
   const object = attributes["ai.response.object"];
   const parts: Part[] = [
     ...prose("reasoning", attributes["ai.response.reasoning"]),
-    ...asList(decoded(attributes["ai.response.toolCalls"])).filter(isJsonObject).map(callOf),
     ...partsOf(attributes["ai.response.text"]),
+    ...asList(decoded(attributes["ai.response.toolCalls"])).filter(isJsonObject).map(callOf),
     ...(object === undefined ? [] : [dataPart("object", decoded(object))]),
   ];
   return parts.length === 0 && attributes["ai.response.text"] !== ""

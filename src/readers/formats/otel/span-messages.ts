@@ -116,7 +116,7 @@ function conventionalMessageOf(outer: JsonObject, defaultRole: string): Message 
     text ??
     message ??
     refusalIn(fields);
-  const given = partsOf(blocksIn(body));
+  const given = withDenials(partsOf(blocksIn(body)), body);
   const said = given.length > 0 ? given : partsBesideContent(fields);
   const callId = firstText(fields["tool_call_id"], fields["toolCallId"], role === "tool" && fields["id"]);
   // LiteLLM has the result as a part of text, and the id of its call beside the parts.
@@ -135,6 +135,16 @@ function conventionalMessageOf(outer: JsonObject, defaultRole: string): Message 
     contents === undefined || said.some(({ kind }) => kind === "text") ? [] : partsOf(content);
   const unlisted = said.filter((part) => part.kind !== "call" || !listed.has(part.id));
   return { role, parts: [...reasoning, ...unlisted, ...besideBlocks, ...calls] };
+}
+
+/** The AI SDK writes a denial as a result, which a tool could give too. Only a refused approval beside it tells them apart. */
+function withDenials(parts: Part[], blocks: unknown): Part[] {
+  if (!asList(blocks).some((block) => asObject(block)["approved"] === false)) return parts;
+  return parts.flatMap((part) => {
+    if (part.kind !== "result") return part;
+    const { denied, reason } = asObject(parseJson(part.value));
+    return denied === true ? provider.denialParts(part.callId, part.name, reason) : part;
+  });
 }
 
 function refusalIn(fields: JsonObject): unknown {
