@@ -23,7 +23,12 @@ export interface Likeness {
 /** Outweighs the words of any one turn. */
 const uniqueIdWeight = 100;
 
-export function likenessOf(stored: readonly MarkedStep[], traced: readonly MarkedStep[]): Likeness {
+/** `hasRandomName` tells that the id which the halves share is no counter. */
+export function likenessOf(
+  stored: readonly MarkedStep[],
+  traced: readonly MarkedStep[],
+  hasRandomName = false,
+): Likeness {
   const copies = tracedCopies(stored, traced);
   const pairs = [...copies];
   const facts = {
@@ -32,7 +37,10 @@ export function likenessOf(stored: readonly MarkedStep[], traced: readonly Marke
     isSimultaneous: pairs.some((pair) => areSimultaneous(...pair)),
     isInterleaved: areInterleaved(pairs),
   };
-  return { ...facts, verdict: pairs.some(sharesUniqueId) ? "certain" : verdictOn(stored, traced, facts) };
+  return {
+    ...facts,
+    verdict: pairs.some(sharesUniqueId) ? "certain" : verdictOn(stored, traced, facts, hasRandomName),
+  };
 }
 
 /** Returns how much a pair says about the chat: 0 for a greeting or a counter. */
@@ -47,6 +55,7 @@ function verdictOn(
   stored: readonly MarkedStep[],
   traced: readonly MarkedStep[],
   { copies, weight, isSimultaneous, isInterleaved }: Omit<Likeness, "verdict">,
+  hasRandomName: boolean,
 ): Likeness["verdict"] {
   const pairs = [...copies];
   const conflicts =
@@ -56,7 +65,7 @@ function verdictOn(
   const agreeing = pairs.filter(agreesInAnyMark).length;
   if (weight + agreeing + Number(isSimultaneous) >= 3 || (weight > 0 && isSimultaneous)) return "alike";
   const hasAnswer = pairs.some(([{ kind }]) => kind === "model");
-  return isInterleaved && hasAnswer ? "alike" : "unknown";
+  return (isInterleaved && hasAnswer) || (hasRandomName && isSimultaneous) ? "alike" : "unknown";
 }
 
 /**

@@ -6,9 +6,10 @@
  */
 
 import type { Relatives } from "../rows/row.ts";
+import { chatNameOf } from "./chat-name.ts";
 import { type Likeness, likenessOf } from "./likeness.ts";
 import { areApart, nearnessOf, type PrefixWords, prefixWordsOf } from "./prefixes.ts";
-import { isDistinctive } from "./step-marks.ts";
+import { isDistinctive, looksRandom } from "./step-marks.ts";
 import { type HalfSteps, orderedHalves } from "./step-pairs.ts";
 
 export interface Namesake extends HalfSteps {
@@ -100,7 +101,11 @@ function traitsOf({ words, users, steps }: Side): Set<unknown> {
 
 /** Returns undefined for two chats. */
 function matchOf(stored: Side, traced: Side): Match | undefined {
-  const { verdict, copies, weight, isSimultaneous, isInterleaved } = likenessOf(stored.steps, traced.steps);
+  const { verdict, copies, weight, isSimultaneous, isInterleaved } = likenessOf(
+    stored.steps,
+    traced.steps,
+    looksRandom(chatNameOf(stored.id)),
+  );
   const match = { ...doubtfulMatchOf(stored, traced), copies, weight, isInterleaved };
   const sharesUser = !new Set(stored.users).isDisjointFrom(new Set(traced.users));
   const namesOtherUsers = !sharesUser && stored.users.length > 0 && traced.users.length > 0;

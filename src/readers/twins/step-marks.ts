@@ -4,6 +4,7 @@
  * @module
  */
 
+import { stopped } from "../formats/ai-sdk/facts.ts";
 import { hashOfData } from "../formats/otel/plain-data.ts";
 import { notRecorded } from "../formats/otel/turns/wording.ts";
 import type { Step } from "../steps.ts";
@@ -36,7 +37,9 @@ export function marksOf(step: Step): StepMarks {
 function newMarksOf({ kind, id, error, message, continuation = [] }: Step): StepMarks {
   if (kind === "tool") return [undefined, idMarkOf(kind, id), undefined];
   const parts = [message, ...continuation].flatMap((piece) => piece.parts);
-  const text = parts.map((part) => (part.kind === "text" ? part.text : "")).join("");
+  // The traces know a stopped answer only from the next history, which has as much of it as the page had got.
+  const isStopped = parts.some((part) => part.kind === "notice" && part.text === stopped.text);
+  const text = isStopped ? "" : parts.map((part) => (part.kind === "text" ? part.text : "")).join("");
   return [
     idMarkOf(kind, id),
     idMarkOf(kind, parts.find((part) => part.kind === "call")?.id),

@@ -191,7 +191,9 @@ function mayBeOneCall(step: MarkedStep, copy: MarkedStep): boolean {
 function isCopyWithoutMarks(step: MarkedStep, copy: MarkedStep): boolean {
   if (!areSimultaneous(step, copy) || haveOtherIds(step, copy)) return false;
   if (step.kind === "tool") return true;
-  return !haveOtherUsage(step, copy) && (lacksText(step) || lacksText(copy));
+  // A failure hides the words of its step, and the other half may have those words without the failure.
+  const hidesText = step.tokens === undefined && (step.status === "error" || copy.status === "error");
+  return !haveOtherUsage(step, copy) && (hidesText || lacksText(step) || lacksText(copy));
 }
 
 /** Sources disagree on whether cached tokens are a part of the input, so that decides only if the span lacks the output. */
@@ -213,21 +215,45 @@ function isBlank(step: MarkedStep): boolean {
   return lacksText(step) && step.marks[markAt.callId] === undefined;
 }
 
-/** In traces without text, each call of a model may seem to answer a question of its own. Returns the stored one for these. */
+/** Returns the stored question for each traced one that only repeats it. */
 export function repeatedQuestions<Step extends MarkedStep>(
   stored: readonly Step[],
   traced: readonly Step[],
   copies: ReadonlyMap<Step, Step>,
 ): Map<Step, Step> {
-  const repeats = new Map<Step, Step>();
-  const blanks = traced.filter((step) => step.kind === "user" && lacksText(step));
-  if (blanks.length === 0) return repeats;
+  const unpaired = new Set(traced.filter(({ kind }) => kind === "user")).difference(new Set(copies.values()));
+  if (unpaired.size === 0) return new Map();
+  return new Map([...repeatsByTime(stored, unpaired), ...repeatsByAnswer(stored, traced, copies, unpaired)]);
+}
+
+/** In traces without text, each call of a model may seem to answer a question of its own. */
+function* repeatsByTime<Step extends MarkedStep>(
+  stored: readonly Step[],
+  unpaired: ReadonlySet<Step>,
+): Generator<[Step, Step]> {
   const questions = stored.filter(({ kind }) => kind === "user");
   const endMs = stored.at(-1)?.timeMs ?? 0;
-  for (const step of new Set(blanks).difference(new Set(copies.values()))) {
+  for (const step of unpaired) {
     const next = firstIndexWhere(questions.length, (at) => (questions[at] as Step).timeMs > step.timeMs);
     const question = questions[next - 1];
-    if (question !== undefined && step.timeMs <= endMs) repeats.set(step, question);
+    if (question !== undefined && lacksText(step) && step.timeMs <= endMs) yield [step, question];
   }
-  return repeats;
+}
+
+/** Traces cannot always tell a regeneration from the same words said again. The stored answer's own question can. */
+function* repeatsByAnswer<Step extends MarkedStep>(
+  stored: readonly Step[],
+  traced: readonly Step[],
+  copies: ReadonlyMap<Step, Step>,
+  unpaired: ReadonlySet<Step>,
+): Generator<[Step, Step]> {
+  const tracedQuestions = questionsByAnswer(traced);
+  let question: Step | undefined;
+  for (const step of stored) {
+    if (step.kind === "user" && step.agent === undefined) question = step;
+    const repeat = tracedQuestions.get(copies.get(step) ?? step);
+    if (question === undefined || repeat === undefined || !unpaired.has(repeat)) continue;
+    if (!lacksText(repeat) && repeat.marks[markAt.text] === question.marks[markAt.text])
+      yield [repeat, question];
+  }
 }
