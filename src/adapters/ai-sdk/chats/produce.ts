@@ -16,7 +16,7 @@ import { heartbeatMsOf, pauseMsOf, silenceMsOf } from "./pace.ts";
 import { endingTextOf, endsStream, keepAlive, pageTextOf } from "./page-events.ts";
 import type { Settings } from "./settings.ts";
 
-/** After an abort, the SDK needs its stream read in order to end its spans and call its callbacks. */
+/** After an abort or an error, the SDK needs its stream read in order to end its spans and call its callbacks. */
 const drainMs = 1000;
 
 export class Producer {
@@ -31,6 +31,8 @@ export class Producer {
   #messageId: string | undefined;
   #hasSourceEnded = false;
   #hasToldEnding = false;
+  /** A page reads nothing after an error, and may ask again at once. So it gets the error last, when the answer is stored. */
+  #error: UiEvent | undefined;
   #wake = (): void => {};
 
   constructor(log: ChatLog, run: OpenRun, settings: Settings, send: (text: string) => void) {
@@ -57,6 +59,7 @@ export class Producer {
     this.#watchStops(left.signal).catch(() => {});
     try {
       await this.#storeBatches();
+      if (this.#error !== undefined) await this.#endWith(this.#error, reading);
       const isStored = this.#isOpen() && (await this.#storeAnswer());
       const stored = this.#log.history.tree.get(this.#run.node)?.run;
       this.#send(
@@ -94,10 +97,21 @@ export class Producer {
     for await (const event of events) {
       if (this.#unwanted.signal.aborted) continue;
       if (this.#messageId === undefined && event.type !== "start") this.#add(this.#named({ type: "start" }));
-      this.#add(event.type === "start" ? this.#named(event) : event);
+      if (event.type === "error") {
+        this.#error ??= event;
+        this.#wake();
+      } else this.#add(event.type === "start" ? this.#named(event) : event);
     }
     this.#hasSourceEnded = true;
     this.#wake();
+  }
+
+  /** The events that follow an error end its step, and have the tokens. */
+  async #endWith(error: UiEvent, reading: Promise<void>): Promise<void> {
+    await atMost(drainMs, reading);
+    if (!this.#hasSourceEnded) this.#stop();
+    this.#pending.push(error);
+    this.#hasToldEnding = false;
   }
 
   /** The first event may name a new message, with an id that the chat does not have yet. */
@@ -135,7 +149,7 @@ export class Producer {
   async #untilDue(pauseMs: number): Promise<boolean> {
     const heartbeatMs = heartbeatMsOf(this.#settings);
     const since = performance.now();
-    while (!this.#hasSourceEnded && !this.#unwanted.signal.aborted) {
+    while (!this.#hasSourceEnded && this.#error === undefined && !this.#unwanted.signal.aborted) {
       const leftMs =
         since + Math.max(pauseMs, this.#pending.length > 0 ? 0 : heartbeatMs) - performance.now();
       if (leftMs < 1) return true;
