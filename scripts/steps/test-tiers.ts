@@ -38,6 +38,8 @@ const longFiles = [
   "access/shared-pools",
   "access/tokens",
   "adapters/ai-sdk/browser",
+  "adapters/ai-sdk/chats/other-stores",
+  "adapters/ai-sdk/chats/twelve",
   "adapters/ai-sdk/edge",
   "adapters/ai-sdk/reading/chat-store",
   "adapters/ai-sdk/streams",

@@ -17,6 +17,7 @@ export class Producer {
     #messageId;
     #hasSourceEnded = false;
     #hasToldEnding = false;
+    #error;
     #wake = () => { };
     constructor(log, run, settings, send) {
         [this.#log, this.#run, this.#settings, this.#send] = [log, run, settings, send];
@@ -31,6 +32,8 @@ export class Producer {
         this.#watchStops(left.signal).catch(() => { });
         try {
             await this.#storeBatches();
+            if (this.#error !== undefined)
+                await this.#endWith(this.#error, reading);
             const isStored = this.#isOpen() && (await this.#storeAnswer());
             const stored = this.#log.history.tree.get(this.#run.node)?.run;
             this.#send(isStored && this.#hasToldEnding
@@ -66,10 +69,22 @@ export class Producer {
                 continue;
             if (this.#messageId === undefined && event.type !== "start")
                 this.#add(this.#named({ type: "start" }));
-            this.#add(event.type === "start" ? this.#named(event) : event);
+            if (event.type === "error") {
+                this.#error ??= event;
+                this.#wake();
+            }
+            else
+                this.#add(event.type === "start" ? this.#named(event) : event);
         }
         this.#hasSourceEnded = true;
         this.#wake();
+    }
+    async #endWith(error, reading) {
+        await atMost(drainMs, reading);
+        if (!this.#hasSourceEnded)
+            this.#stop();
+        this.#pending.push(error);
+        this.#hasToldEnding = false;
     }
     #named(start) {
         const { messageId } = start;
@@ -104,7 +119,7 @@ export class Producer {
     async #untilDue(pauseMs) {
         const heartbeatMs = heartbeatMsOf(this.#settings);
         const since = performance.now();
-        while (!this.#hasSourceEnded && !this.#unwanted.signal.aborted) {
+        while (!this.#hasSourceEnded && this.#error === undefined && !this.#unwanted.signal.aborted) {
             const leftMs = since + Math.max(pauseMs, this.#pending.length > 0 ? 0 : heartbeatMs) - performance.now();
             if (leftMs < 1)
                 return true;

@@ -2,6 +2,7 @@ import { encodeUtf8 } from "../../../core/utf8.js";
 import { eventStreamHeaders } from "../headers.js";
 import { change } from "./change.js";
 import { keys, placeMetadata } from "./layout.js";
+import { inNamingSpan } from "./naming-span.js";
 import { pauseMsOf, silenceMsOf } from "./pace.js";
 import { endingTextOf, eventResponse } from "./page-events.js";
 import { planOf } from "./plan.js";
@@ -39,7 +40,8 @@ export async function respond(log, request, generate, settings) {
     const { run } = log.history;
     if (result === "deleted" || run === undefined || run.node !== node)
         return { response: eventResponse(() => [endingTextOf(undefined)].values()) };
-    return produce(log, run, generate, settings);
+    const named = (...given) => inNamingSpan(request.chatId, settings.userId, () => generate(...given));
+    return produce(log, run, settings.nameTraces ? named : generate, settings);
 }
 function produce(log, run, generate, settings) {
     let page;

@@ -25,6 +25,8 @@ export type ChatStoreOptions = AdapterOptions & {
     readonly maxRequests?: number;
     /** The largest message of a page, as JSON: 16 MiB unless given. */
     readonly maxMessageBytes?: number;
+    /** False leaves the application's OpenTelemetry traces without the span that names the chat and its user. */
+    readonly nameTraces?: boolean;
 };
 export interface Settings {
     readonly prefix: string;
@@ -38,5 +40,6 @@ export interface Settings {
     readonly silenceMs: number;
     readonly maxRequests: number;
     readonly maxMessageBytes: number;
+    readonly nameTraces: boolean;
 }
 export declare function settingsOf(options: ChatStoreOptions): Settings;

@@ -15,6 +15,7 @@ const names = {
     silenceMs: true,
     maxRequests: true,
     maxMessageBytes: true,
+    nameTraces: true,
 };
 export function settingsOf(options) {
     warnOfUnknownOptions("createChatStore", options, names);
@@ -40,5 +41,6 @@ export function settingsOf(options) {
         silenceMs,
         maxRequests,
         maxMessageBytes,
+        nameTraces: options.nameTraces !== false,
     };
 }

@@ -12,6 +12,7 @@ import { change } from "./change.ts";
 import type { ChatLog } from "./chat-log.ts";
 import type { OpenRun } from "./history.ts";
 import { keys, placeMetadata, type Start } from "./layout.ts";
+import { inNamingSpan } from "./naming-span.ts";
 import { pauseMsOf, silenceMsOf } from "./pace.ts";
 import { endingTextOf, eventResponse } from "./page-events.ts";
 import { planOf } from "./plan.ts";
@@ -67,7 +68,9 @@ export async function respond(
   const { run } = log.history;
   if (result === "deleted" || run === undefined || run.node !== node)
     return { response: eventResponse(() => [endingTextOf(undefined)].values()) };
-  return produce(log, run, generate, settings);
+  const named: Generate = (...given) =>
+    inNamingSpan(request.chatId, settings.userId, () => generate(...given));
+  return produce(log, run, settings.nameTraces ? named : generate, settings);
 }
 
 /** A page that leaves does not stop the answer. */

@@ -30,6 +30,8 @@ export type ChatStoreOptions = AdapterOptions & {
   readonly maxRequests?: number;
   /** The largest message of a page, as JSON: 16 MiB unless given. */
   readonly maxMessageBytes?: number;
+  /** False leaves the application's OpenTelemetry traces without the span that names the chat and its user. */
+  readonly nameTraces?: boolean;
 };
 
 export interface Settings {
@@ -44,6 +46,7 @@ export interface Settings {
   readonly silenceMs: number;
   readonly maxRequests: number;
   readonly maxMessageBytes: number;
+  readonly nameTraces: boolean;
 }
 
 const names: OptionNames<ChatStoreOptions> = {
@@ -57,6 +60,7 @@ const names: OptionNames<ChatStoreOptions> = {
   silenceMs: true,
   maxRequests: true,
   maxMessageBytes: true,
+  nameTraces: true,
 };
 
 export function settingsOf(options: ChatStoreOptions): Settings {
@@ -88,5 +92,6 @@ export function settingsOf(options: ChatStoreOptions): Settings {
     silenceMs,
     maxRequests,
     maxMessageBytes,
+    nameTraces: options.nameTraces !== false,
   };
 }

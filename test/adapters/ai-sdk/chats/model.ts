@@ -10,6 +10,16 @@ type StreamPart =
 /** A model of the built-in price list. */
 export const modelId = "gpt-4o-mini";
 
+/** The providers' packages end a stream with this after an error within it. */
+const failedFinish: StreamPart = {
+  type: "finish",
+  finishReason: { unified: "error", raw: undefined },
+  usage: {
+    inputTokens: { total: undefined, noCache: undefined, cacheRead: undefined, cacheWrite: undefined },
+    outputTokens: { total: undefined, text: undefined, reasoning: undefined },
+  },
+};
+
 /** A place where the model or a tool waits, until the test releases it or the request is aborted. */
 export class Hold {
   readonly #reached = Promise.withResolvers<void>();
@@ -36,7 +46,7 @@ export interface ToolRequest {
   readonly input: object;
 }
 
-/** One thing that the model does. A text is sent word by word. An error ends the call. */
+/** One thing that the model does. A text is sent word by word. An error ends the call: as the first action, it fails the request. */
 export type Action = string | { readonly reasoning: string } | ToolRequest | Hold | Error;
 
 /** The actions of one model call. */
@@ -73,6 +83,10 @@ export function scriptedModel(otherwise?: (prompt: CallOptions["prompt"]) => Rep
       const responseId = randomId("chatcmpl-");
       const call: LoggedCall = { prompt, responseId, text: "", toolCalls: [], ending: "running" };
       calls.push(call);
+      if (reply[0] instanceof Error) {
+        call.ending = "failed";
+        return Promise.reject(reply[0]);
+      }
       abortSignal?.addEventListener("abort", () => {
         if (call.ending === "running") call.ending = "aborted";
       });
@@ -98,6 +112,8 @@ async function* partsOf(
     else if (action instanceof Error) {
       call.ending = "failed";
       yield { type: "error", error: action };
+      if (isInText) yield { type: "text-end", id: "0" };
+      yield failedFinish;
       return;
     } else if (typeof action === "string") {
       if (!isInText) yield { type: "text-start", id: "0" };

@@ -15,8 +15,11 @@ export interface Stage {
 export interface ScriptedChat {
   /** Returns the page that holds the chat at its end. */
   play(stage: Stage): Promise<Page>;
-  /** The current branch, a line for each text, tool call and result. */
+  /** The current branch, a line for each text, file, tool call and result. */
   readonly lines: readonly string[];
+  /** The same for the other branches. */
+  readonly abandoned?: readonly string[];
+  /** The questions of all branches. */
   readonly turns: number;
   readonly isWaiting?: true;
   readonly hasFailed?: true;
@@ -25,7 +28,7 @@ export interface ScriptedChat {
 const pixel =
   "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==";
 const payment = ["I will pay it.", { tool: "pay", input: { invoice: 7 } }];
-const askedPayment = ["user: Pay invoice 7.", "assistant: I will pay it.", "call: pay"];
+const askedPayment = ["user: Pay invoice 7.", "assistant: I will pay it."];
 const firstTurn = ["user: Which river runs through Lisbon?", "assistant: The Tagus runs through Lisbon."];
 
 async function afterFirstTurn({ assistant, open }: Stage): Promise<Page> {
@@ -50,7 +53,12 @@ export const twelveChats = {
       await page.sendMessage({ text: "And through Porto?" });
       return page;
     },
-    lines: [...firstTurn, "user: And through Porto?", "assistant: That is the Douro."],
+    lines: [
+      ...firstTurn,
+      "user: And through Porto?",
+      "reasoning: Porto is in the north.",
+      "assistant: That is the Douro.",
+    ],
     turns: 2,
   },
   tools: {
@@ -66,8 +74,8 @@ export const twelveChats = {
       "user: How is the weather in Lisbon and Porto?",
       "assistant: Let me look.",
       "call: weather",
-      "call: weather",
       "result: weather",
+      "call: weather",
       "result: weather",
       "assistant: Both are cloudy.",
       "user: Do I need a coat?",
@@ -93,7 +101,7 @@ export const twelveChats = {
       await page.decide(true);
       return page;
     },
-    lines: [...askedPayment, "result: pay", "assistant: The invoice is paid."],
+    lines: [...askedPayment, "call: pay", "result: pay", "assistant: The invoice is paid."],
     turns: 1,
   },
   deny: {
@@ -103,10 +111,10 @@ export const twelveChats = {
       await page.decide(false, "Too expensive.");
       return page;
     },
-    lines: [...askedPayment, "result: pay", "assistant: I have not paid it."],
+    lines: [...askedPayment, "call: pay", "rejected: pay", "assistant: I have not paid it."],
     turns: 1,
   },
-  wait: { play: awaitingApproval, lines: askedPayment, turns: 1, isWaiting: true },
+  wait: { play: awaitingApproval, lines: [...askedPayment, "call: pay"], turns: 1, isWaiting: true },
   regenerate: {
     async play(stage) {
       const page = await afterFirstTurn(stage);
@@ -116,6 +124,7 @@ export const twelveChats = {
       return page;
     },
     lines: [...firstTurn, "user: And through Porto?", "assistant: That is the Douro."],
+    abandoned: ["assistant: Perhaps the Minho."],
     turns: 2,
   },
   edit: {
@@ -127,7 +136,8 @@ export const twelveChats = {
       return page;
     },
     lines: [...firstTurn, "user: And through Coimbra?", "assistant: That is the Mondego."],
-    turns: 2,
+    abandoned: ["user: And through Porto?", "assistant: That is the Douro."],
+    turns: 3,
   },
   stop: {
     async play({ assistant, open, stop }) {
@@ -158,6 +168,7 @@ export const twelveChats = {
       return page;
     },
     lines: [
+      "user: a file",
       "user: What does this picture show?",
       "assistant: It shows one pixel.",
       "user: Which colour has it?",
