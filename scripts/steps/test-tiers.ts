@@ -39,6 +39,7 @@ const longFiles = [
   "access/tokens",
   "adapters/ai-sdk/browser",
   "adapters/ai-sdk/chats/other-stores",
+  "adapters/ai-sdk/chats/random-operations",
   "adapters/ai-sdk/chats/twelve",
   "adapters/ai-sdk/edge",
   "adapters/ai-sdk/reading/chat-store",

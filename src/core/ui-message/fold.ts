@@ -42,6 +42,7 @@ export class MessageFold {
   #finish: UiEvent | undefined;
   #error: UiEvent | undefined;
   #isAborted = false;
+  #hasUnseenStep = false;
   #message: UiMessage | undefined;
 
   /** Takes the id of a new message, or the message that the events continue. */
@@ -74,6 +75,7 @@ export class MessageFold {
     return withoutUndefined({
       ending: this.#error === undefined ? told : "failed",
       firstPart: Math.min(this.#firstPart, this.#parts.length),
+      hasUnseenStep: this.#hasUnseenStep || undefined,
       finishReason: this.#finish?.["finishReason"],
       error: this.#error?.["errorText"],
       cause: this.#error?.["cause"],
@@ -85,6 +87,7 @@ export class MessageFold {
   add(event: UiEvent): void {
     const { type } = event;
     this.#message = undefined;
+    if (changesMessage(event)) this.#hasUnseenStep = type === "start-step";
     if (partless.has(type)) this.#addFacts(event);
     else if (/^(?:text|reasoning)-(?:start|delta|end)$/.test(type)) this.#addText(event);
     else if (type.startsWith("tool-")) this.#addToolEvent(event);
@@ -178,6 +181,10 @@ export class MessageFold {
     else if (isToolPart(part)) this.#calls.set(part["toolCallId"], at);
     else if (dataKey !== undefined) this.#data.set(dataKey, at);
   }
+}
+
+function changesMessage({ type, transient, messageId, messageMetadata }: UiEvent): boolean {
+  return partless.has(type) ? (messageId ?? messageMetadata ?? null) !== null : transient !== true;
 }
 
 function dataKeyOf({ type, id }: UiPart): string | undefined {
