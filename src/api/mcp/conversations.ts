@@ -185,7 +185,11 @@ function shownSummary({ spend, feedback, match, ...summary }: ConversationSummar
     ...(spend && { spend: shown(spend) }),
     ...(feedback && { feedback: shown(feedback) }),
     ...(match && {
-      match: { ...refField(match.context, match.sequence), role: match.role, excerpt: match.excerpt },
+      match: {
+        ...(match.sequence > 0n && refField(match.context, match.sequence)),
+        role: match.role,
+        excerpt: match.excerpt,
+      },
     }),
   };
 }

@@ -106,7 +106,8 @@ class AdkReader implements FormatReader {
     const kept = abridged(told, this.#abridger);
     this.#abridgedBytes += bytesOf(kept);
     const labels = this.#labels.of(value, event["custom_metadata"]);
-    this.#live.push(this.#messages.push(storedMessage({ ...kept, agent, labels }, value)) - 1);
+    const messageId = firstText(event["id"]);
+    this.#live.push(this.#messages.push(storedMessage({ ...kept, agent, labels, messageId }, value)) - 1);
   }
 
   /** The application may report the progress of a call in several results. The last one is its outcome. */

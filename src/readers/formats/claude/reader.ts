@@ -140,6 +140,7 @@ class ClaudeReader implements FormatReader {
       cost: message.role === "assistant" ? (message.cost ?? estimateIn(json)) : undefined,
       durationMs: this.#calls.durationOf(message, json, timeNs),
       originId: originOf(message, json),
+      messageId: firstText(json["uuid"]),
       sequence,
       alsoIn,
       timeNs: timeNs ?? storedAtNs,

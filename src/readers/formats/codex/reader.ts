@@ -124,6 +124,7 @@ class CodexReader implements FormatReader {
       ...this.#tools.completed(message, item, timeNs),
       ...(isReport && { hasNoCall: true }),
       ...(isTask && { role: "task" }),
+      messageId: firstText(item["id"]),
       timeNs,
     }));
   }

@@ -95,7 +95,12 @@ class GeminiReader implements FormatReader {
     this.#project ??= projectIn(record);
     for (const path of editedPathsOf(record)) this.#files.add(path);
     const before = this.#messages.get(id);
-    const facts = { agent: this.#agent, timeNs: timeNsOf(timestamp), originId: globalId(id) };
+    const facts = {
+      agent: this.#agent,
+      timeNs: timeNsOf(timestamp),
+      originId: globalId(id),
+      messageId: firstText(id),
+    };
     const followsSummary = isAcknowledgement(record);
     const said = followsSummary ? [compaction] : messagesOf(record);
     const messages = said.map((message) =>

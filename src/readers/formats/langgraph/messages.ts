@@ -27,6 +27,7 @@ export function messagesOf(replay: Replay, nodes: ReadonlySet<string>): StoredMe
     const others = slot.wordings && [...slot.wordings.values()].filter((wording) => wording !== shown);
     const message: StoredMessage = {
       ...first.message,
+      messageId: slot.id,
       role: speaker.role,
       agent: speaker.agent,
       isSideCall: speaker.isSideCall,

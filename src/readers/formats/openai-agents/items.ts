@@ -20,7 +20,7 @@ const rejection = /^"(?:Tool execution was not approved|Multiple handoffs detect
 const hostedCall = /^(?:web_search|file_search|code_interpreter|image_generation|mcp|hosted_tool)_call$/;
 const listing = /^(?:mcp_list_tools|tool_search_output|item_reference)$/;
 /** The SDK's id for the items of providers that give none. */
-const placeholderId = /^(?:__fake_id__|FAKE_ID)$/;
+export const placeholderId: RegExp = /^(?:__fake_id__|FAKE_ID)$/;
 /** A shorter id may be a counter, which other conversations have too. */
 const uniqueIdLength = 20;
 const decoder = new TextDecoder();
@@ -40,10 +40,15 @@ export function itemMessage(item: JsonObject): Message | undefined {
   return type === "reasoning" || "role" in item ? undefined : unknownItem(type, item);
 }
 
+/** Returns the id that the application sees on an item. */
+export function messageIdOfItem(item: JsonObject): string | undefined {
+  const id = firstText(item["id"]);
+  return id === undefined || placeholderId.test(id) ? undefined : id;
+}
+
 /** The items of one answer may share the provider's id. */
 export function idOfItem(item: JsonObject, { responseId, parts: [part] }: Message): string | undefined {
-  const own = firstText(item["id"]);
-  const id = own === undefined || placeholderId.test(own) ? responseId : own;
+  const id = messageIdOfItem(item) ?? responseId;
   return id && `${id} ${part?.kind === "call" ? part.id : part?.kind}`;
 }
 

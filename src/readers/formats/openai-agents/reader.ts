@@ -18,7 +18,7 @@ import { isModelAnswer } from "../history/alignment.ts";
 import { bytesOf, compare, firstOf, type Occurrence, Timeline } from "../history/timeline.ts";
 import { caveatsOfUnknownItems } from "../unknown-items.ts";
 import { parseJson, timeNsOf } from "../values.ts";
-import { idOfItem, itemMessage, originOfItem } from "./items.ts";
+import { idOfItem, itemMessage, messageIdOfItem, originOfItem } from "./items.ts";
 import { openAiAgentsEntry } from "./words.ts";
 import { openAiAgentsGuide } from "./sender-guide.ts";
 
@@ -189,5 +189,6 @@ function itemOf(
   const { sequence, alsoIn, metadata } = value;
   const timeNs = message.timeNs ?? timeNsOf(metadata["time"]) ?? value.timeNs;
   const originId = originOfItem(id, message);
-  return { id, message: { ...abridged(message, abridger), sequence, alsoIn, timeNs, originId, labels } };
+  const facts = { sequence, alsoIn, timeNs, originId, labels, messageId: messageIdOfItem(json) };
+  return { id, message: { ...abridged(message, abridger), ...facts } };
 }

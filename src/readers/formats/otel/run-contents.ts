@@ -9,6 +9,7 @@ import { asList, asObject, isJsonObject, type JsonObject, objectAt } from "../..
 import type { Message } from "../../message.ts";
 import { decoded } from "./attributes.ts";
 import { isCutJson } from "./cut-json.ts";
+import { idOfItem, withLastId } from "./message-ids.ts";
 import { itemsIn, listOf } from "./message-lists.ts";
 import type { Direction } from "./span-events.ts";
 import { isMessage, withoutTextBlocks } from "./span-messages.ts";
@@ -65,7 +66,7 @@ export function spokenIn(value: unknown, direction: Direction, depth = 0): reado
   const role = direction === "input" ? "user" : "assistant";
   if (typeof value === "string") return isPlainText(value) ? listOf(value, role).messages : [];
   const items = itemsIn(value);
-  if (isMessage(items[0])) return listOf(items, role).messages;
+  if (isMessage(items[0])) return withLastId(listOf(items, role).messages, idOfItem(items.at(-1)));
   if (!isJsonObject(value) || depth === spokenDepthMax) return [];
   // A step of Mastra or the AI SDK has an answer without a role.
   if (direction === "output" && asList(value["toolCalls"]).length > 0) return listOf(value, role).messages;

@@ -19,6 +19,7 @@ import { decoded, factList, factValue } from "./attributes.ts";
 import { agentContentsOf } from "./coding-agents/records.ts";
 import { isCutJson } from "./cut-json.ts";
 import { type MemberText, memberTextsIn } from "./member-texts.ts";
+import { answerIdOf, withLastId } from "./message-ids.ts";
 import { listOf, type MessageList, noMessages, withInstructions } from "./message-lists.ts";
 import { listedMessagesOf, modelMessagesOf } from "./recorded-messages.ts";
 import { argumentsIn, resultIn, spokenIn, toolResultIn } from "./run-contents.ts";
@@ -122,7 +123,9 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
   const clues = kind === "llm" || kind === "other" ? cluesOf(span, hasMessages || kind !== "llm") : [];
   return {
     input: sideOf(input),
-    output: sideOf(output),
+    output: sideOf(
+      kind === "llm" ? { ...output, messages: withLastId(output.messages, answerIdOf(attributes)) } : output,
+    ),
     otherChoices: output.otherChoices ?? [],
     documents: read === searchSideOf ? documentsOf(attributes, output.value) : [],
     toolState: kind === "tool" ? toolStateOf(span, output.value) : undefined,

@@ -20,6 +20,11 @@ import {
   Timeline,
 } from "../history/timeline.ts";
 
+export interface LoggedMessage extends Said {
+  /** True if `id` is that of a `UIMessage`, which may be saved again under it. */
+  readonly isNamed?: boolean;
+}
+
 /** A list is compared with so many messages more than it has, which keeps the work linear. */
 const furtherMessages = 64;
 /** Each stored message pays for so many in comparisons with the whole history. */
@@ -49,10 +54,9 @@ export class MessageLog {
   }
 
   /** Without `generateMessageId`, the AI SDK's answer has no id until the page sends it back. Call this before adding `next`. */
-  nameLastAnswer(next: readonly Said[]): void {
+  nameLastAnswer(next: readonly LoggedMessage[]): void {
     const last = this.#history.at(-1);
-    if (last === undefined || last.id !== undefined || !next.some(({ message, id }) => isNamed(message, id)))
-      return;
+    if (last === undefined || last.id !== undefined || !next.some(({ isNamed }) => isNamed)) return;
     const start = this.#history.findLastIndex(
       ({ id, message }) =>
         id !== undefined || message.role === "user" || message.sequence !== last.message.sequence,
@@ -92,13 +96,14 @@ export class MessageLog {
     this.#timeline.settle();
   }
 
-  addList(list: readonly Said[], source: Source): void {
+  addList(list: readonly LoggedMessage[], source: Source): void {
     // Without a question nothing is compared, so only its id tells that an answer is saved again.
-    if (list.every(({ message, id }) => isNamed(message, id) && !/^(?:user|summary)$/.test(message.role))) {
+    if (list.every(({ message, isNamed }) => isNamed && !/^(?:user|summary)$/.test(message.role))) {
       for (const { message, id } of list) this.addMessage(storedMessage(message, source), id);
       return;
     }
     const after = list.map(({ message, id }) => this.#timeline.add(storedMessage(message, source), id));
+    const named = after.filter((_, at) => list[at]?.isNamed);
     this.#credit += creditPerMessage * after.length;
     const instructions = after[0]?.message.role === "system" ? after.shift() : undefined;
     const hasQuestion = after.some(({ message }) => message.role === "user");
@@ -113,10 +118,9 @@ export class MessageLog {
       for (const occurrence of after) this.#history.push(occurrence);
     }
     if (instructions !== undefined) this.#addInstructions(instructions, after, repeats);
-    for (const occurrence of after) {
-      const { message, id } = occurrence;
-      if (isNamed(message, id)) this.#named.set(`${message.role} ${id}`, occurrence);
-    }
+    for (const occurrence of named)
+      if (occurrence !== instructions)
+        this.#named.set(`${occurrence.message.role} ${occurrence.id}`, occurrence);
     this.#timeline.settle();
   }
 
@@ -180,10 +184,6 @@ export class MessageLog {
 function haveSameCall(one: Message, other: Message): boolean {
   const [id, otherId] = [one, other].map(({ parts }) => parts.find((part) => part.kind === "call")?.id);
   return Boolean(id) && id === otherId;
-}
-
-function isNamed({ messageId }: Message, id: string | undefined): boolean {
-  return messageId !== undefined && id !== undefined;
 }
 
 /** A list with one question, or with two in a row, may be a new turn with the words of an earlier one. */

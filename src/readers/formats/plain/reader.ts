@@ -14,7 +14,6 @@ import { idsWithin } from "../ai-sdk/message-names.ts";
 import { EntryUsers } from "../entry-users.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import type { Sample } from "../format.ts";
-import type { Said } from "../history/alignment.ts";
 import { withSummaryRole } from "../history/summaries.ts";
 import { bytesOfAll } from "../history/timeline.ts";
 import { answerFactsOf, messageOf, userIn } from "../message-of.ts";
@@ -27,11 +26,12 @@ import { chatGptMessageOf, chatUpdatedName } from "./chatgpt.ts";
 import { claudeMessageOf, ClaudeTree } from "./claude-export.ts";
 import { failedAnswerOf } from "./failed-answer.ts";
 import { conversationKey, listNames } from "./import.ts";
-import { MessageLog } from "./message-log.ts";
+import { withMessageId, withoutChatIds } from "./message-ids.ts";
+import { type LoggedMessage, MessageLog } from "./message-log.ts";
 import { openWebUiMessageOf } from "./open-webui.ts";
 import { shareGptMessageOf } from "./sharegpt.ts";
 
-interface ListedMessage extends Said {
+interface ListedMessage extends LoggedMessage {
   readonly labelSources?: readonly unknown[];
 }
 
@@ -79,18 +79,14 @@ function itemMessagesOf(item: unknown): Message[] {
   return message === undefined ? steps : [withMessageId(message, item)];
 }
 
-function withMessageId(message: Message, json: unknown): Message {
-  const messageId = uiMessageIdOf(json);
-  return messageId === undefined ? message : { ...message, messageId };
-}
-
 function uiMessageIdOf(json: unknown): string | undefined {
   return isUiMessage(json) ? firstText(asObject(json)["id"]) : undefined;
 }
 
-function saidOf(messages: readonly Message[], id: string | undefined): Said[] {
+function saidOf(messages: readonly Message[], json: unknown, id: string | undefined): LoggedMessage[] {
+  const isNamed = id !== undefined && isUiMessage(json);
   const ids = id === undefined ? [] : idsWithin(id, messages);
-  return messages.map((message, at) => ({ message: withSummaryRole(message), id: ids[at] }));
+  return messages.map((message, at) => ({ message: withSummaryRole(message), id: ids[at], isNamed }));
 }
 
 function listIn(json: unknown, idIn = idOf): ListedMessage[] {
@@ -108,7 +104,7 @@ function listIn(json: unknown, idIn = idOf): ListedMessage[] {
     const known = found[at] ?? [];
     const messages = known.length > 0 || isEmptyMessage(item) ? known : [unknownItem("item", item)];
     const labelSources = labelSourcesIn(asObject(item));
-    return saidOf(messages, idIn(item)).map((said) => ({ ...said, labelSources }));
+    return saidOf(messages, item, idIn(item)).map((said) => ({ ...said, labelSources }));
   });
   if (last?.role !== "assistant" && ending !== undefined && asList(outer["output"]).every(isEmptyMessage))
     all.push({ message: { role: "assistant", parts: [], ...facts }, id: undefined });
@@ -173,7 +169,7 @@ export class PlainReader implements FormatReader {
   }
 
   history(): History {
-    const messages = inOrderOfEntries(this.#branches.messages(), this.#log.messages());
+    const messages = withoutChatIds(inOrderOfEntries(this.#branches.messages(), this.#log.messages()));
     return {
       messages,
       users: this.#users,
@@ -198,9 +194,9 @@ export class PlainReader implements FormatReader {
       if (place !== undefined) this.#branches.add([], place);
       const found = listIn(json, this.#idIn);
       const ofList = found.length > 0 ? this.#labelsOf(json, value) : undefined;
-      const list = found.map(({ id, message, labelSources = [] }) => {
+      const list = found.map(({ message, labelSources = [], ...names }) => {
         const labels = labelSources.some(Boolean) ? this.#labels.of(value, ...labelSources, ofList) : ofList;
-        return { id, message: abridged({ ...message, labels }, this.#abridger) };
+        return { ...names, message: abridged({ ...message, labels }, this.#abridger) };
       });
       this.#log.nameLastAnswer(list);
       if (list.length > 0) this.#log.addList(list, value);
@@ -208,9 +204,10 @@ export class PlainReader implements FormatReader {
     }
     const labels = this.#labelsOf(json, value);
     // The AI SDK's messages are saved again when they grow. In other shapes `id` may be that of the chat.
-    const said = saidOf(own, place?.id ?? (isUiMessage(json) ? this.#idIn(json) : undefined)).map(
-      ({ id, message }) => ({
+    const said = saidOf(own, json, place?.id ?? (isUiMessage(json) ? this.#idIn(json) : undefined)).map(
+      ({ id, message, isNamed = false }) => ({
         id,
+        isNamed,
         message: storedMessage(abridged({ ...message, labels }, this.#abridger), value),
       }),
     );

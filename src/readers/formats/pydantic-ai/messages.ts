@@ -37,7 +37,11 @@ export function messagesOf(fields: JsonObject): Message[] {
           ...requestMessage(part),
           timeNs: timeNsOf(part["timestamp"] ?? fields["timestamp"]),
         }));
-  return messages.filter(isWorthKeeping);
+  // A message has no id of its own. The adapters for chat pages keep that of the page's message.
+  const messageId = firstText(asObject(asObject(fields["metadata"])["__pydantic_ai__"])["ui_message_id"]);
+  const kept = messages.filter(isWorthKeeping);
+  if (messageId === undefined) return kept;
+  return kept.map((message) => (message.role === "system" ? message : { ...message, messageId }));
 }
 
 function responseMessages(response: JsonObject, parts: readonly JsonObject[]): Message[] {

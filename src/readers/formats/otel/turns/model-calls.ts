@@ -11,6 +11,7 @@ import { provesBlank } from "./blank-answers.ts";
 import {
   byStart,
   finishOf,
+  firstOf,
   type Operation,
   type SpanTree,
   type Surroundings,
@@ -32,6 +33,8 @@ export interface ModelCall extends Operation, Surroundings {
   /** True if the span is that of a run in which no model is traced. */
   readonly isWholeRun: boolean;
   answer: Message | undefined;
+  /** The application's id of the answer. */
+  messageId: string | undefined;
   readonly finish: Finish | undefined;
   /** True if its spans prove that the model has given nothing. */
   readonly isBlank: boolean;
@@ -78,6 +81,7 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
     lastInput: input.at(-1),
     isWholeRun,
     answer: parts.length === 0 ? undefined : { role: "assistant", parts },
+    messageId: firstOf(layers, (layer) => answerOf(layer)?.messageId),
     finish,
     isBlank: !isWholeRun && parts.length === 0 && provesBlank(operation, finish, input, tree),
     answerIn: layers,
@@ -133,7 +137,7 @@ function joined(one: CallsBelow, other: CallsBelow): CallsBelow {
   };
 }
 
-/** Gives the last call below a span that span's answer and usage, if no span within it has them. */
+/** Gives the last call below a span that span's answer, its id and the usage, if no span within it has them. */
 export function completeFromAncestors({ spans }: SpanTree, below: ReadonlyMap<Span, CallsBelow>): void {
   const withUsage = new Set<Span | undefined>();
   for (const span of spans.toReversed()) {
@@ -141,6 +145,7 @@ export function completeFromAncestors({ spans }: SpanTree, below: ReadonlyMap<Sp
       withUsage.add(span.parent);
     const call = below.get(span)?.last;
     if (call === undefined || call.error !== undefined || span.kind === "tool") continue;
+    call.messageId ??= idOfSameAnswer(call, answerOf(span));
     const answer = call.answer === undefined && !wasStopped(call) ? answerOf(span) : undefined;
     const tokens = call.tokens === undefined && !withUsage.has(span) ? span.ownUsage : undefined;
     if (answer === undefined && tokens === undefined) continue;
@@ -148,6 +153,13 @@ export function completeFromAncestors({ spans }: SpanTree, below: ReadonlyMap<Sp
     call.tokens ??= tokens;
     call.answerIn = [...call.answerIn, span];
   }
+}
+
+function idOfSameAnswer({ answer }: ModelCall, outer: Message | undefined): string | undefined {
+  if (outer?.messageId === undefined) return undefined;
+  return answer === undefined || keysOf(answer).some((key) => keysOf(outer).includes(key))
+    ? outer.messageId
+    : undefined;
 }
 
 /** A text that stands for the answer of such a call is the application's. */

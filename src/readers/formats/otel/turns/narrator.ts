@@ -4,6 +4,7 @@
  * @module
  */
 
+import { defined } from "../../../../core/defined.ts";
 import type { PlacedMessage } from "../../../conversation.ts";
 import { type Message, noticeOf } from "../../../message.ts";
 import type { Turn } from "./chat.ts";
@@ -105,6 +106,7 @@ export class Narrator {
     if (question === undefined) return;
     this.#chat.add(shownRequest(question.message), {
       ...placeOf(question.layers),
+      ...defined({ messageId: question.message.messageId }),
       timeNs,
       ...(abandoned === "turn" && onBranch),
     });
@@ -125,6 +127,7 @@ export class Narrator {
     };
     this.#chat.add(message, {
       ...placeOf([answer.span]),
+      ...defined({ messageId: answer.message.messageId }),
       timeNs: answer.span.endNs,
       hasNoCall: true,
       ...(abandoned && onBranch),
@@ -174,6 +177,7 @@ export class Narrator {
       {
         ...modelFactsOf(call),
         ...place,
+        ...defined({ messageId: call.messageId }),
         tokens,
         ...(isEmpty && { finish: call.finish ?? "empty" }),
         ...(hasNoCall && { hasNoCall }),
