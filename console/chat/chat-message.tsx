@@ -17,6 +17,7 @@ import { counted, dateOf, localTime, utcTime } from "../shell/format.ts";
 import { Money } from "../shell/money.tsx";
 import { Badge, Duration, type Parent, Text, Time } from "../shell/parts.tsx";
 import { type MessageFeedback, useFeedbackParts } from "./feedback.tsx";
+import { showsNumbers } from "./message-source.tsx";
 import type { CallState } from "./tools/call-states.ts";
 import { ToolLine } from "./tools/tool-line.tsx";
 
@@ -108,6 +109,7 @@ export function ChatMessage(props: Props): JSX.Element {
               Input
             </button>
           )}
+          {showsNumbers.value && message.messageId && <Text of={`id ${shortened(message.messageId)}`} />}
           {source(message)}
           {why && (
             <button type="button" class="quiet" aria-pressed={why.isAsked} onClick={why.toggle}>

@@ -54,6 +54,10 @@ export function ChatPage({
   const known = (newest.current = transcript ?? newest.current);
   const id = known?.id ?? contextId;
   const { value: summary, problem: summaryProblem } = useSummary(id, known);
+  // A title is no entry of the conversation, so the summary has it only after the next message.
+  const [newTitle, setNewTitle] = useState<string>();
+  useEffect(() => setNewTitle(undefined), [id, summary?.title, known?.erased]);
+  const title = newTitle ?? summary?.title ?? "";
   const feedbacks = useFeedback(id, transcript);
   const activity = useActivity(transcript?.messages);
   const waitsFor = summary?.waitsFor ?? "";
@@ -67,9 +71,7 @@ export function ChatPage({
   return (
     <>
       <div class="chat-bar">
-        <Heading
-          title={summary?.title || summary?.firstQuestion || firstQuestionOf(transcript) || "Conversation"}
-        >
+        <Heading title={title || summary?.firstQuestion || firstQuestionOf(transcript) || "Conversation"}>
           <span class="chat-state">
             <span role="status">
               {activity.isRunning && waitsFor === "" && <Badge tone="good">running</Badge>}
@@ -83,7 +85,9 @@ export function ChatPage({
             isTraced={isTraced}
             traceId={known?.members.find(({ role }) => role === "trace")?.contextId}
             copy={copy}
+            title={title}
             onFind={() => setFinding(true)}
+            onRenamed={setNewTitle}
           />
         </Heading>
         {(isFinding || isFiltered) && (

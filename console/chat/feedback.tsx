@@ -8,6 +8,7 @@ import type { ComponentChildren, JSX } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Feedback } from "../../src/client/feedback.ts";
 import { randomKey } from "../../src/client/random-id.ts";
+import { userVoteName } from "../../src/core/user-vote.ts";
 import { Paged, PlainText } from "../payload/bounded.tsx";
 import { useAction } from "../shell/loading.ts";
 import { Badge, Problem, submitted, Text, Time } from "../shell/parts.tsx";
@@ -32,7 +33,7 @@ export function useFeedbackParts(
   const noteButton = useRef<HTMLButtonElement>(null);
   const { run, problem } = useAction();
   const ownThumb = given.findLast(
-    ({ thumb, author }) => thumb !== "" && author === caller.value?.author,
+    ({ thumb, name, author }) => thumb !== "" && name !== userVoteName && author === caller.value?.author,
   )?.thumb;
   const endNote = (): void => {
     setWriting(false);

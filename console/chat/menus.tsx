@@ -19,6 +19,7 @@ import { tracePrefixOf } from "../traces/links.ts";
 import { TraceListLink } from "../traces/trace-list-link.tsx";
 import { Dialog } from "../shell/dialog.tsx";
 import { showsNumbers } from "./message-source.tsx";
+import { mayGiveFeedback } from "./use-feedback.ts";
 import type { Copy } from "../shell/use-copy.tsx";
 
 interface Props {
@@ -29,15 +30,20 @@ interface Props {
   /** Of one of its traces. */
   readonly traceId: string | undefined;
   readonly copy: Copy;
+  /** Empty if it has none. */
+  readonly title: string;
   readonly onFind: () => void;
+  readonly onRenamed: (title: string) => void;
 }
 
 const ConversationEvidence = lazy(
   async () => (await import("../proof/conversation-evidence.tsx")).ConversationEvidence,
 );
 const ErasureForm = lazy(async () => (await import("../person/erasure-form.tsx")).ErasureForm);
+const RenameForm = lazy(async () => (await import("./rename-form.tsx")).RenameForm);
 
 const dialogTitles = {
+  rename: "Rename",
   evidence: "Save as evidence",
   export: "Export",
   trust: "Check signatures",
@@ -46,7 +52,8 @@ const dialogTitles = {
 
 type DialogName = keyof typeof dialogTitles;
 
-export function Menus({ id, tools: { wanted, state }, isTraced, traceId, copy, onFind }: Props): JSX.Element {
+export function Menus({ id, tools, isTraced, traceId, copy, title, onFind, onRenamed }: Props): JSX.Element {
+  const { wanted, state } = tools;
   const { contextId } = wanted;
   // A dialog keeps its id: that of the page may change when an erasure parts the halves of a chat.
   const [dialog, setDialog] = useState<{ name: DialogName; id: string }>();
@@ -72,6 +79,7 @@ export function Menus({ id, tools: { wanted, state }, isTraced, traceId, copy, o
         <button type="button" onClick={onFind}>
           {isTraced ? "Find" : "Find or jump"}
         </button>
+        {mayGiveFeedback(id) && opener("rename")}
         {!isTraced && <TracesLink contextId={contextId} />}
         {isTraced && tracePrefixOf(contextId) !== undefined && (
           <a href={contextLink(contextId)}>Show as trace</a>
@@ -87,6 +95,7 @@ export function Menus({ id, tools: { wanted, state }, isTraced, traceId, copy, o
       </Menu>
       {dialog && (
         <Dialog title={dialogTitles[dialog.name]} onClose={() => setDialog(undefined)}>
+          {dialog.name === "rename" && <RenameForm id={dialog.id} title={title} onRenamed={onRenamed} />}
           {dialog.name === "evidence" && <ConversationEvidence id={dialog.id} />}
           {dialog.name === "export" && <Export wanted={wanted} state={state} />}
           {dialog.name === "trust" && <TrustedKey contextId={contextId} isOpen />}

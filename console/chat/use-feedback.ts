@@ -34,7 +34,7 @@ export function useFeedback(id: string, state: TranscriptState | undefined): Fee
   const all = useRef<readonly Feedback[]>([]);
   all.current = value ?? all.current;
   const adderFor = (message: MessagePlace): AddFeedback | undefined => {
-    if (!may(`feedback:${id}`) && !may(`append:${feedbackContextOf(id)}`)) return undefined;
+    if (!mayGiveFeedback(id)) return undefined;
     return async (contents) => {
       await ledger.addFeedback(id, { ...contents, message });
       setAdditions((before) => before + 1);
@@ -46,6 +46,11 @@ export function useFeedback(id: string, state: TranscriptState | undefined): Fee
     problem: problem && `Feedback cannot be shown: ${problem}`,
     adderFor,
   };
+}
+
+/** A title needs the same scope. */
+export function mayGiveFeedback(id: string): boolean {
+  return may(`feedback:${id}`) || may(`append:${feedbackContextOf(id)}`);
 }
 
 function noneIfGone(error: unknown): Feedback[] {

@@ -25,6 +25,26 @@ async function stored(scenario: string, name: string): Promise<string> {
 }
 
 describe.skipIf(lacksChromium)("the page of a conversation (needs Chromium)", () => {
+  test("a conversation is renamed with the keyboard, and shows the ids of its messages", async () => {
+    await client.append("named", "message", { id: "question-1", role: "user", content: "Is it ripe?" });
+    await using tab = await open(pageOf("named"));
+    const { page } = tab;
+    const rename = async (title: string): Promise<void> => {
+      await choose(page, "Rename");
+      await page.locator("dialog input:focus").fill(title);
+      await expectAccessible(page, "rename");
+      await page.keyboard.press("Enter");
+    };
+    await rename("<b>Pears</b>");
+    await page.getByRole("heading", { name: "<b>Pears</b>" }).waitFor();
+    await page.reload();
+    await page.getByRole("heading", { name: "<b>Pears</b>" }).waitFor();
+    await rename("");
+    await page.getByRole("heading", { name: "Is it ripe?" }).waitFor();
+    await choose(page, "Show entry numbers");
+    await page.getByText("id question-1").waitFor();
+  });
+
   test("tool calls are folded unless they failed or wait, and read as commands and diffs", async () => {
     await using tab = await open(pageOf(await stored("ferry", "codex")));
     const { page } = tab;
