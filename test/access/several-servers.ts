@@ -32,6 +32,10 @@ export async function expectSharedTokens(servers: readonly ServerProcess[]): Pro
     const reviewer = (await access.issue("reviewer", ["read:team/*", "feedback:team/*"])).token;
     for (const server of servers) await clientOf(server, reviewer).addFeedback(chat, { note: "curt" });
     expect(await clientOf(issuer, reviewer).feedback(chat)).toHaveLength(servers.length);
+    for (const [at, server] of servers.entries()) {
+      await clientOf(server, reviewer).setTitle(chat, `Greeting ${at}`);
+      expect((await clientOf(issuer, reviewer).conversation(chat)).title).toBe(`Greeting ${at}`);
+    }
     const context = `${contextId}/mcp`;
     const follows = servers.map(({ url }) => callTool({ url, token }, "follow", { context, after: 0 }));
     await callTool({ url: issuer.url, token }, "remember", { context, text: "over MCP" });

@@ -177,8 +177,10 @@ export async function eraseBesideNeighbours(
       await send(url, turnOf({ trace, conversation: name, word, user: `user-${name}` }));
     await store(client, "claude-python", `claude/p/${name}`, word);
     await store(client, "claude-python-subagent", `claude/p/${name}/subagents%2Fagent-1`, word);
-    for (const id of [`otel/shop/${name}`, `claude/p/${name}`])
+    for (const id of [`otel/shop/${name}`, `claude/p/${name}`]) {
       await client.addFeedback(id, { name: word, score: 1 });
+      await client.setTitle(id, `About ${word}`);
+    }
   }
   expect((await client.search("quokkaword")).hits).not.toEqual([]);
   expect(await leftOf("quokkaword")).not.toEqual([]);

@@ -94,12 +94,13 @@ async function startWorld(hasCatalog = true) {
 }
 
 describe.each([true, false])("with the catalog: %p", (hasCatalog) => {
-  test("feedback goes with its conversation, and does not keep it", async () => {
+  test("feedback and titles go with their conversation, and do not keep it", async () => {
     await using world = await startWorld(hasCatalog);
     const { client, roundAfter, contexts } = world;
     await client.append("chats/rated", "message", message);
     await roundAfter(29, ["chats/*=30d"]);
     await client.addFeedback("chats/rated", { thumb: "down" });
+    await client.setTitle("chats/rated", "Rated");
     expect(await roundAfter(2, ["chats/*=30d"])).toEqual([]);
     expect(await contexts()).toEqual([]);
   });

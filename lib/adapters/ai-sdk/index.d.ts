@@ -10,6 +10,7 @@ import type { Chunk } from "./chunks.js";
 import { type Message } from "./message.js";
 import { type MakeStream } from "./produce.js";
 export { type ChatMessage, type ChatStore, createChatStore } from "./chats/index.js";
+export type { ChatList, ChatListOptions, ListedChat, Vote } from "./chats/directory.js";
 export { ChatRefusal } from "./chats/refusal.js";
 export type { Generate } from "./chats/respond.js";
 export type { ChatStoreOptions } from "./chats/settings.js";

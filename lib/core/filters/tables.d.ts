@@ -265,7 +265,7 @@ export declare const conversationFilters: {
     /** One message has all these words and "quoted phrases". */
     readonly text: {
         readonly kind: "text";
-        readonly help: "only those with a message that has all these words";
+        readonly help: "only those with a message or a title that has all these words";
         readonly refusesEmpty: readonly ["command"];
         readonly ignoredUpTo: "0.4.0";
         readonly command: {
@@ -610,7 +610,7 @@ export declare const listFilters: {
     /** One message has all these words and "quoted phrases". */
     readonly text: {
         readonly kind: "text";
-        readonly help: "only those with a message that has all these words";
+        readonly help: "only those with a message or a title that has all these words";
         readonly refusesEmpty: readonly ["command"];
         readonly ignoredUpTo: "0.4.0";
         readonly command: {

@@ -118,6 +118,19 @@ def test_feedback(ledger: Ledger, prefix: str) -> None:
     assert ledger.feedback(chat) == [thumb]
 
 
+def test_message_ids_and_titles(ledger: Ledger, prefix: str) -> None:
+    chat = prefix + "named"
+    for message_id, role in ("q1", "user"), ("a1", "assistant"), ("q2", "user"), ("a2", "assistant"):
+        ledger.append(chat, "message", {"id": message_id, "role": role, "content": f"Text of {message_id}."})
+    thumb = ledger.add_feedback(chat, thumb="up", message_id="a1")
+    assert (thumb.message_id, thumb.message and thumb.message.sequence) == ("a1", 2)
+    assert [message.message_id for message in ledger.conversation(chat).messages] == ["q1", "a1", "q2", "a2"]
+    with pytest.raises(LedgerError, match='no message for "a3"'):
+        ledger.add_feedback(chat, thumb="up", message_id="a3")
+    assert ledger.set_title(chat, " Morning\nround ") == ledger.conversation(chat).title == "Morning round"
+    assert ledger.set_title(chat, "") == ledger.conversation(chat).title == ""
+
+
 def test_input_of_an_answer(ledger: Ledger, prefix: str) -> None:
     for instructions, question in ("Be brief.", "Is it ripe?"), ("Be rude.", "When will it be?"):
         messages = [{"role": "system", "content": instructions}, {"role": "user", "content": question}]

@@ -22,6 +22,7 @@ import { chunksKey, type Stream, StreamLog } from "./stream-log.ts";
 import { followMessage, readAll, startEventOf } from "./whole-message.ts";
 
 export { type ChatMessage, type ChatStore, createChatStore } from "./chats/index.ts";
+export type { ChatList, ChatListOptions, ListedChat, Vote } from "./chats/directory.ts";
 export { ChatRefusal } from "./chats/refusal.ts";
 export type { Generate } from "./chats/respond.ts";
 export type { ChatStoreOptions } from "./chats/settings.ts";

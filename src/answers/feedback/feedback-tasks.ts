@@ -7,6 +7,7 @@
 import type { Message } from "@bufbuild/protobuf";
 import { quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
+import { voterOf } from "../../core/user-vote.ts";
 import type { Feedback, MessagePlace } from "../../gen/converge/ledger/v1/feedback_pb.ts";
 import type { Conversation } from "../../readers/conversation.ts";
 import { feedbackContextOf, feedbackOwnerOf } from "../../readers/feedback/contexts.ts";
@@ -25,7 +26,8 @@ export interface TargetRequest {
   readonly conversationId: string;
   readonly message?: Omit<MessagePlace, keyof Message> | undefined;
   readonly responseId: string;
-  readonly author: string;
+  /** As `voterOf` gives it. */
+  readonly voter: string;
 }
 
 /** Where new feedback is stored. */
@@ -68,7 +70,7 @@ export const feedbackPlaceTask: ReadingTask<TargetRequest, Promise<AnchoredPlace
     const anchored = chat.feedback?.filter((item) => item.anchor !== undefined) ?? [];
     const isById = request.message?.messageId !== undefined;
     const isOwnThumb = (item: StoredFeedback): boolean =>
-      item.thumb !== undefined && item.author === request.author;
+      item.thumb !== undefined && voterOf(item) === request.voter;
     const earlier =
       anchored.findLast(
         (item) => isById && isOwnThumb(item) && targets.lastStepOf(targets.of(item)) === target,

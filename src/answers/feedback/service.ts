@@ -13,6 +13,7 @@ import { ScanReader } from "../scan-reader.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
+import { userVoteName, voterOf } from "../../core/user-vote.ts";
 import { checkContextId, checkIdempotencyKey } from "../../core/validate.ts";
 import type { LateRecordParts } from "../../record/erasure/late-record-parts.ts";
 import type { AddFeedbackRequest, Feedback } from "../../gen/converge/ledger/v1/feedback_pb.ts";
@@ -62,8 +63,11 @@ export async function addFeedback(call: FeedbackCall, request: FeedbackRequest):
   checkContextId(conversationId);
   using reader = new ScanReader(call);
   const route = await reader.routeOf(conversationId);
-  const wanted = { conversationId, message, responseId, author: call.pass.caller.author };
+  const voter = voterOf({ author: call.pass.caller.author, name: contents.name });
+  const wanted = { conversationId, message, responseId, voter };
   const place = await runTask(feedbackPlaceTask, reader.reading, route, wanted, reader.chatHost);
+  // A reviewer must not be able to replace the vote of the chat's user.
+  if (voter === userVoteName) call.pass.demand(onContext("append", place.contextId));
   const record = { ...contents, anchor: place.anchor, messageId: message?.messageId };
   const stored = await writeFeedback(call, { conversationId, place, record, idempotencyKey });
   return wireFeedback(stored, place.target);
@@ -134,7 +138,7 @@ function checkMessageId(
   checkLength("message_id", id, limits.feedbackMessageIdLengthMax);
 }
 
-export function checkLength(field: string, { length: value }: string, limit: number): void {
+function checkLength(field: string, { length: value }: string, limit: number): void {
   if (value <= limit) return;
   const facts = { field, value, limit, remedy: "shorten it" };
   throw refused("PARAMETER_INVALID", `${field} has ${value} characters, more than ${limit}`, facts);

@@ -6,16 +6,16 @@
  */
 
 import type { Message } from "@bufbuild/protobuf";
-import { quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
+import { faultOfTitle, normalizedTitle } from "../../core/title.ts";
 import { checkContextId, checkIdempotencyKey } from "../../core/validate.ts";
 import type { SetTitleRequest, SetTitleResponse } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import { feedbackContextOf } from "../../readers/feedback/contexts.ts";
 import { runTask } from "../../readers/threads/reading-task.ts";
 import { ScanReader } from "../scan-reader.ts";
 import { titlePlaceTask } from "./feedback-tasks.ts";
-import { checkLength, demandScope, type FeedbackCall, writeFeedback } from "./service.ts";
+import { demandScope, type FeedbackCall, writeFeedback } from "./service.ts";
 
 /** Rejects with LedgerError. */
 export async function setTitle(
@@ -36,13 +36,13 @@ export async function setTitle(
 }
 
 function checkedTitle(given: string): string {
-  const title = given.toWellFormed().replaceAll(/\s+/g, " ").trim();
-  checkLength("title", title, limits.titleLengthMax);
-  if (/\p{Cc}/u.test(title))
-    throw refused("PARAMETER_INVALID", `title ${quote(title)} has a control character`, {
-      field: "title",
-      value: title.slice(0, 64),
-      remedy: "give one line of text",
-    });
-  return title;
+  const title = normalizedTitle(given);
+  const fault = faultOfTitle(title);
+  if (fault === undefined) return title;
+  throw refused("PARAMETER_INVALID", fault, {
+    field: "title",
+    value: title.slice(0, 64),
+    limit: limits.titleLengthMax,
+    remedy: "give one short line",
+  });
 }

@@ -191,7 +191,7 @@ export const conversationFilters = {
   /** One message has all these words and "quoted phrases". */
   text: {
     kind: "text",
-    help: "only those with a message that has all these words",
+    help: "only those with a message or a title that has all these words",
     refusesEmpty: ["command"],
     ignoredUpTo: "0.4.0",
     command: { placeholder: "WORDS" },

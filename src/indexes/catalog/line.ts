@@ -84,9 +84,11 @@ export function isWorthListing(halves: readonly ListedRow[]): boolean {
   return halves.some(({ line }) => line.hasTalk || line.summary.problem !== "");
 }
 
-/** A duplicate with feedback is listed, or no list would have that. */
+/** A duplicate with feedback or a title of its own is listed, or no list would have that. */
 export function isListedElsewhere(halves: readonly ListedRow[], scope: OverlapScope): boolean {
-  return halves.every((half) => isDuplicate(half, scope) && half.line.summary.feedback === undefined);
+  const hasAdditions = ({ summary, titleSetAtNs }: Line): boolean =>
+    summary.feedback !== undefined || (titleSetAtNs !== undefined && summary.title !== "");
+  return halves.every((half) => isDuplicate(half, scope) && !hasAdditions(half.line));
 }
 
 export function totalTokensOf({ inputTokens, outputTokens }: ConversationSummary): number {

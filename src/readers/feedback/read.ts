@@ -13,6 +13,7 @@ import { unlessDenied } from "../members.ts";
 import { authorMetadataName } from "../../core/entry.ts";
 import { erasureKey, recordedErasure } from "../../core/erasure.ts";
 import { limits } from "../../core/limits.ts";
+import { voterOf } from "../../core/user-vote.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import { feedbackContextsOf, feedbackKey, feedbackOwnerOf } from "./contexts.ts";
 import { isEmpty, recordOf, type StoredFeedback } from "./record.ts";
@@ -99,8 +100,7 @@ function withoutErased(items: StoredFeedback[], record: Entry): StoredFeedback[]
 
 /** Returns the feedback that stands, of one context. The note beside a replaced thumb stays. */
 export function withoutReplaced(items: readonly StoredFeedback[]): StoredFeedback[] {
-  const voteOf = ({ author, anchor, scoreId }: StoredFeedback): string =>
-    JSON.stringify([author, anchor, scoreId]);
+  const voteOf = (item: StoredFeedback): string => JSON.stringify([voterOf(item), item.anchor, item.scoreId]);
   const lastOfId = new Map(items.map((item) => [item.scoreId, item]));
   const lastThumbs = new Map(
     items.filter(({ thumb }) => thumb !== undefined).map((item) => [voteOf(item), item]),

@@ -308,6 +308,16 @@ test("log records and feedback go with their user alone", async () => {
   expect(notices).toEqual([expect.stringContaining(`notes on the whole of ${desk.id} stay`)]);
 });
 
+test("a title may be any user's, so no user's list has it, and an erasure names it", async () => {
+  const desk = new Desk();
+  await desk.turn(desk.leaver, own);
+  await desk.turn(desk.other, others);
+  await client.setTitle(desk.id, "Whose pet");
+  expect((await client.conversations({ user: desk.other })).conversations).toMatchObject([{ title: "" }]);
+  const { notices } = await desk.forget();
+  expect(notices).toEqual([expect.stringContaining(`the titles of ${desk.id} stay`)]);
+});
+
 describe("a stored chat that is joined to a shared id", () => {
   test.each([true, false])("stays if it is another's; it names its user: %p", async (stored) => {
     const desk = new Desk();

@@ -6,7 +6,7 @@
  */
 import { type LedgerClient, type LedgerEntry } from "../../../client/index.js";
 import { ChatHistory } from "./history.js";
-import { type ChatValue } from "./layout.js";
+import { type ChatValue, type Metadata } from "./layout.js";
 /** `overtaken`: another process wrote first. `deleted`: the chat was erased meanwhile, and so are now this writer's entries. */
 export type WriteResult = "stored" | "overtaken" | "deleted";
 export declare class ChatLog {
@@ -20,7 +20,8 @@ export declare class ChatLog {
     isOutdated: boolean;
     /** The number of requests to the ledger, without repetitions after a failure. */
     requests: number;
-    constructor(ledger: LedgerClient, contextId: string);
+    /** Each message that it writes gets `messageMetadata`. */
+    constructor(ledger: LedgerClient, contextId: string, messageMetadata?: Metadata);
     read(): Promise<this>;
     /** Leaves the history empty if the newest entry shows that no run is open. */
     readIfRunning(): Promise<this>;

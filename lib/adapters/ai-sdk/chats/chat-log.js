@@ -15,7 +15,9 @@ export class ChatLog {
     requests = 0;
     #written = [];
     #erasures = [];
-    constructor(ledger, contextId) {
+    #messageMetadata;
+    constructor(ledger, contextId, messageMetadata = {}) {
+        this.#messageMetadata = messageMetadata;
         this.ledger = ledger;
         this.contextId = contextId;
     }
@@ -74,7 +76,10 @@ export class ChatLog {
         return this.#write([value], undefined);
     }
     claim(values) {
-        return this.#write(values, `after:${this.history.base}`);
+        const completed = values.map((value) => value.key === keys.message
+            ? { ...value, metadata: { ...value.metadata, ...this.#messageMetadata } }
+            : value);
+        return this.#write(completed, `after:${this.history.base}`);
     }
     async #write(values, claimKey) {
         const { base } = this.history;

@@ -5,6 +5,7 @@
  */
 import { type HandleOptions } from "../routes/handle.js";
 import type { GenerateWithFields } from "../routes/routes.js";
+import { type ChatDirectory } from "./directory.js";
 import { type Generate } from "./respond.js";
 import { type ChatStoreOptions } from "./settings.js";
 import { type ChatState } from "./state.js";
@@ -19,8 +20,12 @@ export interface FollowOptions {
     /** Ends the loop. */
     readonly signal?: AbortSignal | undefined;
 }
+export interface SaveOptions {
+    /** As for `rename`. Without it the chat keeps its title. */
+    readonly title?: string | null | undefined;
+}
 /** The chats of one user. A chat begins with its first question, and one that does not exist has no messages. */
-export interface ChatStore<Message = ChatMessage> {
+export interface ChatStore<Message = ChatMessage> extends ChatDirectory {
     /** Answers any request of the page, or of the SDK's transport, with one of the calls below. */
     handle(request: Request, generate: GenerateWithFields<Message>, options?: HandleOptions): Promise<Response>;
     /**
@@ -40,7 +45,7 @@ export interface ChatStore<Message = ChatMessage> {
     /** Shows another alternative of a message of the current branch, with the newest messages below it. */
     switchBranch(id: string, messageId: string, index: number): Promise<void>;
     /** Moves a list of messages in. They are trusted, so never pass those of a page. */
-    save(id: string, messages: readonly Message[]): Promise<void>;
+    save(id: string, messages: readonly Message[], options?: SaveOptions): Promise<void>;
     /** Stops the running answer, from any process, and resolves when it is stored. Returns false if none was running. */
     stop(id: string): Promise<boolean>;
     /** Stops the running answer, and erases the chat with its traces and votes. */

@@ -4,8 +4,9 @@ import { handle } from "../routes/handle.js";
 import { change } from "./change.js";
 import { ChatLog } from "./chat-log.js";
 import { eraseChat } from "./delete.js";
+import { chatDirectory, checkedTitle } from "./directory.js";
 import { stopRun } from "./end-run.js";
-import { keys } from "./layout.js";
+import { chatIdMetadata, keys } from "./layout.js";
 import { ChatRefusal } from "./refusal.js";
 import { checkedId, requestOf } from "./request.js";
 import { respond } from "./respond.js";
@@ -18,7 +19,8 @@ export function createChatStore(options) {
     const settings = settingsOf(options);
     const userPrefix = async () => `${settings.prefix}${await nameOf(settings.userId)}/`;
     const contextOf = async (id) => (await userPrefix()) + (await nameOf(checkedId("id", id)));
-    const open = async (id) => new ChatLog(ledger, await contextOf(id));
+    const open = async (id) => new ChatLog(ledger, await contextOf(id), await chatIdMetadata(id));
+    const directory = chatDirectory({ ledger, userPrefix, contextOf, onError: settings.onError });
     const state = async (id) => stateOf((await (await open(id)).read()).history);
     async function* followState(id, { signal } = {}) {
         yield* statesOf(await open(id), signal);
@@ -36,6 +38,7 @@ export function createChatStore(options) {
     };
     const chats = {
         handle: (request, generate, how) => handle({ chats, request, generate, onError: settings.onError }, how),
+        ...directory,
         contextOf,
         async respond(body, generate) {
             if (typeof generate !== "function")
@@ -54,7 +57,13 @@ export function createChatStore(options) {
         state,
         followState,
         switchBranch: async (id, messageId, index) => await switchBranch(await open(id), checkedId("messageId", messageId), index),
-        save: async (id, messages) => await save(await open(id), messages, settings),
+        async save(id, messages, { title: given } = {}) {
+            const title = given === undefined || given === null ? undefined : checkedTitle(given);
+            await save(await open(id), messages, settings);
+            // An empty list makes no chat.
+            if (title !== undefined && messages.length > 0)
+                await directory.rename(id, title);
+        },
         stop: async (id) => await stop(await open(id)),
         async delete(id) {
             const log = await open(id);

@@ -33,5 +33,8 @@ export interface Place {
 export declare function newPlace(parent: string | undefined): Place;
 export declare function randomName(): string;
 export declare function placeMetadata({ node, parent }: Place): Metadata;
+/** The name of a context has only the beginning of a long id, so the chat's messages carry it. */
+export declare function chatIdMetadata(id: string): Promise<Metadata>;
+export declare function chatIdIn({ chat }: Metadata): string | undefined;
 /** Leaves out the leading parts that the previous version has too, so a message with many continuations is stored once. */
 export declare function versionOf(message: UiMessage, previous: UiMessage | undefined): StoredMessage;

@@ -1,3 +1,5 @@
+import { unlessThrown } from "../../../core/unless-thrown.js";
+import { idOf, nameOf } from "../../names.js";
 export const keys = {
     message: "message",
     start: "start",
@@ -13,6 +15,13 @@ export function randomName() {
 }
 export function placeMetadata({ node, parent }) {
     return parent === undefined ? { node } : { node, parent };
+}
+export async function chatIdMetadata(id) {
+    return idOf(await nameOf(id)) === id ? {} : { chat: JSON.stringify(id) };
+}
+export function chatIdIn({ chat = "" }) {
+    const id = unlessThrown(() => JSON.parse(chat));
+    return typeof id === "string" ? id : undefined;
 }
 export function versionOf(message, previous) {
     const changed = message.parts.findIndex((part, at) => part !== previous?.parts[at]);

@@ -11,7 +11,7 @@ import { type NewValue, splitValue } from "../../../client/split-value.ts";
 import { limits } from "../../../core/limits.ts";
 import { erasedRangeOf, isErasureRecord, requireConfirmed, unconfirmedIn } from "../../erase.ts";
 import { ChatHistory } from "./history.ts";
-import { type ChatValue, keys, randomName } from "./layout.ts";
+import { type ChatValue, keys, type Metadata, randomName } from "./layout.ts";
 
 /** `overtaken`: another process wrote first. `deleted`: the chat was erased meanwhile, and so are now this writer's entries. */
 export type WriteResult = "stored" | "overtaken" | "deleted";
@@ -33,7 +33,11 @@ export class ChatLog {
   /** The ranges of erasures since the last write. */
   readonly #erasures: { from: number; to: number }[] = [];
 
-  constructor(ledger: LedgerClient, contextId: string) {
+  readonly #messageMetadata: Metadata;
+
+  /** Each message that it writes gets `messageMetadata`. */
+  constructor(ledger: LedgerClient, contextId: string, messageMetadata: Metadata = {}) {
+    this.#messageMetadata = messageMetadata;
     this.ledger = ledger;
     this.contextId = contextId;
   }
@@ -102,7 +106,12 @@ export class ChatLog {
 
   /** Appends entries that change the history, unless another process has changed it. */
   claim(values: readonly ChatValue[]): Promise<WriteResult> {
-    return this.#write(values, `after:${this.history.base}`);
+    const completed = values.map((value) =>
+      value.key === keys.message
+        ? { ...value, metadata: { ...value.metadata, ...this.#messageMetadata } }
+        : value,
+    );
+    return this.#write(completed, `after:${this.history.base}`);
   }
 
   async #write(values: readonly ChatValue[], claimKey: string | undefined): Promise<WriteResult> {

@@ -11,8 +11,9 @@ import type { GenerateWithFields } from "../routes/routes.ts";
 import { change } from "./change.ts";
 import { ChatLog } from "./chat-log.ts";
 import { eraseChat } from "./delete.ts";
+import { type ChatDirectory, chatDirectory, checkedTitle } from "./directory.ts";
 import { stopRun } from "./end-run.ts";
-import { keys } from "./layout.ts";
+import { chatIdMetadata, keys } from "./layout.ts";
 import { ChatRefusal } from "./refusal.ts";
 import { checkedId, requestOf } from "./request.ts";
 import { type Generate, type Reply, respond } from "./respond.ts";
@@ -36,8 +37,13 @@ export interface FollowOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+export interface SaveOptions {
+  /** As for `rename`. Without it the chat keeps its title. */
+  readonly title?: string | null | undefined;
+}
+
 /** The chats of one user. A chat begins with its first question, and one that does not exist has no messages. */
-export interface ChatStore<Message = ChatMessage> {
+export interface ChatStore<Message = ChatMessage> extends ChatDirectory {
   /** Answers any request of the page, or of the SDK's transport, with one of the calls below. */
   handle(request: Request, generate: GenerateWithFields<Message>, options?: HandleOptions): Promise<Response>;
   /**
@@ -57,7 +63,7 @@ export interface ChatStore<Message = ChatMessage> {
   /** Shows another alternative of a message of the current branch, with the newest messages below it. */
   switchBranch(id: string, messageId: string, index: number): Promise<void>;
   /** Moves a list of messages in. They are trusted, so never pass those of a page. */
-  save(id: string, messages: readonly Message[]): Promise<void>;
+  save(id: string, messages: readonly Message[], options?: SaveOptions): Promise<void>;
   /** Stops the running answer, from any process, and resolves when it is stored. Returns false if none was running. */
   stop(id: string): Promise<boolean>;
   /** Stops the running answer, and erases the chat with its traces and votes. */
@@ -72,7 +78,9 @@ export function createChatStore<Message = ChatMessage>(options: ChatStoreOptions
   const userPrefix = async (): Promise<string> => `${settings.prefix}${await nameOf(settings.userId)}/`;
   const contextOf = async (id: string): Promise<string> =>
     (await userPrefix()) + (await nameOf(checkedId("id", id)));
-  const open = async (id: string): Promise<ChatLog> => new ChatLog(ledger, await contextOf(id));
+  const open = async (id: string): Promise<ChatLog> =>
+    new ChatLog(ledger, await contextOf(id), await chatIdMetadata(id));
+  const directory = chatDirectory({ ledger, userPrefix, contextOf, onError: settings.onError });
   const state = async (id: string): Promise<ChatState<Message>> =>
     stateOf((await (await open(id)).read()).history) as ChatState<Message>;
   async function* followState(
@@ -92,6 +100,7 @@ export function createChatStore<Message = ChatMessage>(options: ChatStoreOptions
   };
   const chats: ChatStore<Message> = {
     handle: (request, generate, how) => handle({ chats, request, generate, onError: settings.onError }, how),
+    ...directory,
     contextOf,
     async respond(body, generate) {
       if (typeof generate !== "function")
@@ -115,7 +124,12 @@ export function createChatStore<Message = ChatMessage>(options: ChatStoreOptions
     followState,
     switchBranch: async (id, messageId, index) =>
       await switchBranch(await open(id), checkedId("messageId", messageId), index),
-    save: async (id, messages) => await save(await open(id), messages, settings),
+    async save(id, messages, { title: given } = {}) {
+      const title = given === undefined || given === null ? undefined : checkedTitle(given);
+      await save(await open(id), messages, settings);
+      // An empty list makes no chat.
+      if (title !== undefined && messages.length > 0) await directory.rename(id, title);
+    },
     stop: async (id) => await stop(await open(id)),
     async delete(id) {
       const log = await open(id);

@@ -6,6 +6,8 @@
 
 import type { UiMessage } from "../../../core/ui-message/message.ts";
 import type { StoredMessage } from "../../../core/ui-message/run.ts";
+import { unlessThrown } from "../../../core/unless-thrown.ts";
+import { idOf, nameOf } from "../../names.ts";
 
 export const keys = {
   message: "message",
@@ -47,6 +49,16 @@ export function randomName(): string {
 
 export function placeMetadata({ node, parent }: Place): Metadata {
   return parent === undefined ? { node } : { node, parent };
+}
+
+/** The name of a context has only the beginning of a long id, so the chat's messages carry it. */
+export async function chatIdMetadata(id: string): Promise<Metadata> {
+  return idOf(await nameOf(id)) === id ? {} : { chat: JSON.stringify(id) };
+}
+
+export function chatIdIn({ chat = "" }: Metadata): string | undefined {
+  const id = unlessThrown((): unknown => JSON.parse(chat));
+  return typeof id === "string" ? id : undefined;
 }
 
 /** Leaves out the leading parts that the previous version has too, so a message with many continuations is stored once. */
