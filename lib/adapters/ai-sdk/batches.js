@@ -1,8 +1,7 @@
 import { atMost } from "./at-most.js";
 import { chunkOf } from "./chunks.js";
-const gatherMs = 50;
 const batchLengthMax = 256 * 1024;
-export async function* batchesOf(read, idleMs) {
+export async function* batchesOf(read, { flushMs, idleMs }) {
     let reading;
     let isDone = false;
     const fill = async (batch) => {
@@ -17,7 +16,7 @@ export async function* batchesOf(read, idleMs) {
             if (typeof next.value !== "string")
                 throw new TypeError("the stream has a chunk that is not text: pipe objects through JsonToSseTransformStream, and bytes through TextDecoderStream");
             if (batch.length === 0)
-                dueAt = performance.now() + gatherMs;
+                dueAt = performance.now() + flushMs;
             batch.push(chunkOf(next.value));
             length += next.value.length;
         }

@@ -21,6 +21,8 @@ export type { Chunk, MakeStream };
 export type ResumableStreamOptions = AdapterOptions & {
     /** Keeps a serverless function alive until a stream is stored, such as `after` of Next.js. */
     readonly waitUntil?: ((stored: Promise<unknown>) => void) | null;
+    /** How long events are gathered for one request to the ledger: 50 unless given, and at most half of `silenceMs`. */
+    readonly flushMs?: number;
     /** After this long without a sign of life a producer counts as dead: 15,000 unless given. */
     readonly silenceMs?: number;
     /** Told when a stream fails or cannot be stored: `console.error` unless given. */

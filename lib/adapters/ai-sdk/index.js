@@ -9,7 +9,7 @@ import { checkWhole } from "./check-whole.js";
 import { follow } from "./follow.js";
 import { eventStreamHeaders } from "./headers.js";
 import { requestOf } from "./message.js";
-import { produce } from "./produce.js";
+import { flushMsMaxOf, produce } from "./produce.js";
 import { replay } from "./replay.js";
 import { chunksKey, StreamLog } from "./stream-log.js";
 import { followMessage, readAll, startEventOf } from "./whole-message.js";
@@ -18,6 +18,7 @@ export { ChatRefusal } from "./chats/refusal.js";
 const contextNames = {
     ...adapterNames,
     waitUntil: true,
+    flushMs: true,
     silenceMs: true,
     onError: true,
     userId: true,
@@ -28,8 +29,10 @@ const resumeNames = { lastMessageId: true, lastPartCount: true };
 export function createResumableStreamContext(options) {
     const ledger = connect(options);
     // oxlint-disable-next-line no-console -- streams are stored in the background, where no caller can catch
-    const { prefix = "streams/", silenceMs = 15_000, waitUntil, onError = console.error } = options;
+    const { waitUntil, onError = console.error } = options;
+    const { prefix = "streams/", flushMs = 50, silenceMs = 15_000 } = options;
     checkWhole("silenceMs", silenceMs, 100, 3_600_000);
+    checkWhole("flushMs", flushMs, 1, flushMsMaxOf(silenceMs));
     if ("keyPrefix" in options)
         throw new TypeError('keyPrefix is not an option: give prefix, such as "streams/"');
     warnOfUnknownOptions("createResumableStreamContext", options, contextNames);
@@ -52,7 +55,7 @@ export function createResumableStreamContext(options) {
         return await open(id, skipCharacters);
     };
     const run = (log, stream, makeStream, skipCharacters) => {
-        const stored = produce(log, stream, makeStream, onError);
+        const stored = produce(log, stream, makeStream, { flushMs, onError });
         waitUntil?.(stored);
         return replay(log, stream, { skipCharacters });
     };
@@ -66,7 +69,7 @@ export function createResumableStreamContext(options) {
                 log,
                 stream: await log.start(silenceMs, request, metadata),
             }));
-            await produce(started.log, started.stream, makeStream, onError);
+            await produce(started.log, started.stream, makeStream, { flushMs, onError });
         }
         catch (error) {
             onError(error);

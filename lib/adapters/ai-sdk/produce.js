@@ -4,7 +4,10 @@ import { doneEvent } from "./chunks.js";
 import { changeIn, chunksKey } from "./stream-log.js";
 const heartbeatsPerSilence = 5;
 const lastBatchMs = 100;
-export async function produce(log, stream, makeStream, onError) {
+export function flushMsMaxOf(silenceMs) {
+    return Math.floor(silenceMs / 2);
+}
+export async function produce(log, stream, makeStream, { flushMs, onError }) {
     const unwanted = new AbortController();
     // Heartbeats begin while the application still prepares its stream.
     const source = (async () => (await makeStream(unwanted.signal)).getReader())();
@@ -17,7 +20,12 @@ export async function produce(log, stream, makeStream, onError) {
         source.then((reader) => reader.cancel()).catch(() => { });
     };
     try {
-        await store(log, stream, batchesOf(read, stream.silenceMs / heartbeatsPerSilence), stop);
+        // A continued stream keeps the silence of its first producer, which may be shorter than this process has.
+        const times = {
+            flushMs: Math.min(flushMs, flushMsMaxOf(stream.silenceMs)),
+            idleMs: stream.silenceMs / heartbeatsPerSilence,
+        };
+        await store(log, stream, batchesOf(read, times), stop);
     }
     catch (error) {
         onError(error);

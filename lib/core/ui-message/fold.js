@@ -27,6 +27,7 @@ export class MessageFold {
     #finish;
     #error;
     #isAborted = false;
+    #hasUnseenStep = false;
     #message;
     constructor(start) {
         const isNew = typeof start === "string";
@@ -54,6 +55,7 @@ export class MessageFold {
         return withoutUndefined({
             ending: this.#error === undefined ? told : "failed",
             firstPart: Math.min(this.#firstPart, this.#parts.length),
+            hasUnseenStep: this.#hasUnseenStep || undefined,
             finishReason: this.#finish?.["finishReason"],
             error: this.#error?.["errorText"],
             cause: this.#error?.["cause"],
@@ -64,6 +66,8 @@ export class MessageFold {
     add(event) {
         const { type } = event;
         this.#message = undefined;
+        if (changesMessage(event))
+            this.#hasUnseenStep = type === "start-step";
         if (partless.has(type))
             this.#addFacts(event);
         else if (/^(?:text|reasoning)-(?:start|delta|end)$/.test(type))
@@ -174,6 +178,9 @@ export class MessageFold {
         else if (dataKey !== undefined)
             this.#data.set(dataKey, at);
     }
+}
+function changesMessage({ type, transient, messageId, messageMetadata }) {
+    return partless.has(type) ? (messageId ?? messageMetadata ?? null) !== null : transient !== true;
 }
 function dataKeyOf({ type, id }) {
     return type.startsWith("data-") && typeof id === "string" ? JSON.stringify([type, id]) : undefined;

@@ -21,6 +21,8 @@ export interface Run {
     readonly ending: RunEnding;
     /** The index of the run's first part in the whole message. */
     readonly firstPart: number;
+    /** True if the last part is a `step-start` that a page lacks: the SDK shows it only with the next change of the message. */
+    readonly hasUnseenStep?: true;
     readonly finishReason?: string;
     /** The error as the page saw it. */
     readonly error?: string;

@@ -1,15 +1,19 @@
 import { atMost } from "./at-most.ts";
 import { type Chunk, chunkOf } from "./chunks.ts";
 
-/** How long the first chunk of a batch waits for more. */
-const gatherMs = 50;
+export interface BatchTimes {
+  /** How long the first chunk of a batch waits for more. */
+  readonly flushMs: number;
+  readonly idleMs: number;
+}
+
 /** A batch of this many characters does not wait. */
 const batchLengthMax = 256 * 1024;
 
 /** Yields the chunks of a source in batches, and an empty batch after `idleMs` without any. An error comes after the chunks before it. */
 export async function* batchesOf(
   read: () => Promise<{ done: boolean; value?: unknown }>,
-  idleMs: number,
+  { flushMs, idleMs }: BatchTimes,
 ): AsyncGenerator<Chunk[], void> {
   let reading: ReturnType<typeof read> | undefined;
   let isDone = false;
@@ -25,7 +29,7 @@ export async function* batchesOf(
         throw new TypeError(
           "the stream has a chunk that is not text: pipe objects through JsonToSseTransformStream, and bytes through TextDecoderStream",
         );
-      if (batch.length === 0) dueAt = performance.now() + gatherMs;
+      if (batch.length === 0) dueAt = performance.now() + flushMs;
       batch.push(chunkOf(next.value));
       length += next.value.length;
     }

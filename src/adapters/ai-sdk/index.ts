@@ -16,7 +16,7 @@ import type { Chunk } from "./chunks.ts";
 import { follow } from "./follow.ts";
 import { eventStreamHeaders } from "./headers.ts";
 import { type ChatRequest, type Message, requestOf } from "./message.ts";
-import { type MakeStream, produce } from "./produce.ts";
+import { flushMsMaxOf, type MakeStream, produce } from "./produce.ts";
 import { replay } from "./replay.ts";
 import { chunksKey, type Stream, StreamLog } from "./stream-log.ts";
 import { followMessage, readAll, startEventOf } from "./whole-message.ts";
@@ -34,6 +34,8 @@ export type { Chunk, MakeStream };
 export type ResumableStreamOptions = AdapterOptions & {
   /** Keeps a serverless function alive until a stream is stored, such as `after` of Next.js. */
   readonly waitUntil?: ((stored: Promise<unknown>) => void) | null;
+  /** How long events are gathered for one request to the ledger: 50 unless given, and at most half of `silenceMs`. */
+  readonly flushMs?: number;
   /** After this long without a sign of life a producer counts as dead: 15,000 unless given. */
   readonly silenceMs?: number;
   /** Told when a stream fails or cannot be stored: `console.error` unless given. */
@@ -95,6 +97,7 @@ export interface ResumableStreamContext {
 const contextNames: OptionNames<ResumableStreamOptions> = {
   ...adapterNames,
   waitUntil: true,
+  flushMs: true,
   silenceMs: true,
   onError: true,
   userId: true,
@@ -106,8 +109,10 @@ const resumeNames: OptionNames<ResumeOptions> = { lastMessageId: true, lastPartC
 export function createResumableStreamContext(options: ResumableStreamOptions): ResumableStreamContext {
   const ledger = connect(options);
   // oxlint-disable-next-line no-console -- streams are stored in the background, where no caller can catch
-  const { prefix = "streams/", silenceMs = 15_000, waitUntil, onError = console.error } = options;
+  const { waitUntil, onError = console.error } = options;
+  const { prefix = "streams/", flushMs = 50, silenceMs = 15_000 } = options;
   checkWhole("silenceMs", silenceMs, 100, 3_600_000);
+  checkWhole("flushMs", flushMs, 1, flushMsMaxOf(silenceMs));
   if ("keyPrefix" in options)
     throw new TypeError('keyPrefix is not an option: give prefix, such as "streams/"');
   warnOfUnknownOptions("createResumableStreamContext", options, contextNames);
@@ -134,7 +139,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
     return await open(id, skipCharacters);
   };
   const run = (log: StreamLog, stream: Stream, makeStream: MakeStream, skipCharacters?: number): Text => {
-    const stored = produce(log, stream, makeStream, onError);
+    const stored = produce(log, stream, makeStream, { flushMs, onError });
     waitUntil?.(stored);
     return replay(log, stream, { skipCharacters });
   };
@@ -154,7 +159,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
         log,
         stream: await log.start(silenceMs, request, metadata),
       }));
-      await produce(started.log, started.stream, makeStream, onError);
+      await produce(started.log, started.stream, makeStream, { flushMs, onError });
     } catch (error) {
       onError(error);
       await source.pipeTo(new WritableStream()).catch(onError);

@@ -13,16 +13,26 @@ import { type Change, changeIn, chunksKey, type Stream, type StreamLog } from ".
 /** `signal` aborts when the stream is stopped, replaced, deleted or given up by its readers. */
 export type MakeStream = (signal: AbortSignal) => ReadableStream<string> | Promise<ReadableStream<string>>;
 
+export interface ProduceOptions {
+  readonly flushMs: number;
+  readonly onError: (error: unknown) => void;
+}
+
 const heartbeatsPerSilence = 5;
 /** How long a replaced producer waits for the end of its source. */
 const lastBatchMs = 100;
+
+/** A batch may begin just before a heartbeat is due, and must still arrive before readers give the producer up. */
+export function flushMsMaxOf(silenceMs: number): number {
+  return Math.floor(silenceMs / 2);
+}
 
 /** Resolves when the source has ended or is cancelled. */
 export async function produce(
   log: StreamLog,
   stream: Stream,
   makeStream: MakeStream,
-  onError: (error: unknown) => void,
+  { flushMs, onError }: ProduceOptions,
 ): Promise<void> {
   const unwanted = new AbortController();
   // Heartbeats begin while the application still prepares its stream.
@@ -36,7 +46,12 @@ export async function produce(
     source.then((reader) => reader.cancel()).catch(() => {});
   };
   try {
-    await store(log, stream, batchesOf(read, stream.silenceMs / heartbeatsPerSilence), stop);
+    // A continued stream keeps the silence of its first producer, which may be shorter than this process has.
+    const times = {
+      flushMs: Math.min(flushMs, flushMsMaxOf(stream.silenceMs)),
+      idleMs: stream.silenceMs / heartbeatsPerSilence,
+    };
+    await store(log, stream, batchesOf(read, times), stop);
   } catch (error) {
     onError(error);
     // The application saves its answer when the source has been read to its end.

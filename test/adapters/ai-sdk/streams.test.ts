@@ -241,10 +241,26 @@ test("a continuation that throws at once fails its stream, and not the process",
   expect([errors, (await log.current())?.state]).toEqual([[new Error("no model")], "failed"]);
 });
 
+test("flushMs gathers the events of that time in one entry", async () => {
+  const { readable, writable } = new TransformStream<string, string>();
+  const slow = createResumableStreamContext({ url, token, flushMs: 600_000, silenceMs: 3_600_000 });
+  const ended = slow.record("gathered")({ stream: readable });
+  const writer = writable.getWriter();
+  for (const text of [start, delta("one"), delta("two")]) {
+    await writer.write(text);
+    await Bun.sleep(100);
+  }
+  await Promise.all([writer.close(), ended]);
+  expect(await stored("gathered")).toEqual([expect.stringMatching(/answer.*one.*two/)]);
+});
+
 test("mistakes are refused by name", async () => {
   const messages = [{ id: "a", role: "assistant", content: "text" }] as never;
   expect(() => streams.record("a", undefined, { messages })).toThrow("give UI messages");
   expect(() => createResumableStreamContext({ url, silenceMs: 5 })).toThrow("silenceMs is 5");
+  expect(() => createResumableStreamContext({ url, flushMs: 7501 })).toThrow(
+    "flushMs is 7501: give a whole number from 1 to 7500",
+  );
   expect(() => createResumableStreamContext({ url, ...{ keyPrefix: "a" } })).toThrow("give prefix");
   await expect(streams.resumeResponse("")).rejects.toThrow("id is empty");
   await expect(streams.resumeExistingStream("a", -1)).rejects.toThrow("skipCharacters is -1");

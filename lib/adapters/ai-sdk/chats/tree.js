@@ -9,7 +9,8 @@ export class ChatTree {
         const previous = this.#nodes.get(node);
         const { parent } = previous ?? this.placed(place);
         const kept = previous?.message.parts.slice(0, keeps) ?? [];
-        const message = { id, role, ...(metadata !== undefined && { metadata }), parts: [...kept, ...parts] };
+        const added = run?.hasUnseenStep === true ? parts.slice(0, -1) : parts;
+        const message = { id, role, ...(metadata !== undefined && { metadata }), parts: [...kept, ...added] };
         const abandonedCalls = new Set([...(previous?.abandonedCalls ?? []), ...abandonedCallsOf(message, run)]);
         this.#nodes.set(node, { node, parent, message, run, abandonedCalls });
         this.head = node;
