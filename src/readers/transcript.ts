@@ -98,6 +98,7 @@ function* responsesWith(
     if (turn !== undefined) message.feedback = feedbackOn(turn.message);
     message.spend = turn && spends(turn.message);
     response.messages.push(message);
+    length += message.messageId?.length ?? 0;
     for (const label of message.labels) length += label.length;
     for (const { note } of message.feedback) length += messageOverhead + note.length;
     for (const { text, result } of message.parts)

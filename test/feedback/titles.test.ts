@@ -76,6 +76,10 @@ test("a title replaces that of an import until it is taken back", async () => {
   const id = await storeChat("imported/1");
   await client.setTitle(id, "Renamed");
   expect(await found("exported")).toEqual([]);
+  expect(await client.countConversations({ text: "renamed" })).toMatchObject({
+    all: { count: 1 },
+    otherEntries: { count: 0 },
+  });
   expect((await client.setTitle(id, " ")).title).toBe("As exported");
   expect(await found("exported")).toMatchObject([{ id, title: "As exported" }]);
 });
