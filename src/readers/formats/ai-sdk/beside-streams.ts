@@ -96,10 +96,12 @@ function messagesOf(
   return told.of([id, opensTurn, ...runs, ...copies.flat()], () => {
     const messages = joinedAnswer(runs, copies);
     const first = opensTurn ? messages.find(({ role }) => role === "assistant") : undefined;
-    return messages.map(({ dropped: _, ...message }, at) => ({
+    return messages.map((message) => ({
       ...message,
+      // The whole answer is on one branch, whichever copy a message is from.
+      dropped: undefined,
       ...(!isQuestion(message) && defined({ messageId: id })),
-      ...(messages[at] === first && { opensTurn }),
+      ...(message === first && { opensTurn }),
     }));
   });
 }
@@ -112,9 +114,8 @@ function itemsOf(saved: readonly StoredMessage[]): Item[] {
     const { role, parts, messageId, sequence, earlier } = message;
     const isAnswer = role === "assistant" || role === "tool" || parts[0]?.kind === "notice";
     const last = items.at(-1);
-    const continuesLast =
-      last?.isAnswer === true && mayFollow(message, last.messages.at(-1) as StoredMessage);
-    if (isAnswer && continuesLast) {
+    const before = last?.messages.at(-1);
+    if (isAnswer && last?.isAnswer === true && before !== undefined && mayFollow(message, before)) {
       last.messages.push(message);
       continue;
     }

@@ -46,8 +46,9 @@ export function beginsStep({ type, content }: Piece): boolean {
 }
 
 export function lastStepOf(steps: Step[]): Step {
-  if (steps.length === 0) steps.push(newStep());
-  return steps.at(-1) as Step;
+  const last = steps.at(-1) ?? newStep();
+  if (steps.length === 0) steps.push(last);
+  return last;
 }
 
 export function messagesOfRun(steps: readonly Step[], marks: Marks): Message[] {

@@ -48,7 +48,7 @@ class Finder {
   readonly #queues = new Map<string, StreamedAnswer[]>();
   /** The latest answer to each question. */
   readonly #latest = new Map<string | undefined, StreamedAnswer>();
-  readonly #taken: Set<StreamedAnswer>;
+  readonly #taken: Set<StreamedAnswer | undefined>;
 
   constructor(streamed: readonly StreamedAnswer[], taken: Set<StreamedAnswer>) {
     this.#taken = taken;
@@ -73,7 +73,7 @@ class Finder {
       answer !== undefined && (isAsked || answer.sequence < step.sequence);
     for (const [mark, queue] of queues) {
       // The last of a queue stays: an answer with calls may be saved again, under the id that the page has given it.
-      while (queue.length > 1 && this.#taken.has(queue.at(-1) as StreamedAnswer)) queue.pop();
+      while (queue.length > 1 && this.#taken.has(queue.at(-1))) queue.pop();
       const answer = queue.at(-1);
       if (answer === undefined || !isEarlier(answer)) continue;
       if (this.#taken.has(answer) && !mark.startsWith("call")) continue;

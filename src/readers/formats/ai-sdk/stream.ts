@@ -126,9 +126,9 @@ export class Stream {
 
   #addText(kind: "text" | "reasoning", phase: string | undefined, event: JsonObject, source: Source): void {
     const name = `${kind} ${firstText(event["id"]) ?? ""}`;
-    if (phase === "end") return void this.#texts.delete(name);
-    const known = phase === "start" ? undefined : this.#texts.get(name);
-    const placed = known ?? { ...this.#place({ type: kind }), isOpen: phase === "start" };
+    if (phase !== "delta") this.#texts.delete(name);
+    if (phase === "end") return;
+    const placed = this.#texts.get(name) ?? { ...this.#place({ type: kind }), isOpen: phase === "start" };
     this.#texts.set(name, placed);
     const delta = firstText(event["delta"]);
     if (delta === undefined) return;

@@ -113,5 +113,5 @@ async function folded(
     },
   });
   const states = readUIMessageStream({ stream, ...(continued && { message: structuredClone(continued) }) });
-  return (await Array.fromAsync(states)).at(-1) as UIMessage;
+  return (await Array.fromAsync(states)).reduce((_, later) => later);
 }
