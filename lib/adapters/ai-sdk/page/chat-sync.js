@@ -1,7 +1,7 @@
 import { answerEvents, Handover } from "./answer.js";
 import { pathOf, throughOutage } from "./api.js";
 import { Feed } from "./feed.js";
-import { waitingCalls, withOwnDecisions } from "./tool-parts.js";
+import { OwnDecisions, waitingCalls } from "./tool-parts.js";
 import { browser, isHidden } from "./turn.js";
 export class ChatSync {
     #chat;
@@ -9,6 +9,7 @@ export class ChatSync {
     #api;
     #turnOf;
     #feed;
+    #decisions = new OwnDecisions();
     #followers = new Set();
     #running = new Set();
     #unfinished = 0;
@@ -60,6 +61,7 @@ export class ChatSync {
         this.#ending = undefined;
         this.#turn.answer = undefined;
         this.#turn.startedCalls.clear();
+        this.#decisions.clear();
         const events = this.#events({ request, headers, signal: controller.signal });
         this.#unfinished += 1;
         const pull = async (stream) => {
@@ -203,7 +205,12 @@ export class ChatSync {
         const stored = state.messages.at(-1);
         const isWaiting = state.status === "ready" && state.ending !== "stopped";
         const keepsDecisions = (isWaiting || state.status === "streaming") && this.#ending !== "stale";
-        const last = stored && keepsDecisions ? withOwnDecisions(stored, chat.messages.at(-1)) : stored;
+        const shown = chat.messages.at(-1);
+        if (!keepsDecisions)
+            this.#decisions.clear();
+        else if (shown !== undefined)
+            this.#decisions.note(shown);
+        const last = stored && this.#decisions.addedTo(stored);
         this.#ending = undefined;
         // Outside React the SDK changes a continued message in place, and the feed builds on its own copy.
         chat.messages = last === undefined ? [] : [...state.messages.slice(0, -1), copyOf(last)];

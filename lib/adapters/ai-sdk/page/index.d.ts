@@ -21,13 +21,13 @@ export interface ChatListOptions {
     readonly limit?: number | undefined;
 }
 export interface ChatList {
-    /** `updatedAt` is in the form of ISO 8601. */
-    readonly chats: readonly {
+    readonly chats: {
         readonly id: string;
         readonly title: string;
-        readonly updatedAt: string;
+        readonly updatedAt: Date;
     }[];
-    readonly nextPageToken?: string;
+    /** Empty on the last page. */
+    readonly nextPageToken: string;
 }
 type InitOf<Class> = Class extends new (init: infer Init) => object ? Init : never;
 type ChatOf<Class> = Class extends new (...init: infer _) => infer Chat ? Chat : never;

@@ -1,8 +1,17 @@
+import { warnOfUnknownOptions } from "../../../client/unknown-options.js";
 import { ChatApi, ChatRequestError, pathOf } from "./api.js";
 import { ChatSync } from "./chat-sync.js";
 import { Turn } from "./turn.js";
 export { ChatRequestError };
+const clientNames = {
+    api: true,
+    headers: true,
+    credentials: true,
+    body: true,
+    fetch: true,
+};
 export function createChatClient(options = {}) {
+    warnOfUnknownOptions("createChatClient", options, clientNames);
     const api = new ChatApi(options);
     const turns = new Map();
     const turnOf = (id) => {
@@ -16,12 +25,13 @@ export function createChatClient(options = {}) {
     return {
         open: (Chat, init) => openChat(Chat, init, api, turnOf),
         load: async (id) => (await api.read(pathOf(id))).messages,
-        list({ text, pageToken, limit } = {}) {
+        async list({ text, pageToken, limit } = {}) {
             const query = new URLSearchParams();
             for (const [name, value] of Object.entries({ text, pageToken, limit }))
                 if (value !== undefined)
                     query.set(name, `${value}`);
-            return api.read(`?${query.toString()}`);
+            const page = await api.read(`?${query.toString()}`);
+            return { ...page, chats: page.chats.map((chat) => ({ ...chat, updatedAt: new Date(chat.updatedAt) })) };
         },
         rename: (id, title) => post(id, "title", { title }),
         vote: (id, messageId, vote) => post(id, "vote", { messageId, vote }),

@@ -1,15 +1,21 @@
 const waitingStates = new Set(["input-available", "approval-requested"]);
 const decidedStates = new Set(["approval-responded", "output-available", "output-error"]);
-export function withOwnDecisions(stored, own) {
-    if (own?.id !== stored.id)
-        return stored;
-    const parts = stored.parts.map((part, index) => {
-        const ownPart = own.parts[index];
-        if (!isToolPart(part) || !isToolPart(ownPart) || ownPart.toolCallId !== part.toolCallId)
-            return part;
-        return waitingStates.has(part.state) && decidedStates.has(ownPart.state) ? ownPart : part;
-    });
-    return parts.every((part, index) => part === stored.parts[index]) ? stored : { ...stored, parts };
+export class OwnDecisions {
+    #parts = new Map();
+    note(shown) {
+        for (const [index, part] of shown.parts.entries())
+            if (isToolPart(part) && decidedStates.has(part.state))
+                this.#parts.set(keyOf(shown, index, part), part);
+    }
+    clear() {
+        this.#parts.clear();
+    }
+    addedTo(stored) {
+        const parts = stored.parts.map((part, index) => isToolPart(part) && waitingStates.has(part.state)
+            ? (this.#parts.get(keyOf(stored, index, part)) ?? part)
+            : part);
+        return parts.every((part, index) => part === stored.parts[index]) ? stored : { ...stored, parts };
+    }
 }
 export function waitingCalls({ parts }) {
     return parts
@@ -23,5 +29,8 @@ export function waitingCalls({ parts }) {
     }));
 }
 function isToolPart(part) {
-    return part !== undefined && "toolCallId" in part;
+    return "toolCallId" in part;
+}
+function keyOf(message, index, { toolCallId }) {
+    return JSON.stringify([message.id, index, toolCallId]);
 }

@@ -3,11 +3,16 @@ import { liveFeed } from "./live-feed.js";
 const protocolFields = new Set(["message", "messages", "parentId", "trigger", "messageId"]);
 const headers = { "cache-control": "no-store" };
 const routes = {
-    "": { POST: events(respond) },
+    "": { GET: json(list), POST: events(respond) },
     ID: { GET: json(({ chats, id }) => chats.state(id)), DELETE: empty(({ chats, id }) => chats.delete(id)) },
     "ID/stream": { GET: events(({ chats, id }) => chats.resume(id)) },
     "ID/live": {
         GET: events(({ chats, id, request, onError }) => liveFeed(request, (signal) => chats.followState(id, { signal }), onError)),
+    },
+    "ID/votes": { GET: json(({ chats, id }) => chats.votes(id)) },
+    "ID/title": { POST: empty(({ chats, id, fields: { title } }) => chats.rename(id, title)) },
+    "ID/vote": {
+        POST: empty(({ chats, id, fields: { messageId, vote } }) => chats.vote(id, messageId, vote)),
     },
     "ID/branch": {
         POST: empty(({ chats, id, fields: { messageId, index } }) => chats.switchBranch(id, messageId, index)),
@@ -20,6 +25,10 @@ export function routesAt(path) {
 function respond({ chats, fields, generate }) {
     const further = Object.fromEntries(Object.entries(fields).filter(([name]) => !protocolFields.has(name)));
     return chats.respond(fields, (history, signal) => generate(history, signal, further));
+}
+function list({ chats, query }) {
+    const [text, pageToken, limit] = ["text", "pageToken", "limit"].map((name) => query.get(name) || undefined);
+    return chats.list({ text, pageToken, limit: limit === undefined ? undefined : Number(limit) });
 }
 function json(read) {
     return async (call) => Response.json(await read(call), { headers });

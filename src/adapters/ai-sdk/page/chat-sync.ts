@@ -9,7 +9,7 @@ import { answerEvents, type Delivery, Handover } from "./answer.ts";
 import { type ChatApi, pathOf, throughOutage } from "./api.ts";
 import { type Branches, Feed, type StoredState } from "./feed.ts";
 import type { Finish, PageMessage, SdkChat, SdkChatInit, SendOptions, StreamEvent, ToolCall } from "./sdk.ts";
-import { waitingCalls, withOwnDecisions } from "./tool-parts.ts";
+import { OwnDecisions, waitingCalls } from "./tool-parts.ts";
 import { browser, type ChatRequest, isHidden, type Turn } from "./turn.ts";
 
 /** What the page knows beside the SDK's messages, status and error. */
@@ -25,6 +25,7 @@ export class ChatSync {
   readonly #api: ChatApi;
   readonly #turnOf: (id: string) => Turn;
   readonly #feed: Feed;
+  readonly #decisions = new OwnDecisions();
   readonly #followers = new Set<{ readonly onChange: ((view: ChatView) => void) | undefined }>();
   /** The requests and stops of this chat that are under way. */
   readonly #running = new Set<AbortController>();
@@ -93,6 +94,7 @@ export class ChatSync {
     this.#ending = undefined;
     this.#turn.answer = undefined;
     this.#turn.startedCalls.clear();
+    this.#decisions.clear();
     const events = this.#events({ request, headers, signal: controller.signal });
     this.#unfinished += 1;
     const pull = async (stream: ReadableStreamDefaultController<StreamEvent>): Promise<void> => {
@@ -241,7 +243,10 @@ export class ChatSync {
     const stored = state.messages.at(-1);
     const isWaiting = state.status === "ready" && state.ending !== "stopped";
     const keepsDecisions = (isWaiting || state.status === "streaming") && this.#ending !== "stale";
-    const last = stored && keepsDecisions ? withOwnDecisions(stored, chat.messages.at(-1)) : stored;
+    const shown = chat.messages.at(-1);
+    if (!keepsDecisions) this.#decisions.clear();
+    else if (shown !== undefined) this.#decisions.note(shown);
+    const last = stored && this.#decisions.addedTo(stored);
     this.#ending = undefined;
     // Outside React the SDK changes a continued message in place, and the feed builds on its own copy.
     chat.messages = last === undefined ? [] : [...state.messages.slice(0, -1), copyOf(last)];

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { type OptionNames, warnOfUnknownOptions } from "../../../client/unknown-options.ts";
 import { ChatApi, type ChatClientOptions, ChatRequestError, pathOf } from "./api.ts";
 import { ChatSync, type ChatView } from "./chat-sync.ts";
 import type { Branches, StoredState } from "./feed.ts";
@@ -27,9 +28,9 @@ export interface ChatListOptions {
 }
 
 export interface ChatList {
-  /** `updatedAt` is in the form of ISO 8601. */
-  readonly chats: readonly { readonly id: string; readonly title: string; readonly updatedAt: string }[];
-  readonly nextPageToken?: string;
+  readonly chats: { readonly id: string; readonly title: string; readonly updatedAt: Date }[];
+  /** Empty on the last page. */
+  readonly nextPageToken: string;
 }
 
 type InitOf<Class> = Class extends new (init: infer Init) => object ? Init : never;
@@ -50,7 +51,16 @@ export interface ChatClient {
   delete(id: string): Promise<void>;
 }
 
+const clientNames: OptionNames<ChatClientOptions> = {
+  api: true,
+  headers: true,
+  credentials: true,
+  body: true,
+  fetch: true,
+};
+
 export function createChatClient(options: ChatClientOptions = {}): ChatClient {
+  warnOfUnknownOptions("createChatClient", options, clientNames);
   const api = new ChatApi(options);
   const turns = new Map<string, Turn>();
   const turnOf = (id: string): Turn => {
@@ -64,11 +74,12 @@ export function createChatClient(options: ChatClientOptions = {}): ChatClient {
   return {
     open: (Chat, init) => openChat(Chat as never, init, api, turnOf) as never,
     load: async (id) => (await api.read<StoredState>(pathOf(id))).messages as never,
-    list({ text, pageToken, limit } = {}) {
+    async list({ text, pageToken, limit } = {}) {
       const query = new URLSearchParams();
       for (const [name, value] of Object.entries({ text, pageToken, limit }))
         if (value !== undefined) query.set(name, `${value}`);
-      return api.read(`?${query.toString()}`);
+      const page = await api.read<ChatList>(`?${query.toString()}`);
+      return { ...page, chats: page.chats.map((chat) => ({ ...chat, updatedAt: new Date(chat.updatedAt) })) };
     },
     rename: (id, title) => post(id, "title", { title }),
     vote: (id, messageId, vote) => post(id, "vote", { messageId, vote }),

@@ -3,15 +3,28 @@ import type { PageMessage, ToolCall, ToolPart } from "./sdk.ts";
 const waitingStates = new Set(["input-available", "approval-requested"]);
 const decidedStates = new Set(["approval-responded", "output-available", "output-error"]);
 
-/** Returns the stored message with the decisions and tool outputs that only the page has so far, or `stored` itself if there are none. */
-export function withOwnDecisions(stored: PageMessage, own: PageMessage | undefined): PageMessage {
-  if (own?.id !== stored.id) return stored;
-  const parts = stored.parts.map((part, index) => {
-    const ownPart = own.parts[index];
-    if (!isToolPart(part) || !isToolPart(ownPart) || ownPart.toolCallId !== part.toolCallId) return part;
-    return waitingStates.has(part.state) && decidedStates.has(ownPart.state) ? ownPart : part;
-  });
-  return parts.every((part, index) => part === stored.parts[index]) ? stored : { ...stored, parts };
+/** The decisions and tool outputs that the store may not have yet. They are kept apart, because the feed may not even have their calls. */
+export class OwnDecisions {
+  readonly #parts = new Map<string, ToolPart>();
+
+  note(shown: PageMessage): void {
+    for (const [index, part] of shown.parts.entries())
+      if (isToolPart(part) && decidedStates.has(part.state)) this.#parts.set(keyOf(shown, index, part), part);
+  }
+
+  clear(): void {
+    this.#parts.clear();
+  }
+
+  /** Returns `stored` itself if none of its calls waits for one of the decisions. */
+  addedTo(stored: PageMessage): PageMessage {
+    const parts = stored.parts.map((part, index) =>
+      isToolPart(part) && waitingStates.has(part.state)
+        ? (this.#parts.get(keyOf(stored, index, part)) ?? part)
+        : part,
+    );
+    return parts.every((part, index) => part === stored.parts[index]) ? stored : { ...stored, parts };
+  }
 }
 
 /** Returns the calls that wait for an output, as `onToolCall` receives them. */
@@ -27,6 +40,10 @@ export function waitingCalls({ parts }: PageMessage): ToolCall[] {
     }));
 }
 
-function isToolPart(part: object | undefined): part is ToolPart {
-  return part !== undefined && "toolCallId" in part;
+function isToolPart(part: object): part is ToolPart {
+  return "toolCallId" in part;
+}
+
+function keyOf(message: PageMessage, index: number, { toolCallId }: ToolPart): string {
+  return JSON.stringify([message.id, index, toolCallId]);
 }

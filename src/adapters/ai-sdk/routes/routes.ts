@@ -39,12 +39,19 @@ const headers = { "cache-control": "no-store" };
 
 /** By path and method. */
 const routes: Readonly<Record<string, Readonly<Record<string, Route>>>> = {
-  "": { POST: events(respond) },
+  "": { GET: json(list), POST: events(respond) },
   ID: { GET: json(({ chats, id }) => chats.state(id)), DELETE: empty(({ chats, id }) => chats.delete(id)) },
   "ID/stream": { GET: events(({ chats, id }) => chats.resume(id)) },
   "ID/live": {
     GET: events(({ chats, id, request, onError }) =>
       liveFeed(request, (signal) => chats.followState(id, { signal }), onError),
+    ),
+  },
+  "ID/votes": { GET: json(({ chats, id }) => chats.votes(id)) },
+  "ID/title": { POST: empty(({ chats, id, fields: { title } }) => chats.rename(id, title as string)) },
+  "ID/vote": {
+    POST: empty(({ chats, id, fields: { messageId, vote } }) =>
+      chats.vote(id, messageId as string, vote as "up" | "down" | null),
     ),
   },
   "ID/branch": {
@@ -62,6 +69,11 @@ export function routesAt(path: string): Readonly<Record<string, Route>> | undefi
 function respond({ chats, fields, generate }: Call): Promise<Response> {
   const further = Object.fromEntries(Object.entries(fields).filter(([name]) => !protocolFields.has(name)));
   return chats.respond(fields, (history, signal) => generate(history, signal, further));
+}
+
+function list({ chats, query }: Call): Promise<unknown> {
+  const [text, pageToken, limit] = ["text", "pageToken", "limit"].map((name) => query.get(name) || undefined);
+  return chats.list({ text, pageToken, limit: limit === undefined ? undefined : Number(limit) });
 }
 
 function json(read: (call: Call) => Promise<unknown>): Route {

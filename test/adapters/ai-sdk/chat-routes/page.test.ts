@@ -112,7 +112,7 @@ test("a continuation that lost its response is answered once", async () => {
 test.each(["text-start", "tool-input-available"])(
   "a response that breaks after %s continues from the feed, and only its tab runs the tool, once",
   async (type) => {
-    const application = new Application({ url: server.url });
+    const application = new Application({ url: server.url, flushMs: 60_000 });
     await using tab = openTabWithTool(application);
     await using other = openTabWithTool(application);
     tab.faults.push(cutAfter(type));
@@ -120,6 +120,8 @@ test.each(["text-start", "tool-input-available"])(
     (await application.call(0)).write(locate);
     await sent;
     expect(tab.chat.status).toBe("streaming");
+    const { messages } = tab.chat;
+    await until("the feed shows less than the response did", () => tab.chat.messages !== messages);
     await answer(application, 0, "In ");
     await answer(application, 1, "Oslo");
     for (const { shows } of [tab, other]) await shows("ready", "Where?", "In Oslo");
@@ -225,5 +227,31 @@ test("a feed that is refused shows the error", async () => {
 test("the page's side bundles small, without the ledger's client", async () => {
   const entry = `${import.meta.dir}/../../../../src/adapters/ai-sdk/page/index.ts`;
   const script = await Bun.$`${process.execPath} build --minify ${entry}`.text();
-  expect(script.length).toBeLessThan(14_000);
+  expect(script.length).toBeLessThan(16_000);
+});
+
+test("the sidebar's calls return what the store returns", async () => {
+  const application = new Application({ url: server.url });
+  const chats = createChatClient({ api: "/api/chat/", fetch: application.fetch });
+  const messages = [messageOf("q", "Salt & pepper"), messageOf("a", "Yes", "assistant")];
+  for (const id of ["a/b?", "other"]) await application.chats.save(id, messages);
+  await chats.rename("a/b?", "Spices");
+  await chats.vote("a/b?", "a", "up");
+  const { nextPageToken: pageToken } = await chats.list({ text: "salt & pepper", limit: 1 });
+  const rest = { text: "salt & pepper", pageToken };
+  expect(await chats.list(rest)).toEqual(await application.chats.list(rest));
+  expect([await chats.load("a/b?"), await chats.votes("a/b?")]).toEqual([messages, { a: "up" }]);
+  await expect(chats.rename("missing", "Title")).rejects.toMatchObject({ statusCode: 404 });
+  await expect(chats.delete("..")).rejects.toThrow("give the chat's id");
+});
+
+test("every tab is emptied when one deletes the chat in the middle of an answer", async () => {
+  const application = new Application({ url: server.url });
+  await using tab = openTab(application);
+  await using other = openTab(application);
+  void tab.chat.sendMessage({ text: "Hi" });
+  (await application.call(0)).say("Hel");
+  await other.shows("streaming", "Hi", "Hel");
+  await other.chats.delete("c");
+  for (const { shows } of [tab, other]) await shows("ready");
 });
