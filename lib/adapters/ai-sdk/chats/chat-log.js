@@ -15,6 +15,7 @@ export class ChatLog {
     requests = 0;
     #written = [];
     #erasures = [];
+    #erasedRanges = new Map();
     #messageMetadata;
     constructor(ledger, contextId, messageMetadata = {}) {
         this.#messageMetadata = messageMetadata;
@@ -57,10 +58,12 @@ export class ChatLog {
     async add(entry) {
         const { sequence, key, metadata } = entry;
         this.seen = sequence;
-        if (entry.erased !== undefined)
-            this.history.addErased(sequence);
-        else if (isErasureRecord(entry))
+        if (entry.erased === undefined && isErasureRecord(entry)) {
             this.#erasures.push(erasedRangeOf(entry));
+            this.#erasedRanges.set(sequence, erasedRangeOf(entry));
+        }
+        else if (entry.erased !== undefined || this.#isInErasedRange(sequence))
+            this.history.addErased(sequence);
         else {
             if (ownKeys.has(key))
                 this.history.add(sequence, entry.time.getTime(), {
@@ -144,6 +147,12 @@ export class ChatLog {
         for (const range of ranges)
             unconfirmed.push(...unconfirmedIn(this.contextId, await this.ledger.erase(this.contextId, range, { reason: "chat deleted" })));
         requireConfirmed(unconfirmed);
+    }
+    #isInErasedRange(sequence) {
+        for (const { from, to } of this.#erasedRanges.values())
+            if (from <= sequence && sequence <= to)
+                return true;
+        return false;
     }
     async #isErased(sequence) {
         for await (const entry of this.#get({ after: sequence - 1n, limit: 1 }))

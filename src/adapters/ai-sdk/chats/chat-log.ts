@@ -32,6 +32,8 @@ export class ChatLog {
   readonly #written: bigint[] = [];
   /** The ranges of erasures since the last write. */
   readonly #erasures: { from: number; to: number }[] = [];
+  /** The ranges of all erasures that it has seen, by their records. A record can be read before its entries are overwritten. */
+  readonly #erasedRanges = new Map<bigint, { from: number; to: number }>();
 
   readonly #messageMetadata: Metadata;
 
@@ -85,8 +87,11 @@ export class ChatLog {
   async add(entry: LedgerEntry): Promise<void> {
     const { sequence, key, metadata } = entry;
     this.seen = sequence;
-    if (entry.erased !== undefined) this.history.addErased(sequence);
-    else if (isErasureRecord(entry)) this.#erasures.push(erasedRangeOf(entry));
+    if (entry.erased === undefined && isErasureRecord(entry)) {
+      this.#erasures.push(erasedRangeOf(entry));
+      this.#erasedRanges.set(sequence, erasedRangeOf(entry));
+    } else if (entry.erased !== undefined || this.#isInErasedRange(sequence))
+      this.history.addErased(sequence);
     else {
       if (ownKeys.has(key))
         this.history.add(sequence, entry.time.getTime(), {
@@ -174,6 +179,12 @@ export class ChatLog {
         ),
       );
     requireConfirmed(unconfirmed);
+  }
+
+  #isInErasedRange(sequence: bigint): boolean {
+    for (const { from, to } of this.#erasedRanges.values())
+      if (from <= sequence && sequence <= to) return true;
+    return false;
   }
 
   async #isErased(sequence: bigint): Promise<boolean> {
