@@ -13,6 +13,7 @@ import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
 import { identify, noConversation } from "../../readers/members.ts";
 import { type Era, isAnothers, isInNamedEra, ownMarksOf, storedStateOf } from "./halves/eras.ts";
 import { type Kin, kinOf, notedChatsOf } from "./halves/find-notes.ts";
+import { unjoinedTracesOf } from "./halves/namesakes.ts";
 import { digestOf, hasHalf, isTraced, namesUser, type Note, usersOfNote } from "./halves/note.ts";
 import { withOnlyTraces } from "./only-traces.ts";
 import type { Stay } from "./parts.ts";
@@ -46,6 +47,8 @@ export interface PlannedHalf {
   readonly users?: string[];
   /** True if the request has its id, or a user that its own entries name. */
   readonly isNamed: boolean;
+  /** True for traces that belong to the chat only by its user and its id. */
+  readonly isUnjoined?: boolean;
 }
 
 /**
@@ -64,6 +67,7 @@ export async function chatOfId(erasure: Erasure, id: string, { sparesOthers = fa
         plan: await planOf(erasure, { id: half.id, lastTrace: half.matchingTrace }),
         isNamed: false,
       });
+  if (sparesOthers) halves.push(...(await plannedUnjoined(erasure, unjoinedTracesOf(id, kin.namesakes))));
   return await chatOf(
     erasure,
     id,
@@ -124,7 +128,26 @@ async function listedChatOf(erasure: Erasure, { id, twins }: ListedChat, user: s
     );
     return { ...(await chatOf(erasure, id, ownTraces, kin, [])), currentId: undefined };
   }
-  return await chatOf(erasure, id, halves.map(withoutSpared), kin, eras);
+  // Those with the prefix are listed themselves.
+  const unlisted = unjoinedTracesOf(id, kin.namesakes).filter(
+    (row) => !row.id.startsWith(erasure.request.prefix ?? ""),
+  );
+  return await chatOf(
+    erasure,
+    id,
+    [...halves.map(withoutSpared), ...(await plannedUnjoined(erasure, unlisted))],
+    kin,
+    eras,
+  );
+}
+
+/** The turns of other users are taken out later. */
+function plannedUnjoined(erasure: Erasure, rows: readonly Row[]): Promise<PlannedHalf[]> {
+  return Array.fromAsync(rows, async ({ id }) => ({
+    plan: await planOf(erasure, { id, source: "otel" }),
+    isNamed: false,
+    isUnjoined: true,
+  }));
 }
 
 /** True if the stored half was deleted once, and names only other users since. */
@@ -217,6 +240,8 @@ async function chatOf(
 ): Promise<Chat> {
   const { port, request } = erasure;
   const currentIds = current.map(({ plan }) => plan.id);
+  const unjoinedIds = current.filter(({ isUnjoined }) => isUnjoined === true).map(({ plan }) => plan.id);
+  const compared = kin.namesakes.filter((row) => !unjoinedIds.includes(row.id));
   const found = [...current, ...(await notedHalvesOf(erasure, kin, eras, currentIds))];
   const namedNotes = eras.filter(({ isNamed }) => isNamed).map(({ note }) => note);
   const { notes, ...spared } = await withoutOtherPeople(erasure, found, namedNotes);
@@ -242,7 +267,7 @@ async function chatOf(
       ...stays,
       ...(kin.stays ?? []),
       ...plans.values().flatMap(staysOfPlan),
-      ...staysOfDoubt(erasure, kin.namesakes, currentIds, notes),
+      ...staysOfDoubt(erasure, compared, currentIds, notes),
     ],
     currentId: current.length > 0 && !spared.keepsStored && tracePrefixOf(id) === undefined ? id : undefined,
     notes,

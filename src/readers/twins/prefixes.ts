@@ -5,6 +5,7 @@
  * @module
  */
 
+import { idOf } from "../../adapters/names.ts";
 import { frameworkFormatOf, frameworks } from "../formats/formats.ts";
 import type { HalfSteps } from "./step-pairs.ts";
 
@@ -32,11 +33,27 @@ export const commonWords: ReadonlySet<string> = new Set([
   ],
 ]);
 
-export function prefixWordsOf({ id, source }: Pick<HalfSteps, "id" | "source">): PrefixWords {
+type Place = Pick<HalfSteps, "id" | "source" | "users">;
+
+export function prefixWordsOf(place: Place): PrefixWords {
+  const { id, source } = place;
   const folders = id.split("/").slice(0, -1);
   const idFolders = source === "otel" ? 1 : (frameworkFormatOf(source ?? "plain")?.idFolders ?? 0);
-  const chosenCount = Math.max(1, folders.length - idFolders);
+  const chosenCount =
+    ownerOf(place) === undefined ? Math.max(1, folders.length - idFolders) : folders.length - 1;
   return { chosen: wordsIn(folders.slice(0, chosenCount)), all: wordsIn(folders) };
+}
+
+/** Returns the user of a chat that lies in that user's own folder, as in `chats/USER/ID`. Nobody else takes part in such a chat. */
+export function ownerOf(place: Place): string | undefined {
+  const user = folderUserOf(place);
+  return place.users?.length === 1 && place.users[0] === user ? user : undefined;
+}
+
+/** Returns the user that the last folder stands for, if it is a user's. */
+export function folderUserOf({ id, source }: Place): string | undefined {
+  const mayBeUser = frameworkFormatOf(source ?? "plain")?.senderGuide.mayHaveUserFolder === true;
+  return mayBeUser ? idOf(id.split("/").at(-2) ?? "") : undefined;
 }
 
 /** Tells if each prefix names something that the other does not, as those of two tenants do. */

@@ -8,7 +8,7 @@
 import type { Relatives } from "../rows/row.ts";
 import { chatNameOf } from "./chat-name.ts";
 import { type Likeness, likenessOf } from "./likeness.ts";
-import { areApart, nearnessOf, type PrefixWords, prefixWordsOf } from "./prefixes.ts";
+import { areApart, nearnessOf, ownerOf, type PrefixWords, prefixWordsOf } from "./prefixes.ts";
 import { isDistinctive, looksRandom } from "./step-marks.ts";
 import { type HalfSteps, orderedHalves } from "./step-pairs.ts";
 
@@ -65,7 +65,7 @@ function matchesAmong(namesakes: readonly Namesake[]): Match[] {
       source,
       users,
       steps,
-      words: prefixWordsOf({ id, source }),
+      words: prefixWordsOf({ id, source, users }),
     }));
   const allTraced = sides.filter(({ source }) => source === "otel");
   if (allTraced.length === 0) return [];
@@ -109,6 +109,8 @@ function matchOf(stored: Side, traced: Side): Match | undefined {
   const match = { ...doubtfulMatchOf(stored, traced), copies, weight, isInterleaved };
   const sharesUser = !new Set(stored.users).isDisjointFrom(new Set(traced.users));
   const namesOtherUsers = !sharesUser && stored.users.length > 0 && traced.users.length > 0;
+  // A user may choose the id of another's chat, and must not see the other's turns.
+  if (sharesUser && traced.users.length > 1 && ownerOf(stored) !== undefined) return match;
   // The same calls must not count twice, whoever they are said to belong to.
   if (verdict === "certain") return namesOtherUsers ? match : { ...match, strength: strengths.certain };
   if (verdict === "different") return undefined;

@@ -11,7 +11,7 @@ import { frameworkFormatOf } from "../../../readers/formats/formats.ts";
 import { looksRandom } from "../../../readers/twins/step-marks.ts";
 import { nameIn } from "../names.ts";
 import type { ErasurePort } from "../port.ts";
-import { areOtherUsers, haveOneTenant, oppositesOf } from "./namesakes.ts";
+import { areOtherUsers, haveOneTenant, oppositesOf, withFolderUser } from "./namesakes.ts";
 import {
   digestOf,
   hasHalf,
@@ -105,7 +105,8 @@ function fits(note: Note, stored: NotedHalf, { firstMs, lastMs, erasedMs }: Life
   const timesMs = row.steps.map(({ timeMs }) => timeMs);
   const startMs = timesMs.reduce((least, timeMs) => Math.min(least, timeMs), Infinity);
   const beginsMeanwhile = firstMs - turnMsMax <= startMs && startMs <= Math.min(erasedMs, lastMs + turnMsMax);
-  if (!beginsMeanwhile || note.halves.some(isTraced) || !haveOneTenant(stored, row)) return false;
+  const place = withFolderUser(stored, new Set(row.users.map(digestOf)));
+  if (!beginsMeanwhile || note.halves.some(isTraced) || !haveOneTenant(place, row)) return false;
   // It had begun at the erasure, but was not among the namesakes.
   const wasUnderWay = note.unrelated !== undefined;
   const sharesUser = row.users.some((user) => stored.users.includes(digestOf(user)));

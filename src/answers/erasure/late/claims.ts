@@ -9,7 +9,7 @@ import { areApart, nearnessOf, prefixWordsOf } from "../../../readers/twins/pref
 import { looksRandom } from "../../../readers/twins/step-marks.ts";
 import { Application } from "../application.ts";
 import { turnMsMax } from "../halves/late-halves.ts";
-import { haveOneTenant } from "../halves/namesakes.ts";
+import { haveOneTenant, withFolderUser } from "../halves/namesakes.ts";
 import { nameIn } from "../names.ts";
 import type { ErasureMark, Place } from "./mark.ts";
 import type { ErasedChat } from "./recent-marks.ts";
@@ -52,13 +52,14 @@ export function claimOf(chat: ErasedChat, id: string, trace: TraceSigns): "certa
   const half: Place = { id, source: "otel" };
   const nearness = (other: Place): number => nearnessOf(prefixWordsOf(other), prefixWordsOf(half));
   const rivals = stored.rivals.filter((rival) => haveOneTenant(rival, half));
-  if (areApart(prefixWordsOf(stored), prefixWordsOf(half))) return undefined;
-  if (rivals.some((rival) => nearness(rival) > nearness(stored))) return undefined;
+  const place = withFolderUser(stored, trace.users);
+  if (areApart(prefixWordsOf(place), prefixWordsOf(half))) return undefined;
+  if (rivals.some((rival) => nearness(rival) > nearness(place))) return undefined;
   const beganMeanwhile =
     stored.firstMs - turnMsMax <= trace.beganMs && trace.beganMs <= stored.lastMs + turnMsMax;
   const isOnlyHalf =
     traced.length === 0 || chat.users.some((user) => trace.users.has(user)) || looksRandom(nameIn(id));
-  const fits = haveOneTenant(stored, half) && rivals.length === 0 && beganMeanwhile && isOnlyHalf;
+  const fits = haveOneTenant(place, half) && rivals.length === 0 && beganMeanwhile && isOnlyHalf;
   return fits && isAllowed ? "certain" : "doubtful";
 }
 

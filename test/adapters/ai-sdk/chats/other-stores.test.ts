@@ -9,7 +9,7 @@ import { createAssistant } from "./assistant.ts";
 import { earlyEnds, repetitions } from "./further-chats.ts";
 import { Hold, modelId } from "./model.ts";
 import { type Handler, Page } from "./page.ts";
-import { integrationsOf, sendSpans, startTracing } from "./tracing.ts";
+import { integrationsOf, sendSpans, service, startTracing } from "./tracing.ts";
 import { nextMoment, truthOf, viewsOf } from "./truth.ts";
 import { type ScriptedChat, type Stage, twelveChats } from "./twelve-chats.ts";
 
@@ -25,10 +25,14 @@ interface Application extends Stage {
 }
 
 /** An application that saves lists has no stream to resume. */
-function application(keeps: "streams" | "lists"): Application {
+function application(
+  keeps: "streams" | "lists" | "nothing",
+  integration: keyof typeof integrationsOf = "current",
+): Application {
+  // Some ids of the SDK do not look random.
   const [id, userId] = ["Qm3kT8xw" + generateId(), generateId()];
   const assistant = createAssistant({
-    integrations: integrationsOf.current(),
+    integrations: integrationsOf[integration](),
     runtimeContext: { sessionId: id, userId },
   });
   const writes: Promise<unknown>[] = [];
@@ -103,3 +107,19 @@ describe.each([
     );
   });
 });
+
+describe.each(["current", "legacy", "both"] as const)(
+  "only the traces of the integration %s",
+  (integration) => {
+    test.each(["tools", "approve", "deny", "stop"] as const)("%s", async (name) => {
+      using tracing = startTracing();
+      const [since, app] = [await nextMoment(), application("nothing", integration)];
+      const { id } = await twelveChats[name].play(app);
+      await sendSpans(server.url, await tracing.take());
+      const context = `otel/${service}/${id}`;
+      expect(await viewsOf(ledger, context, since)).toEqual(
+        truthOf(context, twelveChats[name], app.assistant.calls),
+      );
+    });
+  },
+);

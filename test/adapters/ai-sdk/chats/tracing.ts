@@ -50,9 +50,12 @@ export function startTracing(): Tracing {
 }
 
 /** Exports the spans in one request. */
-export async function sendSpans(url: string, spans: ReadableSpan[], token?: string): Promise<void> {
+export async function sendSpans(
+  url: string,
+  spans: ReadableSpan[],
+  headers: Record<string, string> = {},
+): Promise<void> {
   if (spans.length === 0) return;
-  const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
   const exporter = new OTLPTraceExporter({ url: `${url}/v1/traces`, headers });
   const { error } = await new Promise<{ error?: Error }>((done) => exporter.export(spans, done));
   await exporter.shutdown();

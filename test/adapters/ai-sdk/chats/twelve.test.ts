@@ -21,7 +21,7 @@ describe.each(["result", "stream with tokens"] as const)("without traces, from a
     const since = await nextMoment();
     const chat = storedChat({ url, userId: generateId() }, { gives });
     const page = await script.play(chat);
-    expect<unknown>(await chat.store.load(chat.id)).toEqual(page.held);
+    expect(await chat.store.load(chat.id)).toEqual(page.held);
     const context = await chat.store.contextOf(chat.id);
     expect(await viewsOf(ledger, context, since)).toEqual(truthOf(context, script, chat.assistant.calls));
   });
@@ -56,12 +56,13 @@ describe.each(setups)("with traces: %j", ({ integration, gives, namesChat, spans
   test.each(Object.entries<ScriptedChat>({ ...twelveChats, ...further }))("%s", async (_, script) => {
     using tracing = startTracing();
     const [since, id, userId] = [await nextMoment(), generateId(), generateId()];
-    const send = async (address: string | URL | Request, init?: RequestInit): Promise<Response> => {
-      if (spansArrive === "first" && String(address).includes("/Append")) {
+    const send = async (target: string | URL | Request, init?: RequestInit): Promise<Response> => {
+      const address = target instanceof Request ? target.url : target.toString();
+      if (spansArrive === "first" && address.includes("/Append")) {
         await sendSpans(url, tracing.takeEnded());
         await ledger.conversations({ since });
       }
-      return await (tracesRequests ? inFetchSpan(() => fetch(address, init)) : fetch(address, init));
+      return await (tracesRequests ? inFetchSpan(address, () => fetch(target, init)) : fetch(target, init));
     };
     const chat = storedChat(
       { url, userId, fetch: send },
@@ -82,8 +83,41 @@ describe.each(setups)("with traces: %j", ({ integration, gives, namesChat, spans
     const context = await chat.store.contextOf(id);
     expect(await viewsOf(ledger, context, since)).toEqual(truthOf(context, script, chat.assistant.calls));
     expect((await ledger.conversation(context)).twins).toEqual([`otel/${service}/${id}`]);
-    expect<unknown>(await chat.store.load(id)).toEqual(page.held);
+    expect(await chat.store.load(id)).toEqual(page.held);
   });
+});
+
+test.each([true, false])("with nameTraces: %p", async (nameTraces) => {
+  using tracing = startTracing();
+  const chat = storedChat({ url, userId: "u1", nameTraces });
+  await chat.say("hi", "Hello!");
+  const attributes = { "gen_ai.conversation.id": chat.id, "user.id": "u1" };
+  expect((await tracing.take()).map((span) => span.attributes)).toEqual(nameTraces ? [attributes] : []);
+});
+
+test("traces under another prefix are joined, although the user's folder is not in it", async () => {
+  using tracing = startTracing();
+  const chat = storedChat({ url, userId: "u1" }, { integrations: integrationsOf.current(), gives: "stream" });
+  await chat.say("hi", "Hello!");
+  await sendSpans(url, await tracing.take(), { "ledger-prefix": "production/otel/" });
+  expect(await ledger.conversation(`chats/u1/${chat.id}`)).toMatchObject({
+    turns: 1,
+    twins: [`production/otel/${service}/${chat.id}`],
+  });
+});
+
+test("a chat is not joined to traces that have another user's turns too", async () => {
+  using tracing = startTracing();
+  const [id, integrations] = [generateId(), integrationsOf.current()];
+  const own = storedChat({ url, userId: "u1" }, { id, integrations });
+  await storedChat({ url, userId: "u2", prefix: "other/" }, { id, integrations }).say(
+    "Where is Braga?",
+    "North.",
+  );
+  await own.say("Where is Faro?", "South.");
+  await ledger.erase(`other/u2/${id}`, "all");
+  await sendSpans(url, await tracing.take());
+  expect(await ledger.conversation(`chats/u1/${id}`)).toMatchObject({ turns: 1, twins: [] });
 });
 
 function inRouteSpan(handle: () => Promise<Response>): Promise<Response> {
@@ -100,23 +134,17 @@ function inRouteSpan(handle: () => Promise<Response>): Promise<Response> {
 }
 
 /** Has the attributes that `@vercel/otel` 2.3 writes. A watch that the store ends is a failed span. */
-async function inFetchSpan(send: () => Promise<Response>): Promise<Response> {
+async function inFetchSpan(address: string, send: () => Promise<Response>): Promise<Response> {
   const attributes = {
     "http.method": "POST",
-    "http.url": url,
+    "http.url": address,
     "operation.name": "fetch.POST",
-    "resource.name": url,
+    "resource.name": address,
   };
   const span = trace
     .getTracer("@vercel/otel/fetch")
-    .startSpan(`fetch POST ${url}`, { kind: SpanKind.CLIENT, attributes });
-  try {
-    return await send();
-  } catch (error) {
-    span.recordException(error as Error);
-    span.setStatus({ code: SpanStatusCode.ERROR, message: String(error) });
-    throw error;
-  } finally {
-    span.end();
-  }
+    .startSpan(`fetch POST ${address}`, { kind: SpanKind.CLIENT, attributes });
+  if (address.endsWith("/Watch"))
+    span.setStatus({ code: SpanStatusCode.ERROR, message: "The operation was aborted." });
+  return await send().finally(() => span.end());
 }

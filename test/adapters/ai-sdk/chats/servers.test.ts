@@ -1,0 +1,120 @@
+// The chat store on PostgreSQL, in a cluster, after a restore, and under rules of retention.
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { join } from "node:path";
+import { createLedgerClient } from "../../../../src/client/index.ts";
+import { temporaryDirectory } from "../../../store/temporary-directory.ts";
+import { filesWith } from "../../../support/file-contents.ts";
+import { lacksPostgres, startPostgres } from "../../../support/postgres-server.ts";
+import { runExecutable, startServerProcess } from "../../../support/server-process.ts";
+import { patienceMs, until } from "../../../support/until.ts";
+import { expectChatAcross } from "./across-servers.ts";
+import { storedChat, textsOf } from "./stored-chat.ts";
+import { integrationsOf, sendSpans, startTracing } from "./tracing.ts";
+
+setDefaultTimeout(4 * patienceMs);
+
+test.skipIf(lacksPostgres)("a chat at two servers of one database (needs postgres)", async () => {
+  using folder = temporaryDirectory();
+  await using postgres = await startPostgres();
+  const flags = ["--store", await postgres.newDatabase(), "--key-file", join(folder.path, "key")];
+  await using one = await startServerProcess({ flags });
+  await using other = await startServerProcess({ flags });
+  await expectChatAcross([one.url, other.url, other.url]);
+  await expectChatAcross([one.url, one.url, other.url]);
+});
+
+test("a chat at three nodes of a cluster, whose files keep no word of it", async () => {
+  const gossip = ["--gossip", "127.0.0.1:0", "--gossip-timing", "local"];
+  await using a = await startServerProcess({ flags: ["--node-name", "a", ...gossip] });
+  const joining = [...gossip, "--join", /gossip +(\S+) /.exec(a.stdout())?.[1] ?? ""];
+  await using b = await startServerProcess({ flags: ["--node-name", "b", ...joining] });
+  await using c = await startServerProcess({ flags: ["--node-name", "c", ...joining] });
+  for (const { url } of [a, b, c])
+    await until("all have it", () => createLedgerClient({ url }).append("ready", "k", "v", { minCopies: 3 }));
+  await expectChatAcross([a.url, b.url, c.url]);
+  await expectChatAcross([b.url, c.url, a.url]);
+  expect([a, b, c].flatMap(({ data }) => filesWith(data, "Where is Faro", "And Beja"))).toEqual([]);
+});
+
+test("a backup has the branches, the title, the votes and the beginning of a running answer", async () => {
+  using folder = temporaryDirectory();
+  const [place, data] = [join(folder.path, "backup"), join(folder.path, "data")];
+  await using first = await startServerProcess();
+  const chat = storedChat({ url: first.url, userId: "u1", silenceMs: 1000 });
+  const page = await chat.say("Where is Faro?", "In Spain.");
+  chat.assistant.willReply(["In Portugal."]);
+  await page.regenerate();
+  const answerId = page.lastMessage?.id ?? "";
+  await chat.store.vote(chat.id, answerId, "up");
+  await chat.store.rename(chat.id, "Towns");
+  const { hold, ended } = await chat.begin("And Braga?", "In the", " north.");
+  expect(await runExecutable(["backup", place, "--url", first.url])).toMatchObject({ code: 0 });
+  hold.release();
+  await ended;
+
+  expect(await runExecutable(["restore", place, "--data", data])).toMatchObject({ code: 0 });
+  await using second = await startServerProcess({ data });
+  const restored = storedChat({ url: second.url, userId: "u1" }, { id: chat.id });
+  expect((await restored.store.list()).chats).toMatchObject([{ id: chat.id, title: "Towns" }]);
+  expect(await restored.store.votes(chat.id)).toEqual({ [answerId]: "up" });
+  await restored.say("And Evora?", "Inland.");
+  const { messages, branches } = await restored.store.state(chat.id);
+  expect(textsOf(messages)).toEqual([
+    "Where is Faro?",
+    "In Portugal.",
+    "And Braga?",
+    "In the",
+    "And Evora?",
+    "Inland.",
+  ]);
+  expect(branches).toEqual({ [answerId]: { index: 1, count: 2 } });
+});
+
+test.each(["--retain-conversations", "--retain-idle"])(
+  "%s erases an idle chat, whose id then begins anew",
+  async (rule) => {
+    await using server = await startServerProcess({ flags: [rule, "chats/*=2s"] });
+    const chat = storedChat({ url: server.url, userId: "u1" });
+    const page = await chat.say("Where is Faro?", "In the south.");
+    await until("the chat has expired", async () => (await chat.store.load(chat.id)).length === 0);
+    expect((await chat.store.list()).chats).toEqual([]);
+    chat.assistant.willReply(["In the north."]);
+    await page.sendMessage({ text: "And Braga?" });
+    expect([page.error, chat.assistant.calls[1]?.prompt.length]).toEqual([undefined, 1]);
+  },
+);
+
+test("--retain-traces keeps the chat with its tokens", async () => {
+  using tracing = startTracing();
+  await using server = await startServerProcess({ flags: ["--retain-traces", "otel/*=1s"] });
+  const ledger = createLedgerClient({ url: server.url });
+  const chat = storedChat({ url: server.url, userId: "u1" }, { integrations: integrationsOf.current() });
+  const page = await chat.say("Where is Faro?", "In the south.");
+  await sendSpans(server.url, await tracing.take());
+  await until(
+    "the traces have expired",
+    async () => (await ledger.conversations({ prefix: "otel/" })).conversations.length === 0,
+  );
+  expect(await chat.store.load(chat.id)).toEqual(page.held);
+  expect((await ledger.conversations()).conversations).toMatchObject([
+    { turns: 1, inputTokens: chat.assistant.calls[0]?.tokens?.input },
+  ]);
+});
+
+test("--retain erases the oldest messages of a chat that goes on", async () => {
+  await using server = await startServerProcess({ flags: ["--retain", "chats/*=3s"] });
+  const chat = storedChat({ url: server.url, userId: "u1" });
+  await chat.say("Where is Faro?", "In the south.");
+  const texts = await until(
+    "the first turn has expired",
+    async () => {
+      await chat.say("And Braga?", "In the north.");
+      const loaded = textsOf(await chat.store.load(chat.id));
+      return !loaded.includes("In the south.") && loaded;
+    },
+    patienceMs,
+    500,
+  );
+  expect(texts.slice(-4)).toEqual(["And Braga?", "In the north.", "And Braga?", "In the north."]);
+  expect(chat.errors).toEqual([]);
+});
