@@ -102,13 +102,13 @@ export class Sampler {
     const conversationId = await conversationIdOf(port, id);
     if (conversationId !== undefined) {
       const trace = tracePrefixOf(id) === undefined ? undefined : await readTrace(port, id);
-      const isListed = await this.#readConversation({ ...context, id: conversationId });
+      const isListed = await this.#readConversation({ ...context, id: conversationId }, sample);
       if (trace !== undefined) this.#tally.addTrace(trace, isListed);
     } else if (!(await this.#readLogs(id)) && sample.some((entry) => traceOfService(id, entry) === undefined))
       this.#tally.addOther(context, sharingFrameworkOf(sample));
   }
 
-  async #readConversation(main: ListedContext): Promise<boolean> {
+  async #readConversation(main: ListedContext, sample: readonly Entry[]): Promise<boolean> {
     const known = this.#isListed.get(main.id);
     if (known !== undefined) return known;
     const port = this.#port(main.id);
@@ -118,7 +118,12 @@ export class Sampler {
       conversation.messages.some(isSaid) || port.isCut || summaryOf(conversation).problem !== "";
     this.#isListed.set(main.id, isListed);
     if (port.isCut) this.#survey.gaps.add("of large conversations, only the beginning was read");
-    this.#tally.addConversation(conversation, { changedNs: main.changedNs, isListed, isCut: port.isCut });
+    this.#tally.addConversation(conversation, {
+      changedNs: main.changedNs,
+      isListed,
+      isCut: port.isCut,
+      sample,
+    });
     return isListed;
   }
 

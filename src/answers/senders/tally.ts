@@ -4,10 +4,10 @@
  * @module
  */
 
-import { idOf } from "../../adapters/names.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Sender } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import type { Conversation } from "../../readers/conversation.ts";
+import type { Sample } from "../../readers/formats/format.ts";
 import { type Framework, frameworkFormatOf, frameworks } from "../../readers/formats/formats.ts";
 import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
 import {
@@ -29,6 +29,8 @@ interface Reading {
   readonly isListed: boolean;
   /** True if only its beginning was read. */
   readonly isCut: boolean;
+  /** The first entries of the context by which it was found. */
+  readonly sample: readonly Sample[];
 }
 
 export class Tally {
@@ -50,7 +52,7 @@ export class Tally {
       return;
     }
     const main = { id, changedNs: reading.changedNs };
-    const sender = this.#storeOf(conversation);
+    const sender = this.#storeOf(conversation, reading);
     const { remedies } = frameworkFormatOf(source)?.senderGuide ?? plainGuide;
     if (reading.isListed) sender.addConversation(main, lacksOf(conversation, remedies, reading.isCut));
     else sender.addOther(main, noMessages);
@@ -135,10 +137,9 @@ export class Tally {
     }
   }
 
-  #storeOf({ source, id, user }: Conversation): SenderFacts {
-    const { ownPart, mayHaveUserFolder = false } = frameworkFormatOf(source)?.senderGuide ?? {};
-    const folder = id.split("/").at(-2);
-    const isOfUser = mayHaveUserFolder && folder !== undefined && user !== undefined && idOf(folder) === user;
+  #storeOf({ source, id }: Conversation, { sample }: Reading): SenderFacts {
+    const { ownPart, showsUserFolder } = frameworkFormatOf(source)?.senderGuide ?? {};
+    const isOfUser = showsUserFolder !== undefined && sample.some(showsUserFolder);
     const path = folderPathOf(isOfUser ? parentOf(id) : ownPart === undefined ? id : id.replace(ownPart, ""));
     const crowded = this.#survey.root.chainTo(path).find((folder) => folder.path !== "" && folder.isCrowded);
     return this.#senderOf(source, crowded?.path ?? path, "");

@@ -5,6 +5,7 @@
  */
 
 import type { Caveat } from "../caveat.ts";
+import type { Sample } from "./format.ts";
 
 export type Fact = "text" | "user" | "conversation-id" | "tokens";
 
@@ -15,8 +16,8 @@ export interface SenderGuide {
   readonly remedies: Remedies;
   /** Matches what follows the sender's prefix in the ids of its contexts. Missing if that is only the last segment. */
   readonly ownPart?: RegExp;
-  /** True if the id of a conversation may have its user as the last folder, which is no part of the sender's prefix. */
-  readonly mayHaveUserFolder?: boolean;
+  /** Tells if an entry shows that the last folder of its context is the user, and so no part of the sender's prefix. */
+  readonly showsUserFolder?: (entry: Sample) => boolean;
 }
 
 export interface Lack {

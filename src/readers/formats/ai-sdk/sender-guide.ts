@@ -1,7 +1,8 @@
 import type { SenderGuide } from "../sender-guide.ts";
+import { isTreeEntry } from "./chat-tree.ts";
 
 export const aiSdkGuide: SenderGuide = {
-  mayHaveUserFolder: true,
+  showsUserFolder: isTreeEntry,
   remedies: {
     user: "give userId in the options of record (see docs/guide/adapters.md)",
     tokens:
