@@ -141,7 +141,7 @@ async def read_input(
     context, place = (answer, None) if isinstance(answer, str) else (answer.context, answer)
     request: Message = {"contextId": checked_text("conversation", context if conversation is None else conversation)}
     if place is not None:
-        request["message"] = subject_of(context, place, None)["message"]
+        request["message"] = subject_of(context, place, None, None)["message"]
     body = encode_request(_READ, request)
 
     async def attempt(patience: Patience) -> Message:
