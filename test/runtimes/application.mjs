@@ -9,7 +9,7 @@ import {
 } from "ai";
 import { MockLanguageModelV4 } from "ai/test";
 import { createLedgerClient } from "converge-ledger";
-import { createResumableStreamContext } from "converge-ledger/ai-sdk";
+import { createChatStore, createResumableStreamContext } from "converge-ledger/ai-sdk";
 import {
   createVerifiedClient,
   loadPortableHasher,
@@ -22,7 +22,10 @@ import { ledgerUrl, modelUrl } from "./settings.mjs";
 export function createApplication(waitUntil) {
   const ledger = createLedgerClient({ url: ledgerUrl });
   const streams = createResumableStreamContext({ url: ledgerUrl, waitUntil });
+  const chats = createChatStore({ url: ledgerUrl, userId: "user", waitUntil });
   const routes = {
+    chat: (request) =>
+      chats.handle(request, answer, { api: /^\/\w+\/chat/.exec(new URL(request.url).pathname)[0] }),
     async record(request, id) {
       const { messages } = await request.json();
       const generation = new AbortController();
@@ -45,7 +48,7 @@ export function createApplication(waitUntil) {
 }
 
 /** The model says what the test's server streams for the last question. */
-async function answer(history, abortSignal) {
+export async function answer(history, abortSignal) {
   const question = history.at(-1).parts[0].text;
   const doStream = async ({ abortSignal: signal }) => {
     const { body } = await fetch(`${modelUrl}/${question}`, { method: "POST", signal });

@@ -5,12 +5,16 @@ import { capture } from "../../scripts/steps/run.ts";
 import { runtimeProgram } from "../../scripts/steps/runtime-peers.ts";
 import { lines } from "../support/lines.ts";
 import { within } from "../support/until.ts";
+import { manualExample } from "./manual-example.ts";
+import type { World } from "./world.ts";
 
 export interface Host extends AsyncDisposable {
   readonly url: string;
   /** The lines that the runtime has written to stderr. */
   readonly complaints: readonly string[];
 }
+
+type Project = Pick<World, "folder" | "ledgerUrl">;
 
 export const installed = {
   node: Bun.which("node"),
@@ -22,7 +26,8 @@ export const installed = {
 const quiet = { NEXT_TELEMETRY_DISABLED: "1", DENO_NO_UPDATE_CHECK: "1", NO_COLOR: "1" };
 const imports = 'import { createApplication } from "./application.mjs";';
 
-export async function startNode(folder: string): Promise<Host> {
+export async function startNode(project: Project): Promise<Host> {
+  const { folder } = project;
   const program = `${imports}
 import { createServer } from "node:http";
 import { Readable } from "node:stream";
@@ -38,29 +43,28 @@ const server = createServer(async (incoming, outgoing) => {
 });
 server.listen(0, "127.0.0.1", () => console.log("127.0.0.1:" + server.address().port));`;
   await Bun.write(`${folder}/node.mjs`, program);
-  return await start(["node", "node.mjs"], folder);
+  return await start(["node", "node.mjs"], project);
 }
 
-/** Deno's flags for a program that may use nothing but loopback. */
-export const denoFlags = ["--allow-net=127.0.0.1", "--no-prompt", "--no-remote", "--node-modules-dir=manual"];
+export interface DenoOptions {
+  /** The source of the main module: the application unless given. */
+  readonly source?: string;
+  /** Besides that for loopback. */
+  readonly permissions: readonly string[];
+}
 
-export async function startDeno(folder: string): Promise<Host> {
-  const program = `${imports}
-const onListen = ({ port }) => console.log("127.0.0.1:" + port);
-Deno.serve({ hostname: "127.0.0.1", port: 0, onListen }, createApplication());`;
-  await Bun.write(`${folder}/deno.mjs`, program);
-  // Importing the package `ai` reads the host's name.
-  const flags = [...denoFlags, "--allow-sys=hostname"];
-  return await start([installed.deno ?? "deno", "run", ...flags, "deno.mjs"], folder, {
-    DENO_DIR: `${folder}/deno-cache`,
-  });
+export async function startDeno(project: Project, options: DenoOptions): Promise<Host> {
+  const { source = `${imports} export default { fetch: createApplication() };`, permissions } = options;
+  await Bun.write(`${project.folder}/deno.mjs`, source);
+  const flags = ["--allow-net=127.0.0.1", "--no-prompt", "--no-remote", "--node-modules-dir=manual"];
+  const command = [installed.deno ?? "deno", "serve", "--host=127.0.0.1", "--port=0", ...flags];
+  return await start([...command, ...permissions, "deno.mjs"], project);
 }
 
 export interface WorkerOptions {
   /** The source of the main module: the application unless given. */
   readonly source?: string;
   readonly compatibilityDate: string;
-  readonly flags?: readonly string[];
 }
 
 const worker = `${imports}
@@ -68,8 +72,9 @@ import { waitUntil } from "cloudflare:workers";
 export default { fetch: createApplication(waitUntil) };`;
 
 /** Bundles with the conditions of Wrangler. The worker can reach only loopback. */
-export async function startWorkerd(folder: string, options: WorkerOptions): Promise<Host> {
-  const { source = worker, compatibilityDate, flags = [] } = options;
+export async function startWorkerd(project: Project, options: WorkerOptions): Promise<Host> {
+  const { folder } = project;
+  const { source = worker, compatibilityDate } = options;
   await Bun.write(`${folder}/worker.mjs`, source);
   const conditions = ["--conditions=workerd", "--conditions=worker", "--external=cloudflare:workers"];
   await mustSucceed([bun, "build", ...conditions, "--outfile=bundle.mjs", "worker.mjs"], folder);
@@ -80,19 +85,25 @@ const config :Workerd.Config = (
     (name = "main", worker = (
       modules = [(name = "worker", esModule = embed "bundle.mjs")],
       compatibilityDate = "${compatibilityDate}",
-      compatibilityFlags = ${JSON.stringify(flags)},
+      bindings = [(name = "LEDGER_URL", fromEnvironment = "LEDGER_URL")],
     )),
   ],
   sockets = [(name = "http", address = "127.0.0.1:0", http = (), service = "main")],
 );`;
   await Bun.write(`${folder}/config.capnp`, config);
   const command = [installed.workerd ?? "workerd", "serve", "--verbose", "--control-fd=1", "config.capnp"];
-  return await start(command, folder);
+  return await start(command, project);
 }
 
-/** Builds an application with the same route for each of the two runtimes of Next.js: below /nodejs and below /edge. */
-export async function startNext(folder: string, bundler: "turbopack" | "webpack"): Promise<Host> {
-  for (const runtime of ["nodejs", "edge"]) {
+export interface NextOptions {
+  readonly bundler: "turbopack" | "webpack";
+  readonly runtimes: readonly ("nodejs" | "edge")[];
+}
+
+/** Builds a project with the manual's route, and with the application below `/RUNTIME` for each runtime. */
+export async function startNext(project: Project, { bundler, runtimes }: NextOptions): Promise<Host> {
+  const { folder } = project;
+  for (const runtime of runtimes) {
     const route = `import { after } from "next/server";
 import { createApplication } from "../../../application.mjs";
 export const runtime = "${runtime}";
@@ -106,19 +117,18 @@ const handle = createApplication(after);
 export { handle as GET, handle as POST, handle as DELETE };`;
     await Bun.write(`${folder}/app/${runtime}/[...path]/route.js`, route);
   }
-  await Bun.write(
-    `${folder}/app/layout.js`,
-    "export default ({ children }) => <html><body>{children}</body></html>;",
-  );
-  await Bun.write(`${folder}/app/page.js`, "export default () => null;");
+  await Bun.write(`${folder}/app/api/chat/[[...path]]/route.js`, await manualExample("next/server"));
   // The packages are links that lead out of the project.
   const config = { turbopack: { root: "/" }, outputFileTracingRoot: "/", experimental: { cpus: 1 } };
   await Bun.write(`${folder}/next.config.mjs`, `export default ${JSON.stringify(config)};`);
   const next = ["node", installed.next ?? "next"];
   const report = await mustSucceed([...next, "build", `--${bundler}`], folder);
   if (report.includes("node_modules/converge-ledger")) throw new Error(`the build warns:\n${report}`);
-  return await start([...next, "start", "--hostname", "127.0.0.1", "--port", "0"], folder);
+  return await start([...next, "start", "--hostname", "127.0.0.1", "--port", "0"], project);
 }
+
+/** Deno writes these to stderr: its address, and once that it aborts the signals of answered requests. */
+const notices = /Listening on|--unstable-no-legacy-abort/;
 
 async function mustSucceed(command: readonly string[], cwd: string): Promise<string> {
   const { exitCode, report } = await capture(command, { cwd, env: quiet });
@@ -127,20 +137,18 @@ async function mustSucceed(command: readonly string[], cwd: string): Promise<str
 }
 
 /** Starts a program that prints its port. */
-async function start(command: string[], cwd: string, env: Record<string, string> = {}): Promise<Host> {
-  const child = Bun.spawn(command, {
-    cwd,
-    env: { ...process.env, ...quiet, ...env, PWD: cwd },
-    stderr: "pipe",
-  });
+async function start(command: string[], { folder, ledgerUrl }: Project): Promise<Host> {
+  const env = { ...process.env, ...quiet, PWD: folder, DENO_DIR: `${folder}/deno`, LEDGER_URL: ledgerUrl };
+  const child = Bun.spawn(command, { cwd: folder, env, stderr: "pipe" });
   const complaints: string[] = [];
   const listening = Promise.withResolvers<string>();
+  const findPort = (line: string): void => {
+    const port = /(?:127\.0\.0\.1:|"port":)(\d+)/.exec(line)?.[1];
+    if (port !== undefined) listening.resolve(port);
+  };
   const outputEnded = Promise.all([
-    eachLine(child.stderr, (line) => complaints.push(line)),
-    eachLine(child.stdout, (line) => {
-      const port = /(?:127\.0\.0\.1:|"port":)(\d+)/.exec(line)?.[1];
-      if (port !== undefined) listening.resolve(port);
-    }),
+    eachLine(child.stdout, findPort),
+    eachLine(child.stderr, (line) => (notices.test(line) ? findPort(line) : complaints.push(line))),
   ]);
   const stop = async (): Promise<void> => {
     child.kill("SIGKILL");

@@ -1,20 +1,23 @@
 /** The tests that application.mjs passes in every runtime. */
 
 import { expect, test } from "bun:test";
-import { within } from "../support/until.ts";
+import type { ChatMessage, ChatState } from "../../src/adapters/ai-sdk/index.ts";
+import { until, within } from "../support/until.ts";
 import vectors from "../vectors/evidence.json" with { type: "json" };
-import { jsonPost, openEvents } from "./event-stream.ts";
+import { jsonPost, openChanges, openEvents } from "./event-stream.ts";
 import type { StandInModel } from "./stand-in-model.ts";
 
 export interface Application {
   /** The address that its routes are below. */
   readonly api: string;
+  readonly ledgerUrl: string;
   readonly model: StandInModel;
 }
 
 export function testApplication(application: () => Application): void {
   testProofs(application);
   testStreams(application);
+  testChats(application);
 }
 
 function testProofs(application: () => Application): void {
@@ -72,6 +75,97 @@ function testStreams(application: () => Application): void {
     await within("the model is cancelled", call.cancelled);
     expect(await page.whole()).toStartWith("one ");
   });
+}
+
+function testChats(application: () => Application): void {
+  const stored = async (id: string): Promise<string[]> =>
+    textsOf((await json<ChatState<ChatMessage>>(`${application().api}/chat/${id}`)).messages);
+  /** Asks a question, and reads the first word of its answer. */
+  const begin = async (id = newId()) => {
+    const { api, model } = application();
+    const page = openEvents(`${api}/chat`, questionOf(id));
+    const call = await model.asked(id);
+    call.say("one ");
+    await page.until("one ");
+    return { id, chat: `${api}/chat/${id}`, page, call };
+  };
+
+  test("a chat's answer is stored when its response ends, and the chat is listed", async () => {
+    const { id, chat, page, call } = await begin();
+    call.say("two");
+    call.end();
+    expect([await page.whole(), await stored(id)]).toEqual(["one two", [id, "one two"]]);
+    expect((await fetch(`${chat}/stream`)).status).toBe(204);
+    expect(await json(`${application().api}/chat`)).toMatchObject({ chats: [{ id }] });
+  });
+
+  test("a chat's answer outlasts its page, and a second request resumes it", async () => {
+    const { id, chat, page, call } = await begin();
+    page.disconnect();
+    const reloaded = openEvents(`${chat}/stream`);
+    for (const word of ["two ", "three "]) {
+      call.say(word);
+      await reloaded.until(word);
+    }
+    reloaded.disconnect();
+    call.say("four");
+    call.end();
+    await until("the answer has ended", async () => (await fetch(`${chat}/stream`)).status === 204);
+    expect(await stored(id)).toEqual([id, "one two three four"]);
+  });
+
+  test("a second tab follows question and answer, and its watch ends when it leaves", async () => {
+    const [{ api, ledgerUrl }, id] = [application(), newId()];
+    const tab = openChanges(`${api}/chat/${id}/live`);
+    await tab.until("ready");
+    const { page, call } = await begin(id);
+    await tab.until(id);
+    call.say("two");
+    await tab.until("two");
+    call.end();
+    await page.whole();
+    expect(await watchers(ledgerUrl)).toBeGreaterThan(0);
+    tab.disconnect();
+    await until("no watch is left", async () => (await watchers(ledgerUrl)) === 0);
+  });
+
+  test("another request stops a chat's answer and its model", async () => {
+    const { id, chat, page, call } = await begin();
+    expect((await fetch(`${chat}/stop`, jsonPost({}))).ok).toBe(true);
+    await within("the model is cancelled", call.cancelled);
+    expect([await page.whole(), await stored(id)]).toEqual(["one ", [id, "one "]]);
+  });
+
+  test("deleting a chat in the middle of an answer stops the model", async () => {
+    const { id, chat, page, call } = await begin();
+    expect((await fetch(chat, { method: "DELETE" })).ok).toBe(true);
+    await within("the model is cancelled", call.cancelled);
+    await page.whole();
+    expect(await stored(id)).toEqual([]);
+    expect(JSON.stringify(await json(`${application().api}/chat`))).not.toContain(id);
+  });
+}
+
+/** Asks one question at `/api/chat`. */
+export async function expectAnswer({ url, model }: { url: string; model: StandInModel }): Promise<void> {
+  const id = newId();
+  const page = openEvents(`${url}/api/chat`, questionOf(id));
+  const call = await model.asked(id);
+  call.say("Hello");
+  call.end();
+  expect(await page.whole()).toBe("Hello");
+  const { messages } = await json<ChatState<ChatMessage>>(`${url}/api/chat/${id}`);
+  expect(textsOf(messages)).toEqual([id, "Hello"]);
+}
+
+async function watchers(ledgerUrl: string): Promise<number> {
+  const metrics = await (await fetch(`${ledgerUrl}/metrics`)).text();
+  const counts = metrics.matchAll(/^converge_ledger_watchers\b.* (\d+)$/gm);
+  return counts.reduce((sum, [, count]) => sum + Number(count), 0);
+}
+
+export function textsOf(messages: readonly ChatMessage[]): string[] {
+  return messages.map(({ parts }) => parts.map(({ text = "" }: { text?: string }) => text).join(""));
 }
 
 export function newId(): string {

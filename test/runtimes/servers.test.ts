@@ -2,14 +2,19 @@ import { describe, expect, test } from "bun:test";
 import { hostOfBlock } from "./host-of-block.ts";
 import { installed, startDeno, startNode, startWorkerd } from "./hosts.ts";
 import { json, testApplication } from "./scenarios.ts";
+import type { World } from "./world.ts";
 
 for (const [name, program, start] of [
   ["Node (needs node)", installed.node, startNode],
-  ["Deno (needs deno)", installed.deno, startDeno],
+  [
+    "Deno (needs deno)",
+    installed.deno,
+    (world: World) => startDeno(world, { permissions: ["--allow-sys=hostname"] }),
+  ],
 ] as const)
   describe.skipIf(program === null)(name, () => {
     const host = hostOfBlock(start);
-    testApplication(() => ({ api: `${host().url}/api`, model: host().model }));
+    testApplication(() => ({ ...host(), api: `${host().url}/api` }));
   });
 
 for (const [name, options] of [
@@ -17,8 +22,8 @@ for (const [name, options] of [
   ["with Node's modules", { compatibilityDate: "2026-12-01" }],
 ] as const)
   describe.skipIf(installed.workerd === null)(`workerd ${name} (needs workerd)`, () => {
-    const host = hostOfBlock((folder) => startWorkerd(folder, options));
-    testApplication(() => ({ api: `${host().url}/api`, model: host().model }));
+    const host = hostOfBlock((world) => startWorkerd(world, options));
+    testApplication(() => ({ ...host(), api: `${host().url}/api` }));
 
     test("forbids compiling WebAssembly", async () => {
       expect(await json<boolean>(`${host().url}/api/compiles`)).toBe(false);

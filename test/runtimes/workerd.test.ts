@@ -17,7 +17,7 @@ const contexts = createClient(ContextService, createConnectTransport({
   fetch: (url, init) => fetch(url, { ...init, redirect: "manual" }),
 }));
 export default { fetch: async () => Response.json((await contexts.append({ contextId: "demo", key: "facts" })).entry.key) };`;
-    await using host = await startWorkerd(world.folder, { source, compatibilityDate });
+    await using host = await startWorkerd(world, { source, compatibilityDate });
     expect(await json<string>(host.url)).toBe("facts");
   });
 
@@ -33,7 +33,7 @@ export default { fetch: async () => Response.json((await contexts.append({ conte
     const source = `import { createLedgerClient } from "converge-ledger";
 const ledger = createLedgerClient({ url: ["${frozen.url.origin}", "${world.ledgerUrl}"] });
 export default { fetch: async () => Response.json(await ledger.last("demo")) };`;
-    await using host = await startWorkerd(world.folder, { source, compatibilityDate });
+    await using host = await startWorkerd(world, { source, compatibilityDate });
     const left = new AbortController();
     const first = fetch(host.url, { signal: left.signal }).catch(() => {});
     await until("the first call has arrived", () => paths.length === 1);

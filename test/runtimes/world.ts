@@ -30,6 +30,11 @@ export async function startWorld(): Promise<World> {
     `${folder}/settings.mjs`,
     `export const ledgerUrl = "${ledgerUrl}", modelUrl = "${model.url}";`,
   );
+  // The module that the manual's examples import.
+  await Bun.write(
+    `${folder}/chat.js`,
+    'export { answer as generate } from "./application.mjs"; export const userIdOf = () => "reader";',
+  );
   const owned = stack.move();
   return { ledgerUrl, model, folder, [Symbol.asyncDispose]: () => owned.disposeAsync() };
 }
