@@ -27,6 +27,7 @@ const messagesPieceKey = /^value:[^:]*:messages:[\da-z]{8,13}$/;
 const comparedFacts = [
   "sequence",
   "role",
+  "messageId",
   "agent",
   "isSideCall",
   "timeNs",
