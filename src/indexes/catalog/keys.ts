@@ -7,7 +7,7 @@
 import { orderedHalves } from "../../readers/twins/step-pairs.ts";
 import { feedbackOwnerOf, isSessionFeedbackContext } from "../../readers/feedback/contexts.ts";
 import { isDuplicate, wholeLedger } from "../../readers/overlaps/overlap.ts";
-import { keysOfTelling, tellingOf } from "../../readers/overlaps/telling.ts";
+import { heldKeysOf, tellingOf } from "../../readers/overlaps/telling.ts";
 import type { WrittenMark } from "../../record/store/catalog-store.ts";
 import { idsInLabels, isStoreContext } from "./labels.ts";
 import { chatNameOf } from "./relatives.ts";
@@ -63,7 +63,7 @@ export class Keys {
     return this.#hash("stand-in", id);
   }
 
-  /** Takes a key of `keysOfTelling`. */
+  /** Takes a key of `heldKeysOf` or `soughtKeysOf`. */
   event(key: string): number {
     return this.#hash("event", key);
   }
@@ -151,7 +151,7 @@ export class Keys {
 
   #ofEvents(row: Row): number[] {
     const telling = tellingOf(row);
-    const events = telling === undefined ? [] : keysOfTelling(telling).held.map((key) => this.event(key));
+    const events = telling === undefined ? [] : heldKeysOf(telling).map((key) => this.event(key));
     return events.concat(row.overlaps?.map(({ id }) => this.overlap(id)) ?? []);
   }
 

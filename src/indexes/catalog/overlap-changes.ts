@@ -13,7 +13,7 @@ import {
   candidatesPerKeyMax,
   TellingIndex,
 } from "../../readers/overlaps/telling-index.ts";
-import { keysOfTelling, type Telling, tellingOf } from "../../readers/overlaps/telling.ts";
+import { soughtKeysOf, type Telling, tellingOf } from "../../readers/overlaps/telling.ts";
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
 import type { CatalogStore } from "../../record/store/catalog-store.ts";
 import type { Keys } from "./keys.ts";
@@ -129,7 +129,7 @@ export class OverlapChanges {
 
   /** Also loads all rows with one of `dependentKeys`. It asks for all keys at once, unless one has very many rows. */
   async #loadCandidates(tellings: readonly Telling[], dependentKeys: readonly number[] = []): Promise<void> {
-    const all = tellings.map(keysOfTelling);
+    const all = tellings.map(soughtKeysOf);
     const hashesOf = (keys: readonly string[]): number[] => keys.map((key) => this.#keys.event(key));
     const lists = all.map(({ sought, soughtByTokens }) =>
       hashesOf(sought.filter((key) => !soughtByTokens.has(key))),

@@ -7,7 +7,7 @@
 import { bestOverlaps, overlapOf } from "./compare.ts";
 import type { Overlap } from "./overlap.ts";
 import { areRivals, type CallRecord, fittingCallsOf, hasResponse } from "./same-call.ts";
-import { keysOfTelling, layerKeysOf, type Telling, type ToldCall } from "./telling.ts";
+import { heldKeysOf, layerKeysOf, soughtKeysOf, type Telling, type ToldCall } from "./telling.ts";
 
 /** A mock model may give every call the same id and the same answer. */
 export const candidatesPerKeyMax = 64;
@@ -18,12 +18,12 @@ export class TellingIndex {
   readonly #byKey = new Map<string, Telling[]>();
 
   add(telling: Telling): void {
-    for (const key of keysOfTelling(telling).held) this.#byKey.getOrInsert(key, []).push(telling);
+    for (const key of heldKeysOf(telling)) this.#byKey.getOrInsert(key, []).push(telling);
   }
 
   /** Returns the others that have one of the keys that it seeks. */
   candidatesOf(telling: Telling): Telling[] {
-    const { sought, soughtByTokens } = keysOfTelling(telling);
+    const { sought, soughtByTokens } = soughtKeysOf(telling);
     const found = sought.flatMap((key) =>
       this.#holdersOf(key, soughtByTokens.has(key) ? candidatesByTokensMax : candidatesPerKeyMax),
     );

@@ -35,8 +35,7 @@ export interface ToldCall {
   readonly layer: "inner" | "outer" | undefined;
 }
 
-export interface TellingKeys {
-  readonly held: readonly string[];
+export interface SoughtKeys {
   /** If one telling seeks a key of another, the other seeks one of its keys too. */
   readonly sought: readonly string[];
   /** The part of `sought` for the comparison by tokens. */
@@ -51,6 +50,7 @@ const periodMs = 60 * 60_000;
 const layerPeriodsMs = { quick: 4000, slow: 64_000 } as const;
 /** Tracers round their times. */
 export const roundingMs = 2;
+const idPrefix = "id ";
 
 /** Returns undefined for a row that can have no overlaps. A coding agent's traces have the id of its session. */
 export function tellingOf(row: Row): Telling | undefined {
@@ -89,29 +89,52 @@ export function hasTextIn({ steps }: Pick<Row, "steps">): boolean {
   return steps.some(({ marks }) => Boolean(marks[markAt.text]));
 }
 
-export function keysOfTelling({ row, side, tenant, calls }: Telling): TellingKeys {
-  const [held, sought] = [new Set<string>(), new Set<string>()];
-  const add = (name: string, own: string, others: readonly string[], timeMs?: number): void => {
-    const keyAt = (kind: string, shiftMs: number): string =>
-      `${tenant} ${kind} ${name} ${timeMs === undefined ? "" : Math.floor((timeMs + shiftMs) / periodMs)}`;
-    held.add(keyAt(own, 0));
-    for (const other of others) sought.add(keyAt(other, -apartMsMax)).add(keyAt(other, apartMsMax));
-  };
-  // A stored conversation and a traced one with an id are joined by their names.
-  const otherSides = side === "lone" ? ["traced", "stored"] : ["traced"];
-  const soughtByTokens = new Set<string>();
+export function heldKeysOf({ row, side, tenant, calls }: Telling): string[] {
+  const held = new Set<string>();
   for (const [name, named] of calls)
     for (const call of named)
-      if (call.id !== undefined && name === idNameOf(call.id))
-        add(name, side === "stored" ? "stored" : "traced", otherSides, call.step.timeMs);
-      else {
-        for (const key of layerKeysOf(tenant, call, "held")) held.add(key);
-        for (const key of layerKeysOf(tenant, call, "sought")) soughtByTokens.add(key);
-      }
+      if (isNamedById(call, name))
+        held.add(
+          eventKeyOf(tenant, side === "stored" ? "stored" : "traced", name, periodOf(call.step.timeMs)),
+        );
+      else for (const key of layerKeysOf(tenant, call, "held")) held.add(key);
   const { lastAnswer, repeated = [] } = row.history ?? {};
-  if (lastAnswer !== undefined) add(String(lastAnswer), "answer", ["history"]);
-  for (const { mark } of repeated) add(String(mark), "history", ["answer"]);
-  return { held: [...held], sought: [...sought, ...soughtByTokens], soughtByTokens };
+  if (lastAnswer !== undefined) held.add(eventKeyOf(tenant, "answer", lastAnswer));
+  for (const { mark } of repeated) held.add(eventKeyOf(tenant, "history", mark));
+  return [...held];
+}
+
+export function soughtKeysOf({ row, side, tenant, calls }: Telling): SoughtKeys {
+  const [sought, soughtByTokens] = [new Set<string>(), new Set<string>()];
+  // A stored conversation and a traced one with an id are joined by their names.
+  const otherSides = side === "lone" ? ["traced", "stored"] : ["traced"];
+  for (const [name, named] of calls)
+    for (const call of named)
+      if (isNamedById(call, name)) {
+        const [first, last] = [
+          periodOf(call.step.timeMs - apartMsMax),
+          periodOf(call.step.timeMs + apartMsMax),
+        ];
+        for (const other of otherSides)
+          for (let period = first; period <= last; period++)
+            sought.add(eventKeyOf(tenant, other, name, period));
+      } else for (const key of layerKeysOf(tenant, call, "sought")) soughtByTokens.add(key);
+  const { lastAnswer, repeated = [] } = row.history ?? {};
+  if (lastAnswer !== undefined) sought.add(eventKeyOf(tenant, "history", lastAnswer));
+  for (const { mark } of repeated) sought.add(eventKeyOf(tenant, "answer", mark));
+  return { sought: [...sought, ...soughtByTokens], soughtByTokens };
+}
+
+function isNamedById({ id }: ToldCall, name: string): boolean {
+  return id !== undefined && name.startsWith(idPrefix);
+}
+
+function periodOf(timeMs: number): number {
+  return Math.floor(timeMs / periodMs);
+}
+
+function eventKeyOf(tenant: string, kind: string, name: string | number, period?: number): string {
+  return `${tenant} ${kind} ${name} ${period ?? ""}`;
 }
 
 /** An inner call has the periods of its end, and an outer call all in which one of its inner calls may end. */
@@ -141,7 +164,7 @@ function layerOf(
 }
 
 function idNameOf(id: number): string {
-  return `id ${id}`;
+  return idPrefix + id;
 }
 
 export function usageNameOf({ tokens, status }: StepRow): string {
