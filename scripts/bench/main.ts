@@ -37,6 +37,7 @@ import { appendWithWitness } from "./rows/append-with-witness.ts";
 import { appendStream } from "./rows/append-stream.ts";
 import { catalog } from "./rows/catalog.ts";
 import { catalogOptionsOf, catalogParts } from "./rows/catalog/options.ts";
+import { chatRows } from "./rows/chats.ts";
 import { client } from "./rows/client.ts";
 import { clusterRows } from "./rows/cluster.ts";
 import { consolePage } from "./rows/console.ts";
@@ -80,6 +81,7 @@ import { table } from "./table.ts";
 
 const rows: readonly Row[] = [
   ...liveRows,
+  ...chatRows,
   ...agentRows,
   ...everydayRows,
   search,
@@ -145,7 +147,7 @@ rows: ${[...rowNames].join(" ")}
   --out FOLDER       --report and --render: the folder of these files; default docs
   --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/internals/benchmarking.md
   --server COMMAND   starts the server; default dist/converge-ledger, from source: "bun src/main.ts"
-  --older-server FILE  rows live, append-against-older, import-against-older, span-costs, span-rate, postgres-span-disk, expired-span-disk, conversations-cpu, catalog and everyday: the executable of an earlier release
+  --older-server FILE  rows live, chats, append-against-older, import-against-older, span-costs, span-rate, postgres-span-disk, expired-span-disk, conversations-cpu, catalog and everyday: the executable of an earlier release
   --dir PATH         where data is written; default the system's directory for temporary files
   --rounds N         repetitions of each pair of measurements; default 3
   --seconds N        length of one measurement; default 2
@@ -160,9 +162,9 @@ rows: ${[...rowNames].join(" ")}
   --catalog-parts A,B  row catalog: some of ${catalogParts.join(",")}; default all that can run
   --catalog-data FOLDER  --report, rows live, catalog and phoenix: keeps the filled ledgers there, and uses those that it has
   --catalog-without-index  row catalog: fills and serves the month with --index none, which is quicker
-  --live-chats N     rows live: running chats; default 100, in live-endurance 300
-  --live-seconds N   rows live: how long they talk in a round; default 20, in live-endurance 600
-  --live-turns N     rows live: turns of the longest chat; default 200
+  --live-chats N     rows live and chats: running chats; default 100, in live-endurance 300, in chats 50
+  --live-seconds N   rows live: how long they talk in a round; default 20, in live-endurance 600; rows chats: of one answer, default 10
+  --live-turns N     rows live and chats: turns of the longest chat; default 200
   --live-tenant      row live-endurance: all calls have the token of one tenant
   --live-postgres    row live-endurance: the ledger is stored in PostgreSQL
   --markdown         prints the table as Markdown

@@ -57,6 +57,20 @@ test.skipIf(Bun.which("chromium") === null)(
   limitMs,
 );
 
+test(
+  "chats gets true answers from the chat store and the adapter, and compares them",
+  async () => {
+    const size = ["--live-chats", "3", "--live-seconds", "1", "--live-turns", "30"];
+    expect(await judgedLines("chats", ...size, "--older-server", await builtExecutable())).toEqual([
+      "stored payload of a turn with 50 tokens",
+      "server CPU of a streamed answer",
+      "server CPU of storing turn 30",
+      "application CPU of storing turn 30",
+    ]);
+  },
+  limitMs,
+);
+
 const enduranceLines = [
   "the longest delay of a step",
   "the catalog's lag in the last quarter",

@@ -1,5 +1,5 @@
 /**
- * The options of the rows `live`.
+ * The options of the rows `live` and `chats`.
  *
  * @module
  */
@@ -12,6 +12,8 @@ export interface CrowdSize {
 export interface LiveOptions {
   readonly round: CrowdSize;
   readonly endurance: CrowdSize;
+  /** Of the rows `chats`. The seconds are those of one answer. */
+  readonly answers: CrowdSize;
   /** The history of the chat that is shown. No chat of a crowd has a longer one. */
   readonly turns: number;
   readonly asTenant: boolean;
@@ -43,6 +45,7 @@ export function liveOptionsOf(flags: Flags): LiveOptions | string {
   return {
     round: sizeOf({ chats: 100, seconds: 20 }),
     endurance: sizeOf({ chats: 300, seconds: 600 }),
+    answers: sizeOf({ chats: 50, seconds: 10 }),
     turns: Number(flags["live-turns"] ?? 200),
     asTenant: flags["live-tenant"] === true,
     onPostgres: flags["live-postgres"] === true,
