@@ -13,6 +13,7 @@ const pageFile = (name) => fileURLToPath(new URL(`page/${name}`, import.meta.url
 const { output } = await build({
   input: pageFile("main.jsx"),
   tsconfig: false,
+  checks: { moduleLevelDirective: false },
   transform: { define: { "process.env.NODE_ENV": '"production"' } },
   output: { minify: true },
   write: false,

@@ -327,6 +327,7 @@ const byOwnName = `
 import { createLedgerClient } from "@converge-ledger/client";
 import { createVerifiedClient, loadPortableHasher } from "@converge-ledger/client/verified";
 import "@converge-ledger/client/ai-sdk";
+import "@converge-ledger/client/ai-sdk/page";
 import "@converge-ledger/client/claude-agent";
 import "@converge-ledger/client/langgraph";
 import "@converge-ledger/client/openai-agents";

@@ -24,7 +24,7 @@ function openChat(id) {
     onToolCall({ toolCall: { toolName, toolCallId } }) {
       if (toolName !== "timeZone") return;
       const output = Intl.DateTimeFormat().resolvedOptions().timeZone;
-      chat.addToolOutput({ tool: toolName, toolCallId, output }).then(undefined, reportError);
+      chat.addToolOutput({ tool: toolName, toolCallId, output });
     },
   });
   return chat;
@@ -42,7 +42,7 @@ export function Conversation({ id, onChange }) {
   const hasMessages = messages.length > 0;
   useEffect(onChange, [onChange, status, hasMessages]);
   useEffect(() => {
-    if (view?.isConnected) chats.votes(id).then(setVotes, setFailure);
+    if (view?.isConnected) chats.votes(id).then(setVotes, (thrown) => setFailure(thrown));
   }, [id, view?.isConnected]);
 
   const attempt = (action) => action.then(() => setFailure(undefined), setFailure);

@@ -8,13 +8,13 @@ const headers = {
 export async function liveFeed(request, follow, onError) {
     const gone = new AbortController();
     const states = follow(gone.signal)[Symbol.asyncIterator]();
-    const leave = async () => {
+    const leave = () => {
         gone.abort();
-        await states.return?.().catch(onError);
+        states.return?.().catch(onError);
     };
     if (request.signal.aborted)
         gone.abort();
-    request.signal.addEventListener("abort", () => void leave().catch(onError));
+    request.signal.addEventListener("abort", leave);
     const eventOf = eventWriter(new URL(request.url).searchParams.get("cursor") ?? "");
     const first = await states.next();
     const body = new ReadableStream({

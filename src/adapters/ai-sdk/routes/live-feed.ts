@@ -22,12 +22,12 @@ export async function liveFeed(
 ): Promise<Response> {
   const gone = new AbortController();
   const states = follow(gone.signal)[Symbol.asyncIterator]();
-  const leave = async (): Promise<void> => {
+  const leave = (): void => {
     gone.abort();
-    await states.return?.().catch(onError);
+    states.return?.().catch(onError);
   };
   if (request.signal.aborted) gone.abort();
-  request.signal.addEventListener("abort", () => void leave().catch(onError));
+  request.signal.addEventListener("abort", leave);
   const eventOf = eventWriter(new URL(request.url).searchParams.get("cursor") ?? "");
   const first = await states.next();
   const body = new ReadableStream<Uint8Array>({

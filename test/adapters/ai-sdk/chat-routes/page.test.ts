@@ -209,7 +209,8 @@ test("a decision that is not sent yet outlasts the feed's changes", async () => 
   void tab.chat.sendMessage({ text: "Pay" });
   const call = await application.call(0);
   call.write(locate, { type: "tool-approval-request", toolCallId: "call", approvalId: "approval" });
-  const stateOf = (): unknown => (other.chat.lastMessage?.parts.at(-1) as { state?: string }).state;
+  const stateOf = (): unknown =>
+    (other.chat.lastMessage?.parts.at(-1) as { state?: string } | undefined)?.state;
   await until("the request for approval", () => stateOf() === "approval-requested");
   await other.chat.addToolApprovalResponse({ id: "approval", approved: true });
   await answer(application, 0, "Sure?");
