@@ -79,7 +79,7 @@ export function handlerOf<Generate>(
 
 /** As with `fetch`, an abort fails the reading of the body and cancels the server's stream. */
 function abortable(response: Response, signal: AbortSignal | null | undefined): Response {
-  if (response.body === null || signal == null) return response;
+  if (response.body === null || !signal) return response;
   return new Response(response.body.pipeThrough(new TransformStream(), { signal }), response);
 }
 
