@@ -96,7 +96,7 @@ function testChats(application: () => Application): void {
     call.end();
     expect([await page.whole(), await stored(id)]).toEqual(["one two", [id, "one two"]]);
     expect((await fetch(`${chat}/stream`)).status).toBe(204);
-    expect(await json(`${application().api}/chat`)).toMatchObject({ chats: [{ id }] });
+    expect(await json(`${application().api}/chat`)).toHaveProperty("chats.0.id", id);
   });
 
   test("a chat's answer outlasts its page, and a second request resumes it", async () => {
