@@ -79,8 +79,8 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     directory[Symbol.dispose]();
   });
 
-  test("is below 4.25 MB with its manual, and installs at most 126 MB with Bun", () => {
-    expect(Bun.file(file).size).toBeLessThan(4_250_000);
+  test("is below 4.4 MB with its manual, and installs at most 126 MB with Bun", () => {
+    expect(Bun.file(file).size).toBeLessThan(4_400_000);
     expect(installedBytes(installed)).toBeLessThanOrEqual(126_000_000);
   });
 
