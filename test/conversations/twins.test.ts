@@ -119,6 +119,22 @@ test.each<[string, Said[], Said[], string | undefined]>([
   );
 });
 
+test.each<[string, string[], string]>([
+  ["chats/Qm3kT8xw1LpZ7aVe", ["u1"], "="],
+  ["chats/u1/1", ["u1"], "="],
+  ["chats/1", ["u1"], "?"],
+  ["chats/Qm3kT8xw1LpZ7aVe", [], "?"],
+])(
+  "a shared time joins %s of the users %j with its traces only if both are named alike",
+  (id, users, sign) => {
+    const said: Said[] = [{ timeNs: 1_800_000_000_000_000_000n, parts: [{ kind: "text", text: "hi" }] }];
+    const traced = `otel/shop/${id.split("/").at(-1)}`;
+    expect(
+      relations({ ...half(id, said, ...users), source: "ai-sdk" }, half(traced, said, ...users)),
+    ).toEqual([`${id} ${sign} ${traced}`]);
+  },
+);
+
 test("halves of different users are not joined", () => {
   const of = (said: Said[]): string[] =>
     relations(half("chats/1", said, "u1"), half("otel/shop/1", said, "u2"));

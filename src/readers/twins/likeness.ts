@@ -23,11 +23,11 @@ export interface Likeness {
 /** Outweighs the words of any one turn. */
 const uniqueIdWeight = 100;
 
-/** `hasRandomName` tells that the id which the halves share is no counter. */
+/** `isNamedAlike` tells that the application has given both halves the same user, and an id that is random or that user's own. */
 export function likenessOf(
   stored: readonly MarkedStep[],
   traced: readonly MarkedStep[],
-  hasRandomName = false,
+  isNamedAlike = false,
 ): Likeness {
   const copies = tracedCopies(stored, traced);
   const pairs = [...copies];
@@ -39,7 +39,7 @@ export function likenessOf(
   };
   return {
     ...facts,
-    verdict: pairs.some(sharesUniqueId) ? "certain" : verdictOn(stored, traced, facts, hasRandomName),
+    verdict: pairs.some(sharesUniqueId) ? "certain" : verdictOn(stored, traced, facts, isNamedAlike),
   };
 }
 
@@ -55,7 +55,7 @@ function verdictOn(
   stored: readonly MarkedStep[],
   traced: readonly MarkedStep[],
   { copies, weight, isSimultaneous, isInterleaved }: Omit<Likeness, "verdict">,
-  hasRandomName: boolean,
+  isNamedAlike: boolean,
 ): Likeness["verdict"] {
   const pairs = [...copies];
   const conflicts =
@@ -65,7 +65,7 @@ function verdictOn(
   const agreeing = pairs.filter(agreesInAnyMark).length;
   if (weight + agreeing + Number(isSimultaneous) >= 3 || (weight > 0 && isSimultaneous)) return "alike";
   const hasAnswer = pairs.some(([{ kind }]) => kind === "model");
-  return (isInterleaved && hasAnswer) || (hasRandomName && isSimultaneous) ? "alike" : "unknown";
+  return (isInterleaved && hasAnswer) || (isNamedAlike && isSimultaneous) ? "alike" : "unknown";
 }
 
 /**

@@ -52,7 +52,7 @@ export function ownerOf(place: Place): string | undefined {
 
 /** Returns the user that the last folder stands for, if it is a user's. */
 export function folderUserOf({ id, source }: Place): string | undefined {
-  const mayBeUser = frameworkFormatOf(source ?? "plain")?.senderGuide.mayHaveUserFolder === true;
+  const mayBeUser = frameworkFormatOf(source ?? "plain")?.senderGuide.showsUserFolder !== undefined;
   return mayBeUser ? idOf(id.split("/").at(-2) ?? "") : undefined;
 }
 

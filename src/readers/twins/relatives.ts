@@ -101,13 +101,13 @@ function traitsOf({ words, users, steps }: Side): Set<unknown> {
 
 /** Returns undefined for two chats. */
 function matchOf(stored: Side, traced: Side): Match | undefined {
+  const sharesUser = !new Set(stored.users).isDisjointFrom(new Set(traced.users));
   const { verdict, copies, weight, isSimultaneous, isInterleaved } = likenessOf(
     stored.steps,
     traced.steps,
-    looksRandom(chatNameOf(stored.id)),
+    sharesUser && (ownerOf(stored) !== undefined || looksRandom(chatNameOf(stored.id))),
   );
   const match = { ...doubtfulMatchOf(stored, traced), copies, weight, isInterleaved };
-  const sharesUser = !new Set(stored.users).isDisjointFrom(new Set(traced.users));
   const namesOtherUsers = !sharesUser && stored.users.length > 0 && traced.users.length > 0;
   // A user may choose the id of another's chat, and must not see the other's turns.
   if (sharesUser && traced.users.length > 1 && ownerOf(stored) !== undefined) return match;
