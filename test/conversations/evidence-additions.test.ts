@@ -80,6 +80,15 @@ test.each([
   expect([isExtendedBy(before, now), isExtractExtendedBy(before, now)]).toEqual([isAddition, isAddition]);
 });
 
+test("an answer may be read as several steps, if they keep its order and its author", () => {
+  const [first, last] = [part("Let me see."), part("Done.")];
+  const whole = { ...listed, messages: [message("assistant", first, refund, last)] };
+  const isKeptBy = (...messages: ReadingMessage[]): boolean => isExtendedBy(whole, { ...listed, messages });
+  expect(isKeptBy(message("assistant", first, refund), message("assistant", last))).toBe(true);
+  expect(isKeptBy(message("assistant", last), message("assistant", first, refund))).toBe(false);
+  expect(isKeptBy(message("assistant", first, refund), message("user", last))).toBe(false);
+});
+
 test("another user or result contradicts a reading", () => {
   const withResult = (text: string): Reading => ({
     ...listed,

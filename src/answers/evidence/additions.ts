@@ -29,7 +29,7 @@ export function isExtendedBy(listed: Reading, later: Reading): boolean {
     listed.lacksBeginning === later.lacksBeginning &&
     partsOf(listed) === partsOf(later) &&
     later.missing.every((contextId) => listed.missing.includes(contextId)) &&
-    isSubsequence(withStopsOf(later, listed).messages, later.messages, isMessageKept)
+    isSubsequence(withAnswersInParts(withStopsOf(later, listed)), withAnswersInParts(later), isMessageKept)
   );
 }
 
@@ -56,6 +56,14 @@ function withStopsOf(later: Reading, listed: Reading): Reading {
     parts: each.parts.map((part) => partOf(each, part)),
   }));
   return { ...listed, messages };
+}
+
+/** Gives each part of an answer a message of its own, because later readers may divide the answer into its steps. */
+function withAnswersInParts({ messages }: Reading): ReadingMessage[] {
+  return messages.flatMap((message) => {
+    const said = message.role === "assistant" ? message.parts.filter(saysSomething) : [];
+    return said.length === 0 ? message : said.map((part) => ({ ...message, parts: [part] }));
+  });
 }
 
 /** Readers may take the same message from another entry that repeats it. A stand-in has the time of its span, and not of its copy. */

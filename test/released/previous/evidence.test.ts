@@ -63,6 +63,12 @@ describe.skipIf(isLacking)(`the evidence of 0.5.0 ${needs}`, () => {
     expectAccepted,
   );
 
+  test("of a saved answer of the AI SDK, which is now read as several steps, is verified", async () => {
+    const [id, sample] = sampleOf({ scenario: "history", name: "plain-ui-messages" });
+    if ((await prove(id).catch(() => "")) === "") await storeSample(server.url, sample);
+    expect(await codeOf(await prove(id))).toBe(0);
+  });
+
   describe("of a prompt that it has taken for the user's words", () => {
     const id = "traced/handlers.langfuse/shop/positional-1";
 
