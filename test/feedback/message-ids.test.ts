@@ -129,6 +129,7 @@ test("the vote of a chat's user outlasts the application's token, and no reviewe
   expect(await outcome(reviewer.addFeedback(id, { ...vote, thumb: "none" }))).toBe("SCOPE_MISSING");
   await reviewer.addFeedback(id, { messageId: "a", thumb: "up" });
   expect(await thumbsIn(id)).toEqual(["Not yet. down", "Not yet. up"]);
+  expect(await outcome(reviewer.addFeedback(id, { ...vote, score: 1 }))).toBe("OK");
 });
 
 test("an unknown or bad id is refused, and HTTP and the command take a good one", async () => {

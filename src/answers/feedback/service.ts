@@ -67,7 +67,8 @@ export async function addFeedback(call: FeedbackCall, request: FeedbackRequest):
   const wanted = { conversationId, message, responseId, voter };
   const place = await runTask(feedbackPlaceTask, reader.reading, route, wanted, reader.chatHost);
   // A reviewer must not be able to replace the vote of the chat's user.
-  if (voter === userVoteName) call.pass.demand(onContext("append", place.contextId));
+  if (voter === userVoteName && contents.thumb !== undefined)
+    call.pass.demand(onContext("append", place.contextId));
   const record = { ...contents, anchor: place.anchor, messageId: message?.messageId };
   const stored = await writeFeedback(call, { conversationId, place, record, idempotencyKey });
   return wireFeedback(stored, place.target);
