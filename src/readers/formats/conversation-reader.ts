@@ -278,6 +278,7 @@ export class ConversationReader<Format extends FormatReader = FormatReader> {
 
   /** A value that lacks parts is not shown, but an erasure must find it by the user that its beginning names. */
   #addUsersOfParts(split: SplitValue, users: Set<string>): void {
+    if (this.format.hasUntrustedValues === true) return;
     const { json: payload } = split.short(outlineBytes);
     if (payload === undefined) return;
     const format = this.#newFormat();

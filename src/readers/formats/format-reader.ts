@@ -56,6 +56,8 @@ export interface FormatReader {
   readonly keptBytes?: number | undefined;
   /** Of an abridging reader whose entries may have many messages. Limits count them like entries. */
   readonly keptMessages?: number | undefined;
+  /** True if a page may have written some of the values, which only their last entry tells. */
+  readonly hasUntrustedValues?: boolean;
   add(value: StoredValue): Outcome;
   /** Is called in the place of `add` for an erased entry. */
   addErased?(): void;

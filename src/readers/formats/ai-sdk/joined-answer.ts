@@ -16,6 +16,8 @@ export interface RunMessages {
   readonly messages: readonly StoredMessage[];
   /** The number of steps of the message before it, if that is known. */
   readonly firstStep?: number | undefined;
+  /** The entry in which the adapter has stored the page's copy of the message before it. */
+  readonly pageCopy?: bigint | undefined;
   readonly isFinished: boolean;
 }
 
@@ -37,8 +39,20 @@ export function joinedAnswer(
 ): StoredMessage[] {
   const answer = new Answer();
   for (const run of runs) answer.add(run.messages, run);
-  for (const copy of copies) answer.add(copy);
+  // The page's copy stands in only for the end of a stream that is lost.
+  const lacksEnd = runs.slice(0, -1).some(({ isFinished }) => !isFinished);
+  const pageCopies = new Set(lacksEnd ? [] : runs.map(({ pageCopy }) => pageCopy));
+  const isOfPage = ({ sequence, earlier }: StoredMessage): boolean =>
+    pageCopies.has(sequence) && earlier === undefined;
+  for (const copy of copies)
+    answer.add(copy.map((message) => (isOfPage(message) ? withoutMetadata(message) : message)));
   return answer.messages();
+}
+
+/** A page can put anything into the metadata of its copy. */
+function withoutMetadata(message: StoredMessage): StoredMessage {
+  const { tokens, cost, model, responseId, labels, ...said } = message;
+  return (tokens ?? cost ?? model ?? responseId ?? labels) === undefined ? message : said;
 }
 
 class Answer {

@@ -45,6 +45,10 @@ export class AiSdkReader implements FormatReader {
     return this.#saved.keptMessages;
   }
 
+  get hasUntrustedValues(): boolean {
+    return !this.#isPlain;
+  }
+
   add(value: StoredValue): Outcome {
     const { key, metadata } = value;
     if (!this.#isPlain && isTreeEntry(value)) return this.#tree.add(value);

@@ -35,6 +35,7 @@ export interface StreamedAnswer {
 
 /** The page's copy of the message that a stream continues. */
 interface Continued {
+  readonly sequence: bigint;
   readonly messageId: string | undefined;
   readonly stepCount: number;
   readonly callIds: ReadonlySet<string>;
@@ -89,7 +90,12 @@ export class RecordedStreams {
   addCopy(messages: readonly Message[], { sequence }: StoredValue): void {
     const messageId = messages.find(({ role }) => role === "assistant")?.messageId;
     const stepCount = messages.filter(isStep).length;
-    this.#copies.set(Number(sequence), { messageId, stepCount, callIds: new Set(callIdsOf(messages)) });
+    this.#copies.set(Number(sequence), {
+      sequence,
+      messageId,
+      stepCount,
+      callIds: new Set(callIdsOf(messages)),
+    });
     for (const oldest of this.#copies.keys().take(Math.max(0, this.#copies.size - copiesMax)))
       this.#copies.delete(oldest);
   }
@@ -170,6 +176,7 @@ function readOf(run: Run): RunMessages {
   run.read ??= {
     messages: stored(stream.messages({ labels })),
     firstStep: continues?.stepCount,
+    pageCopy: continues?.sequence,
     isFinished: stream.isFinished,
   };
   return run.read;

@@ -38,8 +38,7 @@ export class Branches {
     { id, parent, updated }: TreePlace,
   ): void {
     const node: TreeNode = this.#nodes.get(id) ?? { parent, updated, wordings: new Map() };
-    for (const each of said)
-      node.wordings.set(each.id, [...(node.wordings.get(each.id) ?? []), each.message]);
+    for (const each of said) node.wordings.getOrInsert(each.id, []).push(each.message);
     node.messages = undefined;
     this.#nodes.set(id, node);
   }

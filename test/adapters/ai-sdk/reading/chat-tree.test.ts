@@ -124,6 +124,13 @@ test("the batches of a run that another entry has ended count for nothing", () =
   expect(outlineOf("ai-sdk", lines)).toBe("Why?");
 });
 
+test("a large question that lacks its last entry names no user", () => {
+  const json = { id: "q", role: "user", metadata: { userId: "user-2" }, parts: [text("And?")] };
+  const beginning = { key: "parts:1", metadata: { part: "1" }, json };
+  const own = { ...asked(1, "Why?"), metadata: { ...place(1), user: "user-1" } };
+  expect(read("ai-sdk", [own, beginning]).users).toEqual(["user-1"]);
+});
+
 test("any entries of the adapter are read, also one by one", () => {
   const word = fc.constantFrom("0", "1", "assistant", "user", "output-available", "stopped");
   const value = fc.oneof(word, fc.nat(3), fc.boolean(), fc.jsonValue({ maxDepth: 1 }));

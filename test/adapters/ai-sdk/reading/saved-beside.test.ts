@@ -190,6 +190,16 @@ describe("beside streams", () => {
     expect(read("plain", lines).foreign).toEqual([4n]);
   });
 
+  test("the page's copy of an answer gives no tokens, cost or model", () => {
+    const metadata = { totalUsage: { inputTokens: 9999 }, cost: 5, model: "forged" };
+    const continued: [object, object[]] = [{ ...first, continues: { sequence: 3 } }, said("In Bergen.")];
+    const factsWith = (copy: object): unknown[] =>
+      read("ai-sdk", linesOf([first, called], saved(copy), continued)).messages.map(
+        ({ tokens, cost, model }) => ({ tokens, cost, model }),
+      );
+    expect(factsWith({ ...answer("a", located), metadata })).toEqual(factsWith(answer("a", located)));
+  });
+
   test("the page's copy of an answer names no user, and the application's list does", () => {
     const copy = saved({ ...answer("a", located), metadata: { userId: "user-2" } });
     const list = saved({ userId: "user-1", messages: [asked("q1", "Where?")] }, "chat");
