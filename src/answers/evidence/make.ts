@@ -27,6 +27,7 @@ import { type ExtractOptions, requestExtract } from "./extract/request.ts";
 import { withFeedbackMessages } from "./feedback.ts";
 import { type ConversationFile, extractRemedy, FileRoom, formatConversationFile } from "./file.ts";
 import { type Disclosed, disclosedOf, openContexts, type SignedContext } from "./open.ts";
+import { isTreeEntry } from "../../readers/formats/ai-sdk/chat-tree.ts";
 import { pageOf, pageVersionOf, type ProvenConversation } from "./page.ts";
 import { type ReadDisclosed, readDisclosed, readingFrom } from "./read-disclosed.ts";
 import { formatReading } from "./reading-lines.ts";
@@ -154,7 +155,9 @@ async function completeOf(
   const cited = { ...(await citedReading(whole, disclosed)), ...(sealed && { namesSeal: sealed.seal }) };
   const reading = resolveCitations(cited, disclosed);
   if (reading === undefined) throw new Error("the conversation's texts cannot be cited; nothing was written");
-  const version = pageVersionOf(cited);
+  // Version 0.5.0 misreads the chat store's entries, and would call an honest page rearranged.
+  const hasChatStore = disclosed.values().some((entries) => entries.some(isTreeEntry));
+  const version = Math.max(pageVersionOf(cited), hasChatStore ? 3 : 0);
   const file = { version, reading: formatReading({ version, reading: cited }), contexts: lines };
   return {
     file,

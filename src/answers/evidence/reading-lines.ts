@@ -19,7 +19,7 @@ import {
 import { parsedJson, type Step } from "./values.ts";
 
 export interface VersionedReading {
-  /** As `pageVersionOf` gives it. */
+  /** At least what `pageVersionOf` gives. */
   readonly version: number;
   readonly reading: Reading<Citation>;
 }

@@ -1,12 +1,29 @@
 // Today's chat store with a server of the previous release.
-import { describe, test } from "bun:test";
+import { describe, expect, test } from "bun:test";
 import { expectChatAcross } from "../../adapters/ai-sdk/chats/across-servers.ts";
+import { storedChat } from "../../adapters/ai-sdk/chats/stored-chat.ts";
+import { verify } from "../../conversations/evidence-data.ts";
+import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { startServerProcess } from "../../support/server-process.ts";
-import { lacksPrevious, needsPrevious, previous } from "./releases.ts";
+import { current, lacksPrevious, needsPrevious, previous } from "./releases.ts";
 
 describe.skipIf(lacksPrevious)(`the previous release ${needsPrevious}`, () => {
   test("answers, loads, resumes, stops and deletes a chat", async () => {
     await using server = await startServerProcess({ executable: previous.executable });
     await expectChatAcross([server.url, server.url, server.url]);
+  });
+
+  test("asks for a newer version to check the evidence of a chat", async () => {
+    using folder = temporaryDirectory();
+    await using server = await startServerProcess();
+    await storedChat({ url: server.url, userId: "7" }, { id: "1" }).say("Where is Faro?", "In the south.");
+    const key = (await current.run(["key"], server)).trim();
+    const file = await current.run(["prove", "--conversation", "chats/7/1"], server);
+    expect((await verify(file, "--key", key)).code).toBe(0);
+    const path = `${folder.path}/chat.html`;
+    await Bun.write(path, file);
+    expect(await previous.run(["verify", path, "--key", key], server).catch(String)).toMatch(
+      /newer version|later version/,
+    );
   });
 });
