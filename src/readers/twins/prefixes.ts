@@ -33,7 +33,7 @@ export const commonWords: ReadonlySet<string> = new Set([
   ],
 ]);
 
-type Place = Pick<HalfSteps, "id" | "source" | "users">;
+export type Place = Pick<HalfSteps, "id"> & Partial<Pick<HalfSteps, "source" | "users">>;
 
 export function prefixWordsOf(place: Place): PrefixWords {
   const { id, source } = place;

@@ -5,10 +5,14 @@
  */
 
 import type { Row } from "../../../readers/rows/row.ts";
-import { areApart, folderUserOf, ownerOf, prefixWordsOf } from "../../../readers/twins/prefixes.ts";
-import { digestOf, isTraced, type NotedHalf } from "./note.ts";
-
-type Place = Pick<NotedHalf, "id" | "source"> & Partial<Pick<Row, "users">>;
+import {
+  areApart,
+  folderUserOf,
+  ownerOf,
+  type Place,
+  prefixWordsOf,
+} from "../../../readers/twins/prefixes.ts";
+import { digestOf, isTraced } from "./note.ts";
 
 /** Returns the namesakes on the other side, except those whose prefix is another tenant's. */
 export function oppositesOf(half: Place, namesakes: readonly Row[]): Row[] {
@@ -49,7 +53,7 @@ export function unjoinedTracesOf(id: string, namesakes: readonly Row[]): Row[] {
 }
 
 /** Returns the place of an erased chat with its user, if its last folder is that of one of the users whose hashes are given. */
-export function withFolderUser({ id, source }: Place, digests: ReadonlySet<string>): Place {
+export function withFolderUser({ id, source }: Place, digests: ReadonlySet<string>): Required<Place> {
   const user = folderUserOf({ id, source });
   return { id, source, users: user !== undefined && digests.has(digestOf(user)) ? [user] : [] };
 }
