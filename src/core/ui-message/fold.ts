@@ -88,6 +88,8 @@ export class MessageFold {
     const { type } = event;
     this.#message = undefined;
     if (changesMessage(event)) this.#hasUnseenStep = type === "start-step";
+    // A stream that merges several may go on after a `finish`.
+    if (type === "start-step") this.#finish = undefined;
     if (partless.has(type)) this.#addFacts(event);
     else if (/^(?:text|reasoning)-(?:start|delta|end)$/.test(type)) this.#addText(event);
     else if (type.startsWith("tool-")) this.#addToolEvent(event);

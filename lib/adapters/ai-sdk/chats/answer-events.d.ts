@@ -8,6 +8,7 @@ import type { UiEvent } from "../../../core/ui-message/message.js";
 export interface ModelResult {
     toUIMessageStream(options: {
         sendSources: boolean;
+        onError: () => string;
         messageMetadata: (step: {
             part: object;
         }) => undefined;

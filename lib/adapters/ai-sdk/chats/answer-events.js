@@ -14,7 +14,9 @@ export async function* answerEvents(generate, cancelled, onError) {
     };
     try {
         const reader = streamOf(await generate(), observe).getReader();
-        const cancel = () => void reader.cancel().catch(() => { });
+        const cancel = () => {
+            reader.cancel().catch(() => { });
+        };
         if (cancelled.aborted)
             cancel();
         cancelled.addEventListener("abort", cancel);
@@ -35,7 +37,12 @@ export async function* answerEvents(generate, cancelled, onError) {
 }
 function streamOf(generated, messageMetadata) {
     if (isObject(generated) && typeof generated["toUIMessageStream"] === "function")
-        return generated.toUIMessageStream({ sendSources: true, messageMetadata });
+        return generated.toUIMessageStream({
+            sendSources: true,
+            // Some releases of versions 5 and 6 show the error to the page unless told otherwise.
+            onError: () => maskedError,
+            messageMetadata,
+        });
     if (isObject(generated) && typeof generated["getReader"] === "function")
         return generated;
     throw new TypeError("the function of respond returned no stream: return the result of streamText, or a UI message stream");

@@ -61,6 +61,7 @@ export class ChatLog {
         if (entry.erased === undefined && isErasureRecord(entry)) {
             this.#erasures.push(erasedRangeOf(entry));
             this.#erasedRanges.set(sequence, erasedRangeOf(entry));
+            this.history.version = sequence;
         }
         else if (entry.erased !== undefined || this.#isInErasedRange(sequence))
             this.history.addErased(sequence);

@@ -16,17 +16,22 @@ export function storeAnswer(log, run, ending, lastBatch) {
     };
     return log.claim(lastBatch === undefined ? [answer] : [lastBatch, answer]);
 }
-export async function stopRun(log, run) {
-    const isOpen = () => log.history.run === run;
-    await log.append({ key: keys.stop, metadata: { start: String(run.start) }, value: {} });
-    const isDead = () => (run.stopAtMs ?? 0) - run.aliveAtMs > run.pauseMs;
+export async function stopRun(log, { start }) {
+    const isOpen = () => log.history.run?.start === start;
+    await log.append({ key: keys.stop, metadata: { start: String(start) }, value: {} });
     if (isOpen())
         await untilEnd(log, isOpen);
     // The last batches may have arrived while the watch connected.
     if (isOpen())
         await log.catchUp();
-    if (isOpen())
-        await storeAnswer(log, run, isDead() ? "interrupted" : "stopped");
+    // Erased events must not come back in the answer.
+    if (isOpen() && log.isOutdated)
+        await log.read();
+    const { run } = log.history;
+    if (run?.start !== start)
+        return;
+    const isDead = (run.stopAtMs ?? 0) - run.aliveAtMs > run.pauseMs;
+    await storeAnswer(log, run, isDead ? "interrupted" : "stopped");
 }
 async function untilEnd(log, isOpen) {
     const left = new AbortController();

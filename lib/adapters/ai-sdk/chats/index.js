@@ -1,5 +1,6 @@
 import { connect } from "../../connect.js";
 import { nameOf } from "../../names.js";
+import { unlessRefused } from "../follow.js";
 import { handle } from "../routes/handle.js";
 import { change } from "./change.js";
 import { ChatLog } from "./chat-log.js";
@@ -67,7 +68,8 @@ export function createChatStore(options) {
         stop: async (id) => await stop(await open(id)),
         async delete(id) {
             const log = await open(id);
-            await stop(log);
+            // A ledger that is full takes no request to stop, and no further words either.
+            await stop(log).catch(unlessRefused);
             await eraseChat(log);
         },
     };

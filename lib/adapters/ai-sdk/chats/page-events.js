@@ -18,8 +18,8 @@ export function endingTextOf(run) {
         return textOf({ type: "error", errorText }) + doneEvent;
     return (textOf(run?.ending === "finished" ? { type: "finish", finishReason: run.finishReason } : { type: "abort" }) + doneEvent);
 }
-export function endsStream({ type }) {
-    return type === "finish" || type === "abort" || type === "error";
+export function hasToldEndingAfter(hasTold, { type }) {
+    return type === "finish" || type === "abort" || type === "error" || (hasTold && type !== "start-step");
 }
 export function eventResponse(open) {
     const left = new AbortController();

@@ -1,11 +1,13 @@
+import { approvalOf } from "../../../core/ui-message/tool-part.js";
 import { newPlace, versionOf } from "./layout.js";
 import { ChatRefusal } from "./refusal.js";
+import { checkSize } from "./request.js";
 import { isInStep, withPageChanges } from "./tool-calls.js";
 export function planOf(history, request) {
     if (request.message.role === "user")
         return planQuestion(history, request);
     if (request.trigger !== "regenerate-message")
-        return planContinuation(history, request.message);
+        return planContinuation(history, request);
     // The answer that is regenerated follows another answer.
     const [before] = history.tree.withId(request.message.id);
     if (before === undefined)
@@ -25,7 +27,10 @@ function planQuestion(history, request) {
     if (tree.pathTo(parent).some((node) => namesakes.includes(node)))
         throw new ChatRefusal(400, "parentId comes after a question with the same id: give the message before the question");
     const place = newPlace(parent);
-    const messages = [...pageChangesTo(tree, parent, request.previous), { place, message }];
+    const messages = [
+        ...pageChangesTo(tree, parent, request.previous, request.addedBytesMax),
+        { place, message },
+    ];
     return { kind: "answer", messages, place: newPlace(place.node) };
 }
 function parentOf({ tree, run }, { parentId, messageId, trigger }, namesakes) {
@@ -56,24 +61,30 @@ function planKnownQuestion({ tree, run }, { trigger, messageId, message }, quest
     const answer = tree.childrenOf(question.node).findLast((child) => child.message.role === "assistant");
     return answer === undefined || messageId !== undefined ? again : { kind: "replay", answer };
 }
-function planContinuation({ tree, run }, copy) {
+function planContinuation({ tree, run }, { message: copy, addedBytesMax }) {
     const answer = tree.get(tree.head);
     if (answer?.message.id !== copy.id || answer.message.role !== "assistant")
         throw outdated();
     if (!isInStep(run === undefined ? withPageChanges(answer, copy) : answer.message, copy))
         throw outdated();
     if (run === undefined)
-        return { kind: "answer", messages: pageChangesTo(tree, answer.node, copy), place: answer };
+        return { kind: "answer", messages: pageChangesTo(tree, answer.node, copy, addedBytesMax), place: answer };
     if (run.node !== answer.node)
         throw outdated();
     return { kind: "join" };
 }
-function pageChangesTo(tree, node, copy) {
+function pageChangesTo(tree, node, copy, bytesMax) {
     const answer = tree.get(node);
     if (copy === undefined || answer?.message.id !== copy.id || answer.message.role !== "assistant")
         return [];
     const changed = withPageChanges(answer, copy);
-    return changed === answer.message ? [] : [{ place: answer, message: versionOf(changed, answer.message) }];
+    if (changed === answer.message)
+        return [];
+    const added = changed.parts
+        .filter((part, at) => part !== answer.message.parts[at])
+        .map((part) => part["output"] ?? part["errorText"] ?? approvalOf(part)["reason"]);
+    checkSize("the page's addition to the answer", JSON.stringify(added), bytesMax);
+    return [{ place: answer, message: versionOf(changed, answer.message) }];
 }
 export function hasSameContents(one, other) {
     return isSameJson(one.parts, other.parts) && isSameJson(one.metadata, other.metadata);

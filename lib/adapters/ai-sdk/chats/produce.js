@@ -4,7 +4,7 @@ import { answerEvents } from "./answer-events.js";
 import { storeAnswer } from "./end-run.js";
 import { keys } from "./layout.js";
 import { heartbeatMsOf, pauseMsOf, silenceMsOf } from "./pace.js";
-import { endingTextOf, endsStream, keepAlive, pageTextOf } from "./page-events.js";
+import { endingTextOf, hasToldEndingAfter, keepAlive, pageTextOf } from "./page-events.js";
 const drainMs = 1000;
 export class Producer {
     #log;
@@ -46,7 +46,7 @@ export class Producer {
         }
         left.abort();
         close();
-        if (!this.#hasSourceEnded)
+        if (!this.#hasSourceEnded || this.#error !== undefined)
             this.#stop();
         await atMost(drainMs, reading);
         done.abort();
@@ -95,7 +95,7 @@ export class Producer {
     }
     #add(event) {
         this.#send(pageTextOf(event));
-        this.#hasToldEnding ||= endsStream(event);
+        this.#hasToldEnding = hasToldEndingAfter(this.#hasToldEnding, event);
         if (event["transient"] === true)
             return;
         const joined = joinedDeltas(this.#pending.at(-1), event);

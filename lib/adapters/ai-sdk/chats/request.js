@@ -25,6 +25,7 @@ export function requestOf(body, maxMessageBytes) {
         parentId: parentId === undefined || parentId === null ? parentId : checkedId("parentId", parentId),
         trigger,
         messageId: messageId === undefined || messageId === null ? undefined : checkedId("messageId", messageId),
+        addedBytesMax: maxMessageBytes,
     };
 }
 function hasPageChanges({ parts }) {
@@ -37,7 +38,9 @@ export function checkedId(field, id) {
     throw bad(`${field} ${given}: give text of 1 to ${idLengthMax} characters`);
 }
 function pageMessage(field, given, bytesMax) {
-    const message = checkedMessage(field, given, bytesMax);
+    // The server has written most of an answer, so only the page's additions count.
+    const isAnswer = isObject(given) && given["role"] === "assistant";
+    const message = checkedMessage(field, given, isAnswer ? Infinity : bytesMax);
     checkedId(`the id of ${field}`, message.id);
     if (message.role === "system")
         throw bad(`${field} has the role system: give instructions to the model on the server`);
@@ -68,10 +71,13 @@ export function checkedMessage(field, given, bytesMax) {
     if (isDeeper([metadata, parts], depthMax))
         throw bad(`${field} is nested too deeply: give at most ${depthMax} levels`);
     const json = JSON.stringify({ id, role, metadata, parts });
+    checkSize(field, json, bytesMax);
+    return JSON.parse(json);
+}
+export function checkSize(field, json, bytesMax) {
     const bytes = json.length * 3 > bytesMax ? encodeUtf8(json).length : 0;
     if (bytes > bytesMax)
         throw new ChatRefusal(413, `${field} has ${bytes} bytes, and the limit is ${bytesMax}: send a smaller file, or its address`);
-    return JSON.parse(json);
 }
 function isDeeper(value, levels) {
     if (typeof value !== "object" || value === null)

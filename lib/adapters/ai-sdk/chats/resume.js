@@ -1,7 +1,7 @@
 import { doneEvent, textOf } from "../chunks.js";
 import { eventsOf } from "../message.js";
 import { changesOf } from "./follow.js";
-import { endingTextOf, endsStream, eventResponse, keepAlive, pageTextOf } from "./page-events.js";
+import { endingTextOf, eventResponse, hasToldEndingAfter, keepAlive, pageTextOf } from "./page-events.js";
 export function replayRun(log, { isWhole }) {
     const { run } = log.history;
     if (run === undefined)
@@ -21,7 +21,7 @@ async function* textsOf(log, { start, continued, node }, isWhole, left) {
     const news = () => {
         const events = run?.events.slice(sent) ?? [];
         sent += events.length;
-        hasToldEnding ||= events.some(endsStream);
+        hasToldEnding = events.reduce(hasToldEndingAfter, hasToldEnding);
         return events.map(pageTextOf).join("");
     };
     yield (isWhole && continued !== undefined ? beginningOf(continued.message) : "") + news() || keepAlive;

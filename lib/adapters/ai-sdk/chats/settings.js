@@ -1,4 +1,5 @@
 import { warnOfUnknownOptions } from "../../../client/unknown-options.js";
+import { unlessThrown } from "../../../core/unless-thrown.js";
 import { adapterNames } from "../../connect.js";
 import { givenLabels, labelsMetadata } from "../../labels.js";
 import { givenUser, userMetadata } from "../../user.js";
@@ -25,7 +26,7 @@ export function settingsOf(options) {
     const userId = givenUser(options.userId);
     if (userId === undefined)
         throw new TypeError("userId is missing: give the opaque id of the signed-in user");
-    checkWhole("flushMs", flushMs, 1, 3_600_000);
+    checkWhole("flushMs", flushMs, 1, 900_000);
     checkWhole("silenceMs", silenceMs, 100, 3_600_000);
     if (maxRequests !== Infinity)
         checkWhole("maxRequests", maxRequests, 20, Number.MAX_SAFE_INTEGER);
@@ -35,7 +36,8 @@ export function settingsOf(options) {
         userId,
         metadata: { ...userMetadata(userId), ...labelsMetadata(givenLabels(options.labels)) },
         waitUntil: (stored) => waitUntil?.(stored),
-        onError,
+        // No caller could catch its error, which would leave the answer running and end the process.
+        onError: (error) => unlessThrown(() => onError(error)),
         generateId,
         flushMs,
         silenceMs,

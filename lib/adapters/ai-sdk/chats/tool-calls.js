@@ -56,6 +56,9 @@ export function forModel({ message, abandonedCalls }, isContinued) {
     const parts = message.parts.flatMap((part, at) => {
         if (isToolPart(part) && ["input-streaming", "approval-requested"].includes(String(part["state"])))
             return [];
+        // Before version 7, the SDK gives a denial its result only in the request that continues its answer.
+        if (part["state"] === "approval-responded" && !isApproved(part) && !isContinued)
+            return [{ ...part, state: "output-denied" }];
         if (!awaitsResult(part))
             return [part];
         // A provider may give the result of its own tool in a later step.

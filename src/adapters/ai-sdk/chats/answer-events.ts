@@ -13,6 +13,7 @@ import { isTyped } from "./history.ts";
 export interface ModelResult {
   toUIMessageStream(options: {
     sendSources: boolean;
+    onError: () => string;
     messageMetadata: (step: { part: object }) => undefined;
   }): ReadableStream<unknown>;
 }
@@ -36,7 +37,9 @@ export async function* answerEvents(
   };
   try {
     const reader = streamOf(await generate(), observe).getReader();
-    const cancel = (): void => void reader.cancel().catch(() => {});
+    const cancel = (): void => {
+      reader.cancel().catch(() => {});
+    };
     if (cancelled.aborted) cancel();
     cancelled.addEventListener("abort", cancel);
     for (let next = await reader.read(); !next.done; next = await reader.read()) {
@@ -60,7 +63,12 @@ function streamOf(
   messageMetadata: (step: { part: object }) => undefined,
 ): ReadableStream<unknown> {
   if (isObject(generated) && typeof generated["toUIMessageStream"] === "function")
-    return (generated as unknown as ModelResult).toUIMessageStream({ sendSources: true, messageMetadata });
+    return (generated as unknown as ModelResult).toUIMessageStream({
+      sendSources: true,
+      // Some releases of versions 5 and 6 show the error to the page unless told otherwise.
+      onError: () => maskedError,
+      messageMetadata,
+    });
   if (isObject(generated) && typeof generated["getReader"] === "function")
     return generated as unknown as ReadableStream<unknown>;
   throw new TypeError(

@@ -38,14 +38,18 @@ export function storeAnswer(
 }
 
 /** Resolves when the run has ended. */
-export async function stopRun(log: ChatLog, run: OpenRun): Promise<void> {
-  const isOpen = (): boolean => log.history.run === run;
-  await log.append({ key: keys.stop, metadata: { start: String(run.start) }, value: {} });
-  const isDead = (): boolean => (run.stopAtMs ?? 0) - run.aliveAtMs > run.pauseMs;
+export async function stopRun(log: ChatLog, { start }: OpenRun): Promise<void> {
+  const isOpen = (): boolean => log.history.run?.start === start;
+  await log.append({ key: keys.stop, metadata: { start: String(start) }, value: {} });
   if (isOpen()) await untilEnd(log, isOpen);
   // The last batches may have arrived while the watch connected.
   if (isOpen()) await log.catchUp();
-  if (isOpen()) await storeAnswer(log, run, isDead() ? "interrupted" : "stopped");
+  // Erased events must not come back in the answer.
+  if (isOpen() && log.isOutdated) await log.read();
+  const { run } = log.history;
+  if (run?.start !== start) return;
+  const isDead = (run.stopAtMs ?? 0) - run.aliveAtMs > run.pauseMs;
+  await storeAnswer(log, run, isDead ? "interrupted" : "stopped");
 }
 
 async function untilEnd(log: ChatLog, isOpen: () => boolean): Promise<void> {

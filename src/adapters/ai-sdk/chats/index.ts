@@ -6,6 +6,7 @@
 
 import { connect } from "../../connect.ts";
 import { nameOf } from "../../names.ts";
+import { unlessRefused } from "../follow.ts";
 import { handle, type HandleOptions } from "../routes/handle.ts";
 import type { GenerateWithFields } from "../routes/routes.ts";
 import { change } from "./change.ts";
@@ -133,7 +134,8 @@ export function createChatStore<Message = ChatMessage>(options: ChatStoreOptions
     stop: async (id) => await stop(await open(id)),
     async delete(id) {
       const log = await open(id);
-      await stop(log);
+      // A ledger that is full takes no request to stop, and no further words either.
+      await stop(log).catch(unlessRefused);
       await eraseChat(log);
     },
   };

@@ -34,8 +34,9 @@ export function endingTextOf(run: Run | undefined): string {
   );
 }
 
-export function endsStream({ type }: UiEvent): boolean {
-  return type === "finish" || type === "abort" || type === "error";
+/** Whether a stream has told its ending, after one more event. A stream that merges several may go on after a `finish`. */
+export function hasToldEndingAfter(hasTold: boolean, { type }: UiEvent): boolean {
+  return type === "finish" || type === "abort" || type === "error" || (hasTold && type !== "start-step");
 }
 
 /** Reads `texts` only as fast as the page does. */

@@ -6,10 +6,11 @@
 
 import type { UiMessage } from "../../../core/ui-message/message.ts";
 import type { StoredMessage } from "../../../core/ui-message/run.ts";
+import { approvalOf } from "../../../core/ui-message/tool-part.ts";
 import type { ChatHistory } from "./history.ts";
 import { newPlace, type Place, versionOf } from "./layout.ts";
 import { ChatRefusal } from "./refusal.ts";
-import type { ChatRequest } from "./request.ts";
+import { type ChatRequest, checkSize } from "./request.ts";
 import { isInStep, withPageChanges } from "./tool-calls.ts";
 import type { ChatNode, ChatTree } from "./tree.ts";
 
@@ -28,7 +29,7 @@ export type Plan =
 
 export function planOf(history: ChatHistory, request: ChatRequest): Plan {
   if (request.message.role === "user") return planQuestion(history, request);
-  if (request.trigger !== "regenerate-message") return planContinuation(history, request.message);
+  if (request.trigger !== "regenerate-message") return planContinuation(history, request);
   // The answer that is regenerated follows another answer.
   const [before] = history.tree.withId(request.message.id);
   if (before === undefined) throw outdated();
@@ -52,7 +53,10 @@ function planQuestion(history: ChatHistory, request: ChatRequest): Plan {
       "parentId comes after a question with the same id: give the message before the question",
     );
   const place = newPlace(parent);
-  const messages = [...pageChangesTo(tree, parent, request.previous), { place, message }];
+  const messages = [
+    ...pageChangesTo(tree, parent, request.previous, request.addedBytesMax),
+    { place, message },
+  ];
   return { kind: "answer", messages, place: newPlace(place.node) };
 }
 
@@ -94,12 +98,12 @@ function planKnownQuestion(
   return answer === undefined || messageId !== undefined ? again : { kind: "replay", answer };
 }
 
-function planContinuation({ tree, run }: ChatHistory, copy: UiMessage): Plan {
+function planContinuation({ tree, run }: ChatHistory, { message: copy, addedBytesMax }: ChatRequest): Plan {
   const answer = tree.get(tree.head);
   if (answer?.message.id !== copy.id || answer.message.role !== "assistant") throw outdated();
   if (!isInStep(run === undefined ? withPageChanges(answer, copy) : answer.message, copy)) throw outdated();
   if (run === undefined)
-    return { kind: "answer", messages: pageChangesTo(tree, answer.node, copy), place: answer };
+    return { kind: "answer", messages: pageChangesTo(tree, answer.node, copy, addedBytesMax), place: answer };
   if (run.node !== answer.node) throw outdated();
   return { kind: "join" };
 }
@@ -108,11 +112,17 @@ function pageChangesTo(
   tree: ChatTree,
   node: string | undefined,
   copy: UiMessage | undefined,
+  bytesMax: number,
 ): PlacedMessage[] {
   const answer = tree.get(node);
   if (copy === undefined || answer?.message.id !== copy.id || answer.message.role !== "assistant") return [];
   const changed = withPageChanges(answer, copy);
-  return changed === answer.message ? [] : [{ place: answer, message: versionOf(changed, answer.message) }];
+  if (changed === answer.message) return [];
+  const added = changed.parts
+    .filter((part, at) => part !== answer.message.parts[at])
+    .map((part) => part["output"] ?? part["errorText"] ?? approvalOf(part)["reason"]);
+  checkSize("the page's addition to the answer", JSON.stringify(added), bytesMax);
+  return [{ place: answer, message: versionOf(changed, answer.message) }];
 }
 
 export function hasSameContents(one: UiMessage, other: UiMessage): boolean {

@@ -13,7 +13,7 @@ import { storeAnswer } from "./end-run.ts";
 import type { OpenRun } from "./history.ts";
 import { type ChatValue, keys } from "./layout.ts";
 import { heartbeatMsOf, pauseMsOf, silenceMsOf } from "./pace.ts";
-import { endingTextOf, endsStream, keepAlive, pageTextOf } from "./page-events.ts";
+import { endingTextOf, hasToldEndingAfter, keepAlive, pageTextOf } from "./page-events.ts";
 import type { Settings } from "./settings.ts";
 
 /** After an abort or an error, the SDK needs its stream read in order to end its spans and call its callbacks. */
@@ -73,7 +73,7 @@ export class Producer {
     }
     left.abort();
     close();
-    if (!this.#hasSourceEnded) this.#stop();
+    if (!this.#hasSourceEnded || this.#error !== undefined) this.#stop();
     await atMost(drainMs, reading);
     done.abort();
   }
@@ -126,7 +126,7 @@ export class Producer {
 
   #add(event: UiEvent): void {
     this.#send(pageTextOf(event));
-    this.#hasToldEnding ||= endsStream(event);
+    this.#hasToldEnding = hasToldEndingAfter(this.#hasToldEnding, event);
     if (event["transient"] === true) return;
     const joined = joinedDeltas(this.#pending.at(-1), event);
     if (joined !== undefined) this.#pending[this.#pending.length - 1] = joined;

@@ -19,6 +19,8 @@ export interface ChatRequest {
   readonly parentId: string | null | undefined;
   readonly trigger: "submit-message" | "regenerate-message" | undefined;
   readonly messageId: string | undefined;
+  /** The limit of the decisions and tool outputs that the page adds to an answer. */
+  readonly addedBytesMax: number;
 }
 
 const idLengthMax = 1024;
@@ -49,6 +51,7 @@ export function requestOf(body: unknown, maxMessageBytes: number): ChatRequest {
     parentId: parentId === undefined || parentId === null ? parentId : checkedId("parentId", parentId),
     trigger,
     messageId: messageId === undefined || messageId === null ? undefined : checkedId("messageId", messageId),
+    addedBytesMax: maxMessageBytes,
   };
 }
 
@@ -63,7 +66,9 @@ export function checkedId(field: string, id: unknown): string {
 }
 
 function pageMessage(field: string, given: unknown, bytesMax: number): UiMessage {
-  const message = checkedMessage(field, given, bytesMax);
+  // The server has written most of an answer, so only the page's additions count.
+  const isAnswer = isObject(given) && given["role"] === "assistant";
+  const message = checkedMessage(field, given, isAnswer ? Infinity : bytesMax);
   checkedId(`the id of ${field}`, message.id);
   if (message.role === "system")
     throw bad(`${field} has the role system: give instructions to the model on the server`);
@@ -95,13 +100,17 @@ export function checkedMessage(field: string, given: unknown, bytesMax: number):
   if (isDeeper([metadata, parts], depthMax))
     throw bad(`${field} is nested too deeply: give at most ${depthMax} levels`);
   const json = JSON.stringify({ id, role, metadata, parts });
+  checkSize(field, json, bytesMax);
+  return JSON.parse(json) as UiMessage;
+}
+
+export function checkSize(field: string, json: string, bytesMax: number): void {
   const bytes = json.length * 3 > bytesMax ? encodeUtf8(json).length : 0;
   if (bytes > bytesMax)
     throw new ChatRefusal(
       413,
       `${field} has ${bytes} bytes, and the limit is ${bytesMax}: send a smaller file, or its address`,
     );
-  return JSON.parse(json) as UiMessage;
 }
 
 function isDeeper(value: unknown, levels: number): boolean {

@@ -10,7 +10,7 @@ import { eventsOf } from "../message.ts";
 import type { ChatLog } from "./chat-log.ts";
 import { changesOf } from "./follow.ts";
 import type { OpenRun } from "./history.ts";
-import { endingTextOf, endsStream, eventResponse, keepAlive, pageTextOf } from "./page-events.ts";
+import { endingTextOf, eventResponse, hasToldEndingAfter, keepAlive, pageTextOf } from "./page-events.ts";
 import type { ChatNode } from "./tree.ts";
 
 /** Replays the open run, and follows it until its answer is stored. With `isWhole`, a continued message comes first. */
@@ -42,7 +42,7 @@ async function* textsOf(
   const news = (): string => {
     const events: readonly UiEvent[] = run?.events.slice(sent) ?? [];
     sent += events.length;
-    hasToldEnding ||= events.some(endsStream);
+    hasToldEnding = events.reduce(hasToldEndingAfter, hasToldEnding);
     return events.map(pageTextOf).join("");
   };
   yield (isWhole && continued !== undefined ? beginningOf(continued.message) : "") + news() || keepAlive;

@@ -5,6 +5,7 @@
  */
 
 import { type OptionNames, warnOfUnknownOptions } from "../../../client/unknown-options.ts";
+import { unlessThrown } from "../../../core/unless-thrown.ts";
 import { adapterNames, type AdapterOptions } from "../../connect.ts";
 import { givenLabels, labelsMetadata, type LabelsOption } from "../../labels.ts";
 import { givenUser, userMetadata } from "../../user.ts";
@@ -77,7 +78,7 @@ export function settingsOf(options: ChatStoreOptions): Settings {
   const userId = givenUser(options.userId);
   if (userId === undefined)
     throw new TypeError("userId is missing: give the opaque id of the signed-in user");
-  checkWhole("flushMs", flushMs, 1, 3_600_000);
+  checkWhole("flushMs", flushMs, 1, 900_000);
   checkWhole("silenceMs", silenceMs, 100, 3_600_000);
   if (maxRequests !== Infinity) checkWhole("maxRequests", maxRequests, 20, Number.MAX_SAFE_INTEGER);
   checkWhole("maxMessageBytes", maxMessageBytes, 1, 256 * 1024 * 1024);
@@ -86,7 +87,8 @@ export function settingsOf(options: ChatStoreOptions): Settings {
     userId,
     metadata: { ...userMetadata(userId), ...labelsMetadata(givenLabels(options.labels)) },
     waitUntil: (stored) => waitUntil?.(stored),
-    onError,
+    // No caller could catch its error, which would leave the answer running and end the process.
+    onError: (error) => unlessThrown(() => onError(error)),
     generateId,
     flushMs,
     silenceMs,
