@@ -46,10 +46,15 @@ export async function respond(log, request, generate, settings) {
 function produce(log, run, generate, settings) {
     let page;
     const body = new ReadableStream({
-        start: (controller) => void (page = controller),
+        start: (controller) => {
+            page = controller;
+        },
         cancel: () => (page = undefined),
     });
-    const send = (text) => void (text === "" || page?.enqueue(encodeUtf8(text)));
+    const send = (text) => {
+        if (text !== "")
+            page?.enqueue(encodeUtf8(text));
+    };
     const stored = new Producer(log, run, settings, send).produce((signal) => generate(historyOf(log, run), signal), () => page?.close());
     return { response: new Response(body, { headers: eventStreamHeaders }), stored };
 }

@@ -77,10 +77,14 @@ export async function respond(
 function produce(log: ChatLog, run: OpenRun, generate: Generate, settings: Settings): Reply {
   let page: ReadableStreamDefaultController<Uint8Array> | undefined;
   const body = new ReadableStream<Uint8Array>({
-    start: (controller) => void (page = controller),
+    start: (controller) => {
+      page = controller;
+    },
     cancel: () => (page = undefined),
   });
-  const send = (text: string): void => void (text === "" || page?.enqueue(encodeUtf8(text)));
+  const send = (text: string): void => {
+    if (text !== "") page?.enqueue(encodeUtf8(text));
+  };
   const stored = new Producer(log, run, settings, send).produce(
     (signal) => generate(historyOf(log, run), signal),
     () => page?.close(),
