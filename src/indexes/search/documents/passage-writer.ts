@@ -43,7 +43,7 @@ const detailName = /^(?:id|uuid|ts|timestamp|signature)$|(?:[._]id|[a-z]I[dD]|Uu
 /** Members of the messages of frameworks, and of the requests and answers of models. */
 const messageBookkeeping =
   namesOf(`role lc response_metadata usage_metadata usage finish_reason finishReason stop_reason signature
-  providerMetadata providerOptions callProviderMetadata cache_control tool_call_chunks is_error`);
+  providerMetadata providerOptions callProviderMetadata resultProviderMetadata cache_control tool_call_chunks is_error`);
 const callBookkeeping = namesOf("model object created tools system_fingerprint service_tier");
 const partType =
   /^(?:text|json|reasoning|thinking|function|human|ai|step-start|error-text|tool(?:[_-](?:call|use|result|input|output).*)?)$/;
@@ -124,6 +124,7 @@ export class PassageWriter {
     const isMessage =
       members !== object || ("role" in members && ("content" in members || "parts" in members));
     const isPart = typeof members["type"] === "string" && partType.test(members["type"]);
+    const hasBookkeeping = isMessage || isPart || isUiToolPart(members);
     const isCall = this.#source?.isTraced === true && ("messages" in members || "choices" in members);
     const ownId = isMessage && this.#source?.isState ? scalarText(members["id"] ?? undefined) : undefined;
     const message =
@@ -132,9 +133,9 @@ export class PassageWriter {
     const wasInTool = this.#isInTool;
     for (const member in members) {
       const isOfMessage =
-        (isMessage || isPart) && (member === "type" || member === "state" || (member === "id" && isMessage));
+        ((isMessage || isPart) && member === "type") || (hasBookkeeping && member === "state") || (isMessage && member === "id");
       if (isOfMessage || (isCall && callBookkeeping.has(member))) continue;
-      if ((isMessage || isPart || isCall || member === "finish_reason") && messageBookkeeping.has(member))
+      if ((hasBookkeeping || isCall || member === "finish_reason") && messageBookkeeping.has(member))
         continue;
       if (isMessage && member === "status" && members[member] === "success") continue;
       const isInstruction = isCall && member === "system";
@@ -176,4 +177,9 @@ function isVector(items: readonly unknown[]): boolean {
   return (
     items.length >= 32 && items.every((item) => typeof item === "number") && !items.every(Number.isInteger)
   );
+}
+
+/** The type of such a part has the tool's name, so it stays searchable. */
+function isUiToolPart({ type, toolCallId }: JsonObject): boolean {
+  return typeof toolCallId === "string" && typeof type === "string" && /^(?:tool-|dynamic-tool$)/.test(type);
 }
