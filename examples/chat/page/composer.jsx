@@ -7,6 +7,11 @@ export function Composer({ isBusy, onSend, onStop }) {
   const picker = useRef(null);
   const canSend = !isBusy && (text.trim() !== "" || files.length > 0);
 
+  // Stop takes the place of Send, so it gets the second click of a double click.
+  function stop(event) {
+    if (event.detail < 2) onStop();
+  }
+
   function send(event) {
     event.preventDefault();
     if (!canSend) return;
@@ -49,7 +54,7 @@ export function Composer({ isBusy, onSend, onStop }) {
         Image
       </button>
       {isBusy ? (
-        <button key="stop" type="button" className="primary" onClick={onStop}>
+        <button key="stop" type="button" className="primary" onClick={stop}>
           Stop
         </button>
       ) : (

@@ -187,6 +187,20 @@ describe.skipIf(lacksChromium || lacksNode)(
       await shows(tabs.both, "ready", "count to 5", "1 2", "next", /: next$/);
     });
 
+    test("a double click on Send does not stop the answer", async () => {
+      await using tabs = await openTabs();
+      const stops: string[] = [];
+      tabs.page.on("request", (request) => request.url().endsWith("/stop") && stops.push(request.url()));
+      await ask(tabs.page, "count to 5");
+      await shows(tabs.both, "streaming", "count to 5", "1 2");
+      await tabs.page.getByRole("button", { name: "Stop", exact: true }).dispatchEvent("click", { detail: 2 });
+      await tabs.other.reload();
+      await shows(tabs.both, "streaming", "count to 5", "1 2");
+      expect(stops).toEqual([]);
+      await press(tabs.page, "Stop");
+      await shows(tabs.both, "ready", "count to 5", "1 2");
+    });
+
     test("image", async () => {
       await using tabs = await openTabs();
       const file = { name: "dot.png", mimeType: "image/png", buffer: Buffer.from(pixel, "base64") };
