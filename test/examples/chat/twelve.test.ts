@@ -193,7 +193,9 @@ describe.skipIf(lacksChromium || lacksNode)(
       tabs.page.on("request", (request) => request.url().endsWith("/stop") && stops.push(request.url()));
       await ask(tabs.page, "count to 5");
       await shows(tabs.both, "streaming", "count to 5", "1 2");
-      await tabs.page.getByRole("button", { name: "Stop", exact: true }).dispatchEvent("click", { detail: 2 });
+      await tabs.page
+        .getByRole("button", { name: "Stop", exact: true })
+        .dispatchEvent("click", { detail: 2 });
       await tabs.other.reload();
       await shows(tabs.both, "streaming", "count to 5", "1 2");
       expect(stops).toEqual([]);

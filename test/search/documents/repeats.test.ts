@@ -33,22 +33,25 @@ test("an answer of the AI SDK is one hit, though its words are cut into deltas",
   expect(hitsOf("delta text done", answer)).toEqual([]);
 });
 
-test.each(["tool-weather", "dynamic-tool"])("a hit in a part %p has no state or provider's metadata", (type) => {
-  const metadata = { openai: { itemId: "fc_1" } };
-  const part = {
-    type,
-    toolCallId: "call_1",
-    state: "output-available",
-    input: { city: "Oslo" },
-    callProviderMetadata: metadata,
-    output: { state: "sunny" },
-    resultProviderMetadata: metadata,
-  };
-  const answer = [entryWith({ id: "m1", role: "assistant", parts: [part] }, "message")];
-  expect(hitsOf("Oslo", answer)).toEqual([expect.stringMatching(/city: Oslo · state: sunny$/)]);
-  expect(hitsOf("openai", answer)).toEqual([]);
-  expect(hitsOf("available", answer)).toEqual([]);
-});
+test.each(["tool-weather", "dynamic-tool"])(
+  "a hit in a part %p has no state or provider's metadata",
+  (type) => {
+    const metadata = { openai: { itemId: "fc_1" } };
+    const part = {
+      type,
+      toolCallId: "call_1",
+      state: "output-available",
+      input: { city: "Oslo" },
+      callProviderMetadata: metadata,
+      output: { state: "sunny" },
+      resultProviderMetadata: metadata,
+    };
+    const answer = [entryWith({ id: "m1", role: "assistant", parts: [part] }, "message")];
+    expect(hitsOf("Oslo", answer)).toEqual([expect.stringMatching(/city: Oslo · state: sunny$/)]);
+    expect(hitsOf("openai", answer)).toEqual([]);
+    expect(hitsOf("available", answer)).toEqual([]);
+  },
+);
 
 test("a prompt to Claude is one hit each time it is said", () => {
   const said = (uuid: string): Entry[] => [

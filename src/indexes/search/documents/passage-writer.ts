@@ -133,7 +133,9 @@ export class PassageWriter {
     const wasInTool = this.#isInTool;
     for (const member in members) {
       const isOfMessage =
-        ((isMessage || isPart) && member === "type") || (hasBookkeeping && member === "state") || (isMessage && member === "id");
+        ((isMessage || isPart) && member === "type") ||
+        (hasBookkeeping && member === "state") ||
+        (isMessage && member === "id");
       if (isOfMessage || (isCall && callBookkeeping.has(member))) continue;
       if ((hasBookkeeping || isCall || member === "finish_reason") && messageBookkeeping.has(member))
         continue;
