@@ -24,6 +24,9 @@ export async function* answerEvents(generate, cancelled, onError) {
             const event = next.value;
             if (!isTyped(event))
                 throw new TypeError("the stream has a chunk that is no event: return a UI message stream, not its text or bytes");
+            // Only the model's own parts have `request`, and their deltas have other fields than the events.
+            if (event.type === "start-step" && "request" in event)
+                throw new TypeError("the stream has the model's parts: return the result of streamText, not its stream or fullStream");
             const call = event.type === "finish-step" ? calls.shift() : undefined;
             if (call !== undefined)
                 yield asJson({ type: modelCallType, ...call });

@@ -473,3 +473,16 @@ describe("refusals", () => {
       expect(() => createChatStore({ client: ledger, userId: userId as never })).toThrow("userId is missing");
   });
 });
+
+test("the model's own stream is refused, and none of its parts is stored as text", async () => {
+  const { chats, assistant, errors } = setup();
+  assistant.willReply(["Hi"]);
+  const message = { id: "q1", role: "user", parts: [{ type: "text", text: "Hello" }] };
+  const response = await chats.respond(
+    { id, message },
+    async (history, signal) => (await assistant.answer(history, signal)).stream,
+  );
+  expect(await response.text()).toContain("An error occurred.");
+  expect(String(errors[0])).toContain("not its stream or fullStream");
+  expect((await chats.load(id)).at(-1)?.parts).toEqual([]);
+});
