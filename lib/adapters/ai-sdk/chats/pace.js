@@ -4,9 +4,11 @@ export function pauseMsOf({ flushMs, maxRequests }, requests, elapsedMs) {
     const batchesLeft = maxRequests - requests - reservedRequests;
     if (batchesLeft < 1)
         return Infinity;
-    // Each pause is longer than the one before by the same factor.
+    // With a bound, each pause is longer than the one before by the same factor.
     const ageMs = Math.max(elapsedMs, flushMs);
-    return Math.max(flushMs, Math.round(ageMs * ((horizonMs / ageMs) ** (1 / batchesLeft) - 1)));
+    const boundedMs = ageMs * ((horizonMs / ageMs) ** (1 / batchesLeft) - 1);
+    // Only other tabs wait for a batch, and they need the first words sooner than the later ones.
+    return Math.round(Math.max(flushMs, Math.min(elapsedMs / 8, 4 * flushMs), boundedMs));
 }
 export function heartbeatMsOf({ silenceMs }) {
     return silenceMs / 5;

@@ -5,6 +5,7 @@ import { storeAnswer } from "./end-run.js";
 import { keys } from "./layout.js";
 import { heartbeatMsOf, pauseMsOf, silenceMsOf } from "./pace.js";
 import { endingTextOf, hasToldEndingAfter, keepAlive, pageTextOf } from "./page-events.js";
+import { PendingEvents } from "./pending-events.js";
 const drainMs = 1000;
 export class Producer {
     #log;
@@ -12,7 +13,7 @@ export class Producer {
     #settings;
     #send;
     #unwanted = new AbortController();
-    #pending = [];
+    #pending = new PendingEvents();
     #batches = 0;
     #messageId;
     #hasSourceEnded = false;
@@ -83,7 +84,7 @@ export class Producer {
         await atMost(drainMs, reading);
         if (!this.#hasSourceEnded)
             this.#stop();
-        this.#pending.push(error);
+        this.#pending.add(error);
         this.#hasToldEnding = false;
     }
     #named(start) {
@@ -96,12 +97,9 @@ export class Producer {
     #add(event) {
         this.#send(pageTextOf(event));
         this.#hasToldEnding = hasToldEndingAfter(this.#hasToldEnding, event);
-        if (event["transient"] === true)
-            return;
-        const joined = joinedDeltas(this.#pending.at(-1), event);
-        if (joined !== undefined)
-            this.#pending[this.#pending.length - 1] = joined;
-        else if (this.#pending.push(event) === 1)
+        const wasEmpty = this.#pending.length === 0;
+        this.#pending.add(event);
+        if (wasEmpty)
             this.#wake();
     }
     async #storeBatches() {
@@ -131,8 +129,7 @@ export class Producer {
         return false;
     }
     #takeBatch(silenceMs = this.#run.silenceMs) {
-        const value = this.#pending;
-        this.#pending = [];
+        const value = this.#pending.take();
         this.#batches += 1;
         const metadata = {
             producer: String(this.#run.start),
@@ -148,17 +145,4 @@ export class Producer {
         const lastBatch = this.#pending.length > 0 ? this.#takeBatch() : undefined;
         return (await storeAnswer(this.#log, this.#run, ending, lastBatch)) === "stored";
     }
-}
-const deltaFields = {
-    "text-delta": ["id", "delta"],
-    "reasoning-delta": ["id", "delta"],
-    "tool-input-delta": ["toolCallId", "inputTextDelta"],
-};
-function joinedDeltas(earlier, later) {
-    if (earlier?.type !== later.type || !Object.hasOwn(deltaFields, later.type))
-        return undefined;
-    const [id = "", text = ""] = deltaFields[later.type] ?? [];
-    return earlier[id] === later[id]
-        ? { ...earlier, ...later, [text]: String(earlier[text]) + String(later[text]) }
-        : undefined;
 }

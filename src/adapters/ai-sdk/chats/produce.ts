@@ -14,6 +14,7 @@ import type { OpenRun } from "./history.ts";
 import { type ChatValue, keys } from "./layout.ts";
 import { heartbeatMsOf, pauseMsOf, silenceMsOf } from "./pace.ts";
 import { endingTextOf, hasToldEndingAfter, keepAlive, pageTextOf } from "./page-events.ts";
+import { PendingEvents } from "./pending-events.ts";
 import type { Settings } from "./settings.ts";
 
 /** After an abort or an error, the SDK needs its stream read in order to end its spans and call its callbacks. */
@@ -26,7 +27,7 @@ export class Producer {
   readonly #send: (text: string) => void;
   /** Aborts when the answer is stopped, deleted or given up by its readers. */
   readonly #unwanted = new AbortController();
-  #pending: UiEvent[] = [];
+  readonly #pending = new PendingEvents();
   #batches = 0;
   #messageId: string | undefined;
   #hasSourceEnded = false;
@@ -110,7 +111,7 @@ export class Producer {
   async #endWith(error: UiEvent, reading: Promise<void>): Promise<void> {
     await atMost(drainMs, reading);
     if (!this.#hasSourceEnded) this.#stop();
-    this.#pending.push(error);
+    this.#pending.add(error);
     this.#hasToldEnding = false;
   }
 
@@ -127,10 +128,9 @@ export class Producer {
   #add(event: UiEvent): void {
     this.#send(pageTextOf(event));
     this.#hasToldEnding = hasToldEndingAfter(this.#hasToldEnding, event);
-    if (event["transient"] === true) return;
-    const joined = joinedDeltas(this.#pending.at(-1), event);
-    if (joined !== undefined) this.#pending[this.#pending.length - 1] = joined;
-    else if (this.#pending.push(event) === 1) this.#wake();
+    const wasEmpty = this.#pending.length === 0;
+    this.#pending.add(event);
+    if (wasEmpty) this.#wake();
   }
 
   async #storeBatches(): Promise<void> {
@@ -161,8 +161,7 @@ export class Producer {
   }
 
   #takeBatch(silenceMs = this.#run.silenceMs): ChatValue & { value: readonly UiEvent[] } {
-    const value = this.#pending;
-    this.#pending = [];
+    const value = this.#pending.take();
     this.#batches += 1;
     const metadata = {
       producer: String(this.#run.start),
@@ -179,19 +178,4 @@ export class Producer {
     const lastBatch = this.#pending.length > 0 ? this.#takeBatch() : undefined;
     return (await storeAnswer(this.#log, this.#run, ending, lastBatch)) === "stored";
   }
-}
-
-const deltaFields: Readonly<Record<string, readonly [id: string, text: string]>> = {
-  "text-delta": ["id", "delta"],
-  "reasoning-delta": ["id", "delta"],
-  "tool-input-delta": ["toolCallId", "inputTextDelta"],
-};
-
-/** Returns undefined unless both events add text to the same part. */
-function joinedDeltas(earlier: UiEvent | undefined, later: UiEvent): UiEvent | undefined {
-  if (earlier?.type !== later.type || !Object.hasOwn(deltaFields, later.type)) return undefined;
-  const [id = "", text = ""] = deltaFields[later.type] ?? [];
-  return earlier[id] === later[id]
-    ? { ...earlier, ...later, [text]: String(earlier[text]) + String(later[text]) }
-    : undefined;
 }

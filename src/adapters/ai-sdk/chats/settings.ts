@@ -23,7 +23,7 @@ export type ChatStoreOptions = AdapterOptions & {
   readonly onError?: (error: unknown) => void;
   /** Makes the id of an answer whose stream names none. */
   readonly generateId?: () => string;
-  /** The least time between two batches of a running answer: 250 unless given. */
+  /** The time between the first batches of an answer, which grows to four times as much: 250 unless given. */
   readonly flushMs?: number;
   /** After this long without a sign of life a producer counts as dead: 15,000 unless given. */
   readonly silenceMs?: number;

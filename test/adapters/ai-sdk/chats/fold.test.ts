@@ -6,6 +6,7 @@ import {
   type UIMessageChunk,
 } from "ai";
 import fc from "fast-check";
+import { PendingEvents } from "../../../../src/adapters/ai-sdk/chats/pending-events.ts";
 import { eventsOf } from "../../../../src/adapters/ai-sdk/message.ts";
 import { MessageFold } from "../../../../src/core/ui-message/fold.ts";
 import type { UiEvent, UiMessage } from "../../../../src/core/ui-message/message.ts";
@@ -41,7 +42,12 @@ const text = fc
   })
   .map(({ type, deltas, first, last }) => (id: string): Thread => [
     { type: `${type}-start`, id, providerMetadata: first },
-    ...deltas.map((delta) => ({ type: `${type}-delta`, id, delta })),
+    ...deltas.map((delta, at) => ({
+      type: `${type}-delta`,
+      id,
+      delta,
+      providerMetadata: [first, last][at % 3],
+    })),
     { type: `${type}-end`, id, providerMetadata: last },
   ]);
 
@@ -193,6 +199,26 @@ test("the replay of a stored message builds that message", async () => {
     }),
     { numRuns: sized(150, 1500) },
   );
+});
+
+test("the stored form of events builds the same message, wherever batches end", async () => {
+  await fc.assert(
+    fc.asyncProperty(stream, fc.array(fc.boolean()), async (events, endsBatch) => {
+      const pending = new PendingEvents();
+      const stored = events.flatMap((event, at) => (pending.add(event), endsBatch[at] ? pending.take() : []));
+      expect(await sdkFold([...stored, ...pending.take()])).toEqual(await sdkFold(events));
+    }),
+    { numRuns: sized(100, 1000) },
+  );
+});
+
+test("a provider's long id of a text is not stored, and its repeated metadata only once", () => {
+  const [pending, id] = [new PendingEvents(), `msg_${"0123456789".repeat(5)}`];
+  const batches = ["start", "delta", "delta", "end"].map((phase) => {
+    pending.add({ type: `text-${phase}`, id, delta: "word", providerMetadata: { openai: { itemId: id } } });
+    return pending.take();
+  });
+  expect(JSON.stringify(batches).split(id)).toHaveLength(2);
 });
 
 test("each beginning of a JSON text has the SDK's value", async () => {

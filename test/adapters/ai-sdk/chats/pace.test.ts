@@ -9,7 +9,7 @@ import { Hold } from "./model.ts";
 const server = await startServerProcess();
 afterAll(() => server[Symbol.asyncDispose]());
 
-test.each([20, 40, 1000])(
+test.each([20, 40, 100])(
   "%d requests last for 15 minutes, and readers allow for each pause",
   (maxRequests) => {
     const settings = settingsOf({ url: server.url, userId: "u", maxRequests });
@@ -23,6 +23,13 @@ test.each([20, 40, 1000])(
     expect(elapsedMs / 60_000).toBeCloseTo(15, 1);
   },
 );
+
+test("without a bound, the pauses grow from flushMs to four times as much", () => {
+  const settings = settingsOf({ url: server.url, userId: "u" });
+  expect([0, 2000, 4000, 8000, 3_600_000].map((ms) => pauseMsOf(settings, 9, ms))).toEqual([
+    250, 250, 500, 1000, 1000,
+  ]);
+});
 
 test("an answer with many events stays within maxRequests, and is stored whole", async () => {
   let requests = 0;
