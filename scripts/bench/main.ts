@@ -162,7 +162,7 @@ rows: ${[...rowNames].join(" ")}
   --catalog-parts A,B  row catalog: some of ${catalogParts.join(",")}; default all that can run
   --catalog-data FOLDER  --report, rows live, catalog and phoenix: keeps the filled ledgers there, and uses those that it has
   --catalog-without-index  row catalog: fills and serves the month with --index none, which is quicker
-  --live-chats N     rows live and chats: running chats; default 100, in live-endurance 300, in chats 50
+  --live-chats N     rows live and chats: running chats; default 100, in live-endurance 300, in chats 12
   --live-seconds N   rows live: how long they talk in a round; default 20, in live-endurance 600; rows chats: of one answer, default 10
   --live-turns N     rows live and chats: turns of the longest chat; default 200
   --live-tenant      row live-endurance: all calls have the token of one tenant

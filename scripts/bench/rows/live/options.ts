@@ -45,7 +45,7 @@ export function liveOptionsOf(flags: Flags): LiveOptions | string {
   return {
     round: sizeOf({ chats: 100, seconds: 20 }),
     endurance: sizeOf({ chats: 300, seconds: 600 }),
-    answers: sizeOf({ chats: 50, seconds: 10 }),
+    answers: sizeOf({ chats: 12, seconds: 10 }),
     turns: Number(flags["live-turns"] ?? 200),
     asTenant: flags["live-tenant"] === true,
     onPostgres: flags["live-postgres"] === true,
