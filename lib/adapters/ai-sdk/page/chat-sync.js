@@ -49,7 +49,7 @@ export class ChatSync {
         const stored = this.#feed.state?.messages ?? [];
         const at = stored.findIndex(({ id }) => id === messages.at(-1)?.id);
         const request = copyOf({
-            body: { ...body, id: this.#init.id, messages: lastOf(messages), trigger, messageId },
+            body: { ...body, id: this.#init.id, messages: lastOf(messages, stored), trigger, messageId },
             replaces: at === -1 ? undefined : stored[at + 1]?.id,
         });
         const controller = this.#begin();
@@ -257,8 +257,11 @@ export class ChatSync {
             onChange?.(view);
     }
 }
-function lastOf(messages) {
-    return messages.slice(messages.at(-2)?.role === "assistant" ? -2 : -1);
+function lastOf(messages, stored) {
+    const before = messages.at(-2);
+    const known = stored.findLast(({ id }) => id === before?.id);
+    const isChanged = before?.role === "assistant" && JSON.stringify(before) !== JSON.stringify(known);
+    return messages.slice(isChanged ? -2 : -1);
 }
 function copyOf(value) {
     return JSON.parse(JSON.stringify(value));

@@ -82,7 +82,7 @@ export class ChatSync {
     const stored = this.#feed.state?.messages ?? [];
     const at = stored.findIndex(({ id }) => id === messages.at(-1)?.id);
     const request = copyOf({
-      body: { ...body, id: this.#init.id, messages: lastOf(messages), trigger, messageId },
+      body: { ...body, id: this.#init.id, messages: lastOf(messages, stored), trigger, messageId },
       replaces: at === -1 ? undefined : stored[at + 1]?.id,
     });
     const controller = this.#begin();
@@ -294,8 +294,11 @@ export class ChatSync {
 }
 
 /** The answer before a question may have decisions that are not sent yet. The store has all other messages. */
-function lastOf(messages: readonly PageMessage[]): readonly PageMessage[] {
-  return messages.slice(messages.at(-2)?.role === "assistant" ? -2 : -1);
+function lastOf(messages: readonly PageMessage[], stored: readonly PageMessage[]): readonly PageMessage[] {
+  const before = messages.at(-2);
+  const known = stored.findLast(({ id }) => id === before?.id);
+  const isChanged = before?.role === "assistant" && JSON.stringify(before) !== JSON.stringify(known);
+  return messages.slice(isChanged ? -2 : -1);
 }
 
 /** `structuredClone` refuses the proxies of Vue and Svelte. */

@@ -218,6 +218,23 @@ test("a decision that is not sent yet outlasts the feed's changes", async () => 
   expect(stateOf()).toBe("approval-responded");
 });
 
+test("a question is sent without the stored answer before it, which may be larger than a request may be", async () => {
+  const application = new Application({ url: server.url });
+  await application.chats.save("c", [messageOf("q", "Hi"), messageOf("a", "Old", "assistant")]);
+  const bodies: unknown[] = [];
+  const chats = createChatClient({
+    fetch: (url, request) => (bodies.push(request.body), application.fetch(url, request)),
+  });
+  const chat = chats.open(Chat, { id: "c" });
+  await using _ = { [Symbol.asyncDispose]: chat.dispose };
+  chat.follow();
+  await until("the chat is loaded", () => chat.messages.length === 2);
+  const sent = chat.sendMessage({ text: "Next" });
+  await answer(application, 0, "New");
+  await sent;
+  expect(JSON.stringify(bodies).match(/Old|Next/g)).toEqual(["Next"]);
+});
+
 test("a feed that is refused shows the error", async () => {
   const fetch = (): Promise<Response> => Promise.resolve(new Response("Sign in.", { status: 401 }));
   const chat = createChatClient({ fetch }).open(Chat, { id: "c" });
