@@ -10,6 +10,12 @@ import { escapeText } from "../text.ts";
 /** More lines than these get a total. */
 const linesWithoutTotalMax = 10;
 
+const attachmentNames = new Map([
+  ["feedback", "feedback"],
+  ["tool-output", "long output"],
+  ["answer-batches", "stream"],
+]);
+
 /** The erasures of one command. */
 export class Erasures {
   readonly stayingAttachments: ErasedAttachment[] = [];
@@ -54,7 +60,7 @@ export class Erasures {
     const { kind, contextId, fromSequence: from, toSequence: to, recordSequence, whyStays } = attachment;
     const { io, json } = this.#session;
     const place = contextId === "" ? "" : ` in ${rangeText({ from, to })} of ${contextId}`;
-    const subject = `${kind === "feedback" ? "its feedback" : "its long output"}${place}`;
+    const subject = `its ${attachmentNames.get(kind) ?? kind}${place}`;
     if (whyStays === "") {
       if (!json)
         await io.stdout.write(`${escapeText(`erased ${subject}; entry ${recordSequence} records it`)}\n`);

@@ -26,7 +26,7 @@ class Remnant(NamedTuple):
 
 class ErasedAttachment(NamedTuple):
     kind: str
-    """Either "feedback" or "tool-output"."""
+    """One of "feedback", "tool-output" and "answer-batches"."""
     context: str
     sequences: range
     why_stays: str

@@ -2,7 +2,7 @@ import type { Range } from "../port.ts";
 
 /** Entries that belong to another entry by a stored link, and may repeat its text. */
 export interface Attachment extends Range {
-  readonly kind: "feedback" | "tool-output";
+  readonly kind: "feedback" | "tool-output" | "answer-batches";
   readonly contextId: string;
   /** Set if they must not be erased. */
   readonly whyStays?: string | undefined;

@@ -21,6 +21,7 @@ import { noPrices } from "../../../readers/prices/pricer.ts";
 import { patiently } from "../../export/patience.ts";
 import { ScanReader } from "../../scan-reader.ts";
 import type { EraseEntries, ServerPortParts } from "../server-port.ts";
+import { answerBatchesOf } from "./answer-batches.ts";
 import type { Attachment, Subject } from "./attachment.ts";
 import { longOutputsOf } from "./long-outputs.ts";
 import { feedbackOf } from "./message-feedback.ts";
@@ -40,6 +41,7 @@ const searchAttempts = 7;
 const finders = [
   ["tool-output", longOutputsOf],
   ["feedback", feedbackOf],
+  ["answer-batches", answerBatchesOf],
 ] as const;
 
 export function withAttachments(eraseEntries: EraseEntries, readers: Readers): EraseWithAttachments {

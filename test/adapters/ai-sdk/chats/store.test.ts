@@ -170,10 +170,26 @@ describe("the history", () => {
     for (const text of ["q1", "q2"]) await page.sendMessage({ text });
     const context = await chats.contextOf(id);
     const stored = await Array.fromAsync(ledger.get(context, { key: "message" }));
-    for (const entry of stored.filter((_, at) => at % 2 === 1)) await ledger.eraseValue(context, entry);
+    for (const { sequence } of stored.filter((_, at) => at % 2 === 1))
+      await ledger.erase(context, { from: sequence, to: sequence });
     expect(await chats.state(id)).toMatchObject({ messages: [page.held[0], page.held[2]], status: "ready" });
     await page.sendMessage({ text: "q3" });
     expect(textsOf(await chats.load(id))).toEqual(["q1", "q2", "q3", "a3"]);
+  });
+
+  test("eraseValue takes an answer's batches, also large ones and after a range, and no others", async () => {
+    const { chats, assistant, open } = setup();
+    assistant.willReply(["zebra ".repeat(2) + "z".repeat(5_000_000)], ["giraffe"], ["penguin"]);
+    const page = open();
+    for (const text of ["q1", "q2", "q3"]) await page.sendMessage({ text });
+    const context = await chats.contextOf(id);
+    const stored = await Array.fromAsync(ledger.get(context, { key: "message" }));
+    const [, first = 0n, , second = 0n, lastQuestion = 0n] = stored.map(({ sequence }) => sequence);
+    await ledger.erase(context, { from: second, to: second });
+    for (const sequence of [first, second, lastQuestion]) await ledger.eraseValue(context, sequence);
+    const left = (await entriesOf(chats)).match(/zebra|zzzz+|giraffe|penguin/g);
+    expect(left?.map((word) => word.slice(0, 7))).toEqual(["penguin", "penguin"]);
+    expect(textsOf(await chats.load(id))).toEqual(["q1", "q2", "penguin"]);
   });
 });
 

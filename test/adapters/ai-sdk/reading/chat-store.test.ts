@@ -172,7 +172,9 @@ test("an erased message is gone, and its deltas do not bring it back", async () 
   const { messages } = await ledger.conversation(chat.context);
   for (const at of [2, 3])
     await ledger.eraseValue(chat.context, messages[at]?.sequence ?? 0n, { reason: "asked" });
-  expect(await outlineOf(chat)).toMatch(/^Which river [^|]*\|The Tagus [^|]*(?:\|entry \d+ is erased){2}$/);
+  expect(await outlineOf(chat)).toMatch(
+    /^Which river [^|]*\|The Tagus [^|]*\|entry \d+ is erased\|entries \d+ to \d+ are erased$/,
+  );
   await ledger.eraseValue(chat.context, messages[0]?.sequence ?? 0n, { reason: "asked" });
   expect(await outlineOf(chat)).toStartWith("entry 1 is erased|The Tagus runs through Lisbon.|");
 });

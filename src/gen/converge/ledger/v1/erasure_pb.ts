@@ -59,8 +59,9 @@ export type EraseRequest = Message<"converge.ledger.v1.EraseRequest"> & {
   idempotencyKey: string;
 
   /**
-   * The sequence of an entry whose attachments are erased first: the feedback on its messages, unless another entry repeats them, and
-   * the long outputs of a transcript's line. The range must be that entry, or parts of it. Servers up to version 0.5.0 ignore it.
+   * The sequence of an entry whose attachments are erased first: the feedback on its messages, unless another entry repeats them, the
+   * long outputs of a transcript's line, and the batches of a chat store's answer. The range must be that entry, or parts of it.
+   * Servers up to version 0.5.0 ignore it.
    *
    * @generated from field: optional uint64 attachments_of = 7;
    */
@@ -139,7 +140,7 @@ export const EraseResponseSchema: GenMessage<EraseResponse> = /*@__PURE__*/
  */
 export type ErasedAttachment = Message<"converge.ledger.v1.ErasedAttachment"> & {
   /**
-   * "feedback" or "tool-output".
+   * "feedback", "tool-output" or "answer-batches".
    *
    * @generated from field: string kind = 1;
    */
