@@ -1,3 +1,5 @@
+import { defined } from "../defined.js";
+import { isJsonObject } from "../json-values.js";
 import { isToolPart } from "./message.js";
 import { modelCallType } from "./run.js";
 import { afterCallEvent, afterInputEvent, approvalOf, withParsedInput } from "./tool-part.js";
@@ -52,7 +54,7 @@ export class MessageFold {
     }
     run(ending) {
         const told = this.#isAborted ? "stopped" : this.#finish === undefined ? ending : "finished";
-        return withoutUndefined({
+        return defined({
             ending: this.#error === undefined ? told : "failed",
             firstPart: Math.min(this.#firstPart, this.#parts.length),
             hasUnseenStep: this.#hasUnseenStep || undefined,
@@ -93,7 +95,7 @@ export class MessageFold {
         if (type === "start" && typeof messageId === "string")
             this.#id = messageId;
         else if (type === "finish")
-            this.#finish = { ...this.#finish, ...withoutUndefined(event) };
+            this.#finish = { ...this.#finish, ...defined(event) };
         else if (type === "abort")
             this.#isAborted = true;
         else if (type === "error")
@@ -163,10 +165,10 @@ export class MessageFold {
     #change(at, change) {
         const part = this.#parts[at ?? -1];
         if (at !== undefined && part !== undefined)
-            this.#parts[at] = withoutUndefined(change(part));
+            this.#parts[at] = defined(change(part));
     }
     #push(part) {
-        this.#index(part, this.#parts.push(withoutUndefined(part)) - 1);
+        this.#index(part, this.#parts.push(defined(part)) - 1);
     }
     #indexParts() {
         for (const [at, part] of this.#parts.entries())
@@ -188,14 +190,8 @@ function changesMessage({ type, transient, messageId, messageMetadata }) {
 function dataKeyOf({ type, id }) {
     return type.startsWith("data-") && typeof id === "string" ? JSON.stringify([type, id]) : undefined;
 }
-function withoutUndefined(fields) {
-    return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
-}
-function isRecord(value) {
-    return typeof value === "object" && value !== null && !Array.isArray(value);
-}
 function merged(earlier, later) {
-    if (!isRecord(earlier) || !isRecord(later))
+    if (!isJsonObject(earlier) || !isJsonObject(later))
         return later;
     const members = new Map(Object.entries(earlier));
     for (const [name, value] of Object.entries(later))

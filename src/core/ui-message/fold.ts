@@ -5,6 +5,8 @@
  * @module
  */
 
+import { defined } from "../defined.ts";
+import { isJsonObject } from "../json-values.ts";
 import { isToolPart, type UiEvent, type UiMessage, type UiPart } from "./message.ts";
 import { type ModelCall, modelCallType, type Run, type RunEnding } from "./run.ts";
 import { afterCallEvent, afterInputEvent, approvalOf, withParsedInput } from "./tool-part.ts";
@@ -72,7 +74,7 @@ export class MessageFold {
   /** `ending` counts only if no event has told how the run ended. */
   run(ending: RunEnding): Run {
     const told = this.#isAborted ? "stopped" : this.#finish === undefined ? ending : "finished";
-    return withoutUndefined({
+    return defined({
       ending: this.#error === undefined ? told : "failed",
       firstPart: Math.min(this.#firstPart, this.#parts.length),
       hasUnseenStep: this.#hasUnseenStep || undefined,
@@ -104,7 +106,7 @@ export class MessageFold {
     const { type, ...fields } = event;
     const { messageId, messageMetadata } = fields;
     if (type === "start" && typeof messageId === "string") this.#id = messageId;
-    else if (type === "finish") this.#finish = { ...this.#finish, ...withoutUndefined(event) };
+    else if (type === "finish") this.#finish = { ...this.#finish, ...defined(event) };
     else if (type === "abort") this.#isAborted = true;
     else if (type === "error") this.#error ??= event;
     else if (type === modelCallType) this.#modelCalls.push(fields);
@@ -166,11 +168,11 @@ export class MessageFold {
 
   #change(at: number | undefined, change: (part: UiPart) => UiPart): void {
     const part = this.#parts[at ?? -1];
-    if (at !== undefined && part !== undefined) this.#parts[at] = withoutUndefined(change(part));
+    if (at !== undefined && part !== undefined) this.#parts[at] = defined(change(part));
   }
 
   #push(part: UiPart): void {
-    this.#index(part, this.#parts.push(withoutUndefined(part)) - 1);
+    this.#index(part, this.#parts.push(defined(part)) - 1);
   }
 
   #indexParts(): void {
@@ -193,17 +195,9 @@ function dataKeyOf({ type, id }: UiPart): string | undefined {
   return type.startsWith("data-") && typeof id === "string" ? JSON.stringify([type, id]) : undefined;
 }
 
-function withoutUndefined<Fields extends object>(fields: Fields): Fields {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as Fields;
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /** Objects are merged at any depth. Any other value replaces the earlier one. */
 function merged(earlier: unknown, later: unknown): unknown {
-  if (!isRecord(earlier) || !isRecord(later)) return later;
+  if (!isJsonObject(earlier) || !isJsonObject(later)) return later;
   const members = new Map(Object.entries(earlier));
   for (const [name, value] of Object.entries(later))
     if (value !== undefined) members.set(name, merged(members.get(name), value));
