@@ -235,6 +235,19 @@ test("a question is sent without the stored answer before it, which may be large
   expect(JSON.stringify(bodies).match(/Old|Next/g)).toEqual(["Next"]);
 });
 
+test("a tool's output that is not sent yet goes with the next question", async () => {
+  const application = new Application({ url: server.url });
+  const call = { type: "tool-locate", toolCallId: "call", state: "input-available", input: {} } as const;
+  await application.chats.save("c", [messageOf("q", "Hi"), { id: "a", role: "assistant", parts: [call] }]);
+  await using tab = openTab(application);
+  await until("the chat is loaded", () => tab.chat.messages.length === 2);
+  await tab.chat.addToolOutput({ tool: "locate", toolCallId: "call", output: "Oslo" });
+  const sent = tab.chat.sendMessage({ text: "Next" });
+  await answer(application, 0, "New");
+  await sent;
+  expect((await application.chats.load("c"))[1]?.parts).toMatchObject([{ output: "Oslo" }]);
+});
+
 test("a feed that is refused shows the error", async () => {
   const fetch = (): Promise<Response> => Promise.resolve(new Response("Sign in.", { status: 401 }));
   const chat = createChatClient({ fetch }).open(Chat, { id: "c" });
