@@ -245,7 +245,7 @@ test("a tool's output that is not sent yet goes with the next question", async (
   const sent = tab.chat.sendMessage({ text: "Next" });
   await answer(application, 0, "New");
   await sent;
-  expect((await application.chats.load("c"))[1]?.parts).toMatchObject([{ output: "Oslo" }]);
+  expect((await application.chats.load("c"))[1]).toMatchObject({ parts: [{ output: "Oslo" }] });
 });
 
 test("a feed that is refused shows the error", async () => {
