@@ -135,6 +135,30 @@ test.each<[string, string[], string]>([
   },
 );
 
+test.each([0, 18, 38])(
+  "a stopped answer that is regenerated is one chat, if its list was saved after %d ms",
+  (savedMs) => {
+    const at = (ms: number, role: string, text: string): Said => ({
+      role,
+      timeNs: 1_800_000_000_000_000_000n + BigInt(ms * 1e6),
+      parts: [{ kind: "text", text }],
+    });
+    const stored = [
+      at(savedMs, "user", "hi"),
+      at(savedMs, "assistant", "Hello, how"),
+      at(44, "assistant", "Hello!"),
+    ];
+    const traced = [
+      at(0, "user", "hi"),
+      at(2, "assistant", "(not recorded)"),
+      at(38, "user", "hi"),
+      at(39, "assistant", "Hello!"),
+    ];
+    const [storedId, id] = ["chats/Qm3kT8xw1LpZ7aVe", "otel/shop/Qm3kT8xw1LpZ7aVe"];
+    expect(relations(half(storedId, stored, "u1"), half(id, traced, "u1"))).toEqual([`${storedId} = ${id}`]);
+  },
+);
+
 test("halves of different users are not joined", () => {
   const of = (said: Said[]): string[] =>
     relations(half("chats/1", said, "u1"), half("otel/shop/1", said, "u2"));

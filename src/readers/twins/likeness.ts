@@ -59,7 +59,7 @@ function verdictOn(
 ): Likeness["verdict"] {
   const pairs = [...copies];
   const conflicts =
-    textConflicts(stored, traced, pairs) + pairs.filter((pair) => haveOtherIds(...pair)).length;
+    textConflicts(stored, traced, pairs, isNamedAlike) + pairs.filter((pair) => haveOtherIds(...pair)).length;
   if (weight >= 2 && weight > 2 * conflicts) return "alike";
   if (conflicts > 0) return weight >= Math.max(2, conflicts) ? "unknown" : "different";
   const agreeing = pairs.filter(agreesInAnyMark).length;
@@ -70,21 +70,25 @@ function verdictOn(
 
 /**
  * Counts the places at which the halves say different things. Texts that only one half has at a place do not count: tracing may
- * begin late or sample, and either half may be ahead.
+ * begin late or sample, and either half may be ahead. In halves that are named alike, a repeated question is a regeneration.
  */
 function textConflicts(
   stored: readonly MarkedStep[],
   traced: readonly MarkedStep[],
   pairs: readonly Pair[],
+  isNamedAlike: boolean,
 ): number {
   const equal = pairs.filter((pair) => hasText(pair[0]) && sharedMark(pair, markAt.text) !== undefined);
   const anchors = new Map(equal.flatMap((pair) => pair.map((step) => [step, pair] as const)));
   const lonelyTextsOf = (steps: readonly MarkedStep[]): Map<Pair | undefined, number> => {
     const counts = new Map<Pair | undefined, number>();
     let anchor: Pair | undefined;
+    const isRepeated = ({ kind, marks }: MarkedStep): boolean =>
+      isNamedAlike && kind === "user" && marks[markAt.text] === anchor?.[0].marks[markAt.text];
     for (const step of steps)
       if (anchors.has(step)) anchor = anchors.get(step);
-      else if (hasText(step) && step.agent === undefined) counts.set(anchor, (counts.get(anchor) ?? 0) + 1);
+      else if (hasText(step) && step.agent === undefined && !isRepeated(step))
+        counts.set(anchor, (counts.get(anchor) ?? 0) + 1);
     return counts;
   };
   const tracedCounts = lonelyTextsOf(traced);
