@@ -91,10 +91,12 @@ const lateStop: ScriptedChat = {
 };
 
 const { reload: _, ...withoutReload } = twelveChats;
+// A saved list lacks the failed request, so its one question fits either traced one. The manual names this limit.
+const { "a refused request, repeated": _refused, ...repetitionsOfLists } = repetitions;
 
 describe.each([
   ["streams", { ...twelveChats, ...earlyEnds, "late stop": lateStop }],
-  ["lists", { ...withoutReload, ...earlyEnds, ...repetitions }],
+  ["lists", { ...withoutReload, ...earlyEnds, ...repetitionsOfLists }],
 ] as const)("%s with traces", (keeps, scripts) => {
   test.each(Object.entries<ScriptedChat>(scripts))("%s", async (_, script) => {
     using tracing = startTracing();
