@@ -77,7 +77,7 @@ export interface ConversationCalls {
      * its source. Throws UNIMPLEMENTED up to version 0.5.0.
      */
     setTitle(contextId: string, title: string, options?: TitleOptions): Promise<TitledConversation>;
-    /** Names the halves of a chat that is stored and traced; none for any other context, and on servers up to version 0.4.0. */
+    /** Returns the ids of a stored chat and of its traces; none for any other context, and on servers up to version 0.4.0. */
     halves(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<HalfList>;
     /** Lists the sources of data, with what their conversations lack. Throws UNIMPLEMENTED up to version 0.4.0. */
     senders(options?: SendersOptions): Promise<SenderList>;

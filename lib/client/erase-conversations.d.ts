@@ -29,7 +29,7 @@ export type EraseUserOptions = EraseConversationOptions & Applications & {
     readonly namespaces?: readonly string[];
 };
 export interface ConversationErasureCalls {
-    /** Erases a conversation with its traces, subagents and other half. Throws IncompleteErasureError if something may be left. */
+    /** Erases a conversation, stored and traced, with its subagents. Throws IncompleteErasureError if something may be left. */
     eraseConversation(id: string, options?: EraseConversationOptions): Promise<ErasureReport>;
     /** Like `eraseConversation`, for all that `conversations({ user, prefix })` lists. */
     eraseUser(user: string, options: EraseUserOptions): Promise<ErasureReport>;

@@ -19,10 +19,10 @@ export interface PlannedPart {
     /** The spans of a shared trace that stay although no other conversation has them. */
     readonly commonSpans: number;
 }
-/** One conversation, or one half of a chat that is stored and traced. */
+/** One conversation. A stored chat and its traces are planned as two. */
 export interface PlannedConversation {
     readonly id: string;
-    /** The id that was given or listed; the same for the halves of one chat. */
+    /** The id that was given or listed; the same for a stored chat and its traces. */
     readonly chat: string;
     /** The other users that it names. Their messages are erased too. */
     readonly otherUsers: readonly string[];

@@ -324,7 +324,7 @@ export declare const conversationFilters: {
     /** False lists each half of a chat that is stored and traced by itself. */
     readonly joinTwins: {
         readonly kind: "flag";
-        readonly help: "false lists each half of a stored and traced chat by itself";
+        readonly help: "false lists a stored chat and its traces separately";
         readonly only: readonly ["javascript"];
         readonly default: true;
     };
@@ -669,7 +669,7 @@ export declare const listFilters: {
     /** False lists each half of a chat that is stored and traced by itself. */
     readonly joinTwins: {
         readonly kind: "flag";
-        readonly help: "false lists each half of a stored and traced chat by itself";
+        readonly help: "false lists a stored chat and its traces separately";
         readonly only: readonly ["javascript"];
         readonly default: true;
     };

@@ -207,7 +207,7 @@ export const conversationFilters = {
     },
     joinTwins: {
         kind: "flag",
-        help: "false lists each half of a stored and traced chat by itself",
+        help: "false lists a stored chat and its traces separately",
         only: ["javascript"],
         default: true,
     },

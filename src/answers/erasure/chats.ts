@@ -323,7 +323,7 @@ async function halvesOf(port: ErasurePort, id: string): Promise<readonly Half[]>
   } catch (error) {
     const { code, message } = readFailure(error);
     if (code !== "DATA_LOSS") throw error;
-    port.gaps.add(`${id} may have another half, which stays: ${message}`);
+    port.gaps.add(`${id} may also be stored or traced under another id, which stays: ${message}`);
     return [];
   }
 }

@@ -92,9 +92,7 @@ export class LiveChats {
     try {
       return await this.#related.of(ids.filter((id) => tracePrefixOf(id) === undefined));
     } catch (error) {
-      this.#call.gaps.add(
-        `chats that are stored and traced may lack a half: ${gapTextOf(this.#call, error)}`,
-      );
+      this.#call.gaps.add(`stored chats and their traces may not be joined: ${gapTextOf(this.#call, error)}`);
       return new Map();
     }
   }

@@ -16,7 +16,7 @@ const grammar = {
     "make the key that checkpoints of a data directory are signed with, add a new one, or retire old ones; or make a key for gossip",
   options: {
     "--rotate": "add a new key; checkpoints carry the signatures of all, newest first",
-    "--retire": "erase the private half of every key but the newest",
+    "--retire": "erase every private key but the newest",
     "--restored":
       "the directory was restored from a copy: sign in a new generation when the server next starts",
     "--gossip": "make a key for the gossip of a cluster instead: 32 bytes in base64",
@@ -35,7 +35,7 @@ Examples:
   converge-ledger keygen --gossip -o gossip.key
 
 A server makes its key when it starts for the first time. After --rotate it signs with the new key and the
-old ones. Once all verifiers have the new one, --retire erases the private halves of the old ones. A running
+old ones. Once all verifiers have the new one, --retire erases the old private keys. A running
 server follows both without a restart.
 
 After a data directory was restored from a copy, run --restored before its server starts. What was signed after the copy was

@@ -239,7 +239,7 @@ export const conversationFilters = {
   /** False lists each half of a chat that is stored and traced by itself. */
   joinTwins: {
     kind: "flag",
-    help: "false lists each half of a stored and traced chat by itself",
+    help: "false lists a stored chat and its traces separately",
     only: ["javascript"],
     default: true,
   },

@@ -791,7 +791,7 @@ class AsyncLedger:
         whole_traces: bool = False,
         only_traces: bool = False,
     ) -> ErasureReport:
-        """Erases a conversation with its traces, subagents and other half. All readers see `reason`.
+        """Erases a conversation, stored and traced, with its subagents. All readers see `reason`.
 
         `whole_traces` also erases the records of other conversations in shared traces, and other people's turns with
         the same id. `only_traces` erases only spans and log records, and no stored chat.

@@ -27,11 +27,11 @@ class PlannedPart:
 
 @dataclass(frozen=True, slots=True)
 class PlannedConversation:
-    """One conversation, or one half of a chat that is stored and traced."""
+    """One conversation. A stored chat and its traces are planned as two."""
 
     id: str
     chat: str
-    """The id that was given or listed; the same for the halves of one chat."""
+    """The id that was given or listed; the same for a stored chat and its traces."""
     other_users: list[str]
     """The other users that it names. Their messages are erased too."""
     parts: list[PlannedPart]

@@ -22,7 +22,9 @@ export async function noteChats(erasure: Erasure, chats: readonly Chat[]): Promi
     }
   } catch (error) {
     port.signal.throwIfAborted();
-    notices.add(`a half of a chat that stays can be found only by its own id: ${readFailure(error).message}`);
+    notices.add(
+      `if the stored chat or its traces stay, only their own id finds them: ${readFailure(error).message}`,
+    );
   }
   return notes.filter((note) => note !== undefined);
 }
@@ -60,7 +62,7 @@ export async function reportHiddenHalves(
     if (await erasure.port.links?.hasHiddenHalf(note))
       reportDeniedHalf(
         erasure,
-        "a chat is both stored and traced, and the half that this token may not read stays; repeat the erasure with the scopes for both",
+        "a chat is both stored and traced, and the part that this token may not read stays; repeat the erasure with the scopes for both",
       );
 }
 
@@ -92,6 +94,6 @@ export async function releaseNotes(
     );
   } catch (error) {
     port.signal.throwIfAborted();
-    port.gaps.add(`the notes that link the erased halves stay: ${readFailure(error).message}`);
+    port.gaps.add(`the notes that link the erased chats to their traces stay: ${readFailure(error).message}`);
   }
 }

@@ -34,7 +34,7 @@ export function notingEraser(eraseEntries: EraseEntries, parts: NoteParts, log: 
       await attempt(comparisons, (taker) => taker.noteContext(contextId));
     } catch (error) {
       signal.throwIfAborted();
-      log.warn("a context is erased without a search for its other halves", {
+      log.warn("a context is erased without a search for its traces or its stored chat", {
         contextId,
         why: readFailure(error).message,
       });
@@ -52,7 +52,7 @@ export function notingEraser(eraseEntries: EraseEntries, parts: NoteParts, log: 
       } catch (error) {
         // A caller that has given up may be writing to the context again.
         signal.throwIfAborted();
-        log.warn("a context is erased without a note of its other halves", {
+        log.warn("a context is erased without a note of its traces or its stored chat", {
           contextId,
           why: readFailure(error).message,
         });

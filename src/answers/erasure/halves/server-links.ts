@@ -169,7 +169,9 @@ export class ServerHalfLinks implements HalfLinks {
       return (await read).map((note) => this.#restricted(note)).filter(({ halves }) => halves.length > 0);
     } catch (error) {
       this.#signal.throwIfAborted();
-      this.#gaps.add(`the other halves of deleted chats may stay: ${readFailure(error).message}`);
+      this.#gaps.add(
+        `what was stored or traced of deleted chats under other ids may stay: ${readFailure(error).message}`,
+      );
       return [];
     }
   }

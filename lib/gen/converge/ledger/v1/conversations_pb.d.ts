@@ -91,7 +91,7 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
      */
     sort: string;
     /**
-     * List a chat that is stored and traced once, and name its other ids in twins. Otherwise each half is listed by itself.
+     * List a chat that is stored and traced once, and name its other ids in twins. Otherwise each id is listed by itself.
      *
      * @generated from field: bool join_twins = 14;
      */
@@ -582,7 +582,7 @@ export declare const ConversationSummarySchema: GenMessage<ConversationSummary>;
  */
 export type ReadConversationRequest = Message<"converge.ledger.v1.ReadConversationRequest"> & {
     /**
-     * Any context of the conversation, such as one of its traces. A chat that is stored and traced is read whole from either half.
+     * Any context of the conversation, such as one of its traces. A chat that is stored and traced is read whole by either id.
      *
      * @generated from field: string context_id = 1;
      */
@@ -871,7 +871,7 @@ export declare const SetTitleResponseSchema: GenMessage<SetTitleResponse>;
  */
 export type ListHalvesRequest = Message<"converge.ledger.v1.ListHalvesRequest"> & {
     /**
-     * Any context of either half.
+     * Any context of the stored chat or of its traces.
      *
      * @generated from field: string context_id = 1;
      */
@@ -887,13 +887,13 @@ export declare const ListHalvesRequestSchema: GenMessage<ListHalvesRequest>;
  */
 export type ListHalvesResponse = Message<"converge.ledger.v1.ListHalvesResponse"> & {
     /**
-     * The stored half, and then the traced ones. Empty for a conversation that has no other half.
+     * The stored chat, and then its traced conversations. Empty for a conversation that is only stored or only traced.
      *
      * @generated from field: repeated converge.ledger.v1.ConversationHalf halves = 1;
      */
     halves: ConversationHalf[];
     /**
-     * Why halves may be lacking: a node did not answer.
+     * Why the list may be incomplete: a node did not answer.
      *
      * @generated from field: repeated string gaps = 2;
      */
@@ -921,7 +921,7 @@ export type ConversationHalf = Message<"converge.ledger.v1.ConversationHalf"> & 
      */
     source: string;
     /**
-     * Of a traced half: the trace that agrees most with the stored half. An erasure takes it last, so that it can be repeated.
+     * Of a traced conversation: the trace that agrees most with the stored chat. An erasure takes it last, so that it can be repeated.
      *
      * @generated from field: string matching_trace = 3;
      */
@@ -1023,7 +1023,7 @@ export type ConversationMember = Message<"converge.ledger.v1.ConversationMember"
      */
     contextId: string;
     /**
-     * main, subagent, history, run, trace, service, or traced (the main context of the traced half of a stored chat).
+     * main, subagent, history, run, trace, service, or traced (the main context of a stored chat's traces).
      *
      * @generated from field: string role = 2;
      */
@@ -1654,7 +1654,7 @@ export declare const ConversationService: GenService<{
         output: typeof SetTitleResponseSchema;
     };
     /**
-     * Names the halves of a chat that is both stored and traced. NOT_FOUND if the context belongs to no conversation. Servers up to
+     * Returns the ids of a stored chat and of its traces. NOT_FOUND if the context belongs to no conversation. Servers up to
      * version 0.4.0 return UNIMPLEMENTED.
      *
      * @generated from rpc converge.ledger.v1.ConversationService.ListHalves

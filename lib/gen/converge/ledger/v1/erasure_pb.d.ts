@@ -225,7 +225,7 @@ export declare const CompactResponseSchema: GenMessage<CompactResponse>;
  */
 export type EraseConversationsRequest = Message<"converge.ledger.v1.EraseConversationsRequest"> & {
     /**
-     * An id from ListConversations, of either half of a chat.
+     * An id from ListConversations: that of a stored chat or of its traces.
      *
      * @generated from field: optional string conversation_id = 1;
      */
@@ -267,7 +267,7 @@ export type EraseConversationsRequest = Message<"converge.ledger.v1.EraseConvers
      */
     related: boolean;
     /**
-     * If the caller may not erase the other half of a chat, name that half in stays. Otherwise the call is refused.
+     * If the caller may erase only a stored chat or only its traces, name the other in stays. Otherwise the call is refused.
      *
      * @generated from field: bool keep_denied_halves = 8;
      */
@@ -353,7 +353,7 @@ export type EraseConversationsResponse = Message<"converge.ledger.v1.EraseConver
  */
 export declare const EraseConversationsResponseSchema: GenMessage<EraseConversationsResponse>;
 /**
- * One conversation, or one half of a chat that is stored and traced.
+ * One conversation. A stored chat and its traces are planned as two.
  *
  * @generated from message converge.ledger.v1.PlannedConversation
  */
@@ -375,7 +375,7 @@ export type PlannedConversation = Message<"converge.ledger.v1.PlannedConversatio
      */
     parts: PlannedPart[];
     /**
-     * The id that was given or listed; the same for the halves of one chat.
+     * The id that was given or listed; the same for a stored chat and its traces.
      *
      * @generated from field: string chat = 4;
      */
@@ -753,7 +753,7 @@ export declare const ErasureService: GenService<{
         output: typeof EraseResponseSchema;
     };
     /**
-     * Erases one conversation, or those of a user, with their traces, subagents and other halves. It streams the plan, checks the
+     * Erases one conversation, or those of a user, stored and traced, with their subagents. It streams the plan, checks the
      * scopes read and erase for all of it, and only then erases. It stops when the call ends, and the same request erases the rest.
      * Servers up to version 0.4.0 return UNIMPLEMENTED.
      *
