@@ -69,7 +69,7 @@ converge-ledger append demo facts "hello" --idempotency-key "$(printf '%0129d' 0
 | CountConversations | see [Counts](conversations.md#counts) |
 | GetUsageReport | see [Limits of usage](../guide/usage.md#limits) |
 | AddFeedback, ListFeedback | see [Limits of feedback](../guide/feedback.md#limits) |
-| ListSenders | see [the sample of senders](../guide/senders.md#the-sample) |
+| ListSenders | see [the sample of senders](senders.md#the-sample) |
 | Search | see [Limits of search](search.md#limits) |
 | [own attribute names](../guide/attributes.md) | for ${limits.namedServicesMax} services; a name of ${limits.attributeNameBytesMax} bytes; ${limits.combinedAttributesMax} attributes in the id of a conversation |
 | [the labels of a turn](../guide/labels.md#limits) | ${limits.turnLabelsMax}; a name of ${limits.labelNameLengthMax} and a value of ${limits.labelValueLengthMax} characters |
