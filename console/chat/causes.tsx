@@ -100,7 +100,7 @@ export function CausesLine({
   return (
     <p class="causes-line heading" role="status">
       {first
-        ? `${counted(rows.size, "cause is", "causes are")} highlighted, as far as the record tells.`
+        ? `${counted(rows.size, "cause is", "causes are")} highlighted, as far as the record shows.`
         : "No cause was found on this page."}
       {first && (
         <button type="button" class="quiet" onClick={() => reveal(first)}>

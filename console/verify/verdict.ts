@@ -126,7 +126,7 @@ async function evidenceIn(given: Blob | string): Promise<{ text: string; origin?
   const text = await textOf("evidence", typeof given === "string" ? `${given.trim()}\n` : given);
   if (isChain(text) || hasEvidenceBlock(text)) return { text };
   try {
-    if (isPage(text)) throw new Error("This page has no evidence inside, or was saved anew by a program");
+    if (isPage(text)) throw new Error("This page has no evidence inside, or was saved again by a program");
     const [origin = ""] = parseEvidence(text).checkpoint.split("\n", 1);
     return { text, origin };
   } catch (cause) {

@@ -128,7 +128,7 @@ export function parseConversationFile(received: string): ConversationFile {
   const text = asWritten(received);
   const start = text.indexOf(blockStart);
   if (start < 0)
-    throw malformed("is not in this page: it is another page, was cut off, or was saved anew by a program");
+    throw malformed("is not in this page: it is another page, was cut off, or was saved again by a program");
   const end = text.indexOf(`\n${blockEnd}`, start);
   if (end < 0) throw malformed("is cut off");
   const { page, reading } = withoutReading(text.slice(0, start));

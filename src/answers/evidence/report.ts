@@ -21,7 +21,7 @@ const pageWords = {
   same: ["", "The page that the file shows in a browser says the same."],
   differs: [
     "The file's page differs. ",
-    "It was edited or saved anew by a program, or it has a text that is not in the records.",
+    "It was edited or saved again by a program, or it has a text that is not in the records.",
   ],
   later: ["The file's page differs. ", "The file says that a later version has drawn it."],
 } as const;

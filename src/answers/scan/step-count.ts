@@ -28,7 +28,7 @@ const pageRows = 1024;
 const datedAheadNotice =
   "steps that are dated more than an hour after their append may be lacking, since this count could not use the catalog: filter by step.time in place of since to have them";
 const uncomparedNotice =
-  'events that several traces tell may count twice, since this count could not use the catalog: "converge-ledger status" shows its state';
+  'events that several traces record may count twice, since this count could not use the catalog: "converge-ledger status" shows its state';
 
 export class StepCount {
   readonly #part: CountPart;

@@ -21,7 +21,7 @@ const factOptions = Object.fromEntries(
 );
 
 const grammar = {
-  description: "name the attributes in which your spans tell users, conversations, messages and calls",
+  description: "name the attributes in which your spans record users, conversations, messages and calls",
   arguments: [
     ["[ACTION]", "what to do", { choices: ["ls", "set", "remove", "regroup"], default: "ls" }],
     ["[SERVICE]", "the service.name of the spans, as senders lists it"],

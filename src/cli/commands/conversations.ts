@@ -51,7 +51,7 @@ Piped text has these columns, separated by tabs: conversation, last change, sour
 first question. A terminal and --json also have the title, start, duration, cost, last answer or error, and open requests.
 --download has a line for each answer with a thumb down or a note, and for those that --feedback, --failed, --error or --finish
 select. An erasure cannot reach such a file.
-"converge-ledger show CTX" prints a conversation. "converge-ledger senders" tells why one is missing or incomplete.`,
+"converge-ledger show CTX" prints a conversation. "converge-ledger senders" shows why one is missing or incomplete.`,
 } as const satisfies Grammar;
 
 /** `conversations [PREFIX]`: lists conversations. */

@@ -22,7 +22,7 @@ const restMs = 3_600_000;
 export function startMarkExpiry(parts: ExpiryParts): BackgroundJob {
   const { ledger, clock, notices } = parts;
   const store = new MarkStore(parts);
-  const detail = (error: unknown): string => `the marks of old erasures are not erased: ${causeOf(error)}`;
+  const detail = (error: unknown): string => `the markers of old erasures are not erased: ${causeOf(error)}`;
   return startJob({
     clock,
     firstDelayMs,

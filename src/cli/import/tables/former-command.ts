@@ -47,7 +47,7 @@ export async function whyRowsStay(
   // Below a given prefix, the erased rows may have been plain records that this flag has replaced.
   const wasErased = former !== own && options.prefix === undefined && earlier.isErased(1);
   return earlier.hasRowsAsMessages || wasErased
-    ? `an earlier import stored them so in ${quote(former)}; to read them anew, import with another --prefix and erase the earlier ones`
+    ? `an earlier import stored them so in ${quote(former)}; to read them again, import with another --prefix and erase the earlier ones`
     : undefined;
 }
 

@@ -93,7 +93,7 @@ export async function recognizeTable(job: TableImport, usual: Recognized): Promi
     if (earlier.hasFirstRow && !isElsewhere && differs)
       await tell(
         "imported-before",
-        `${source.label}: the rows of an earlier import keep their order, roles and users, as in ${quote(earlier.contextId)}; to read them anew, import with another --prefix and erase the earlier conversations`,
+        `${source.label}: the rows of an earlier import keep their order, roles and users, as in ${quote(earlier.contextId)}; to read them again, import with another --prefix and erase the earlier conversations`,
       );
   }
   return { ...usual, shape: (json) => reader.draftsOf(json), records: records(first), isReadToEnd: !isLive };

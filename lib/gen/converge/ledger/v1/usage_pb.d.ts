@@ -205,7 +205,7 @@ export type UsageTotals = Message<"converge.ledger.v1.UsageTotals"> & {
      */
     spend?: Spend | undefined;
     /**
-     * Missing if no call tells its tokens.
+     * Missing if no call records its tokens.
      *
      * @generated from field: optional uint64 input_tokens = 4;
      */

@@ -37,7 +37,7 @@ export const attributeRoutes: readonly Route[] = [
     template,
     operation: "SetAttributes",
     name: "setAttributes",
-    summary: "Name the attributes in which a service tells its users, conversations, messages and calls",
+    summary: "Name the attributes in which a service records its users, conversations, messages and calls",
     parameters: [
       ...targetParameters,
       ...namedFactList.map((fact) => ({

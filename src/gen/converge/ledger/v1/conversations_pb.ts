@@ -895,7 +895,7 @@ export type ModelInput = Message<"converge.ledger.v1.ModelInput"> & {
   tools: InputTool[];
 
   /**
-   * False if the record does not tell which tools were offered, or whether any were.
+   * False if the record does not say which tools were offered, or whether any were.
    *
    * @generated from field: bool tools_known = 12;
    */
@@ -1327,7 +1327,7 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
   reasoningTokens: bigint;
 
   /**
-   * Of the call of a model, a retrieval or a tool, if the source tells it.
+   * Of the call of a model, a retrieval or a tool, if the source records it.
    *
    * @generated from field: optional double duration_ms = 14;
    */
@@ -1367,7 +1367,7 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
   feedback: Feedback[];
 
   /**
-   * Why its call of a model ended: stop, tool_calls, length, filtered, refused, empty, error or other. Not set if the source does not tell.
+   * Why its call of a model ended: stop, tool_calls, length, filtered, refused, empty, error or other. Not set if the source does not record it.
    *
    * @generated from field: string finish = 21;
    */
@@ -1518,7 +1518,7 @@ export type ToolResult = Message<"converge.ledger.v1.ToolResult"> & {
   text: string;
 
   /**
-   * Of the tool's run, if the source tells it.
+   * Of the tool's run, if the source records it.
    *
    * @generated from field: optional double duration_ms = 4;
    */
