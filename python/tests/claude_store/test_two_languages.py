@@ -62,4 +62,5 @@ def test_the_examples_continue_each_others_session_through_kills(tmp_path):
         capture_output=True,
         text=True,
     )
-    assert done.stdout.splitlines() == ["oak and moss", "oak and moss and elm", "['plant-oak']"], done.stderr
+    answers = ["oak and moss", "oak and moss and elm", "oak and moss and elm and ivy"]
+    assert done.stdout.splitlines() == [*answers, "['plant-oak']"], done.stderr

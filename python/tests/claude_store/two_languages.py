@@ -1,4 +1,4 @@
-"""Runs both examples on the same session, each time with an empty home, and prints their answers.
+"""Runs both examples and the guide's block on the same session, each time with an empty home, and prints their answers.
 
 Start it in a network namespace, with a folder as its argument.
 """
@@ -20,6 +20,7 @@ from claude_store.javascript import link_packages
 from claude_store.messages_api import MessagesApi
 from converge_ledger import Ledger
 from converge_ledger.claude_agent import LedgerSessionStore
+from support.manual import python_blocks
 from support.server import REPOSITORY, Server
 from support.waiting import PATIENCE, until
 
@@ -31,7 +32,7 @@ JAVASCRIPT = ["node", shutil.copy(REPOSITORY / "examples/claude-agent.mjs", fold
 api, server = MessagesApi(), Server()
 
 
-def start(example, prompt):
+def start(command, argument):
     home = tempfile.mkdtemp(dir=folder)
     environment = {
         "PATH": os.environ["PATH"],
@@ -45,7 +46,7 @@ def start(example, prompt):
         "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC": "1",
         "CLAUDE_AGENT_SDK_SKIP_VERSION_CHECK": "1",
     }
-    return subprocess.Popen([*example, prompt], cwd=folder, env=environment, start_new_session=True)
+    return subprocess.Popen([*command, argument], cwd=folder, env=environment, start_new_session=True)
 
 
 def stored_lines():
@@ -66,6 +67,9 @@ try:
     server.start()
     start(JAVASCRIPT, "plant-moss").wait(PATIENCE)
     start(PYTHON, "plant-elm").wait(PATIENCE)
+    [block] = python_blocks("docs/guide/claude-agent.md")
+    program = block.replace("http://localhost:8080", server.url).replace("My plant is a fern.", "plant-ivy")
+    start([sys.executable, "-c"], program).wait(PATIENCE)
 
     sessions = asyncio.run(list_sessions_from_store(LedgerSessionStore(server.url), str(folder)))
     print([session.first_prompt for session in sessions])

@@ -50,17 +50,20 @@ def api_url():
         api.shutdown()
 
 
-def test_the_example_continues_after_a_kill_of_itself_and_the_server(start_server, api_url, monkeypatch, capsys):
-    server = start_server()
-    asyncio.run(LedgerSession("garden", server.url).add_items(messages("fern")))
-    example = str(REPOSITORY / "examples/python/openai_agent.py")
-    env = {
+def stand_in_environment(api_url):
+    return {
         "PYTHONPATH": str(Path(converge_ledger.__file__).parents[1]),
-        "LEDGER_URL": server.url,
         "OPENAI_BASE_URL": api_url,
         "OPENAI_API_KEY": "stand-in",
         "OPENAI_AGENTS_DISABLE_TRACING": "1",
     }
+
+
+def test_the_example_continues_after_a_kill_of_itself_and_the_server(start_server, api_url, monkeypatch, capsys):
+    server = start_server()
+    asyncio.run(LedgerSession("garden", server.url).add_items(messages("fern")))
+    example = str(REPOSITORY / "examples/python/openai_agent.py")
+    env = {**stand_in_environment(api_url), "LEDGER_URL": server.url}
     with subprocess.Popen([sys.executable, example, "hang"], env=env) as killed:
         was_asked = EchoingApi.asked_to_hang.wait(120)
         killed.kill()
@@ -77,10 +80,14 @@ def test_the_example_continues_after_a_kill_of_itself_and_the_server(start_serve
     assert [item["role"] for item in history] == ["user", "user", "user", "assistant"]
 
 
-def test_the_block_of_the_manual(url, capsys):
+def test_the_block_of_the_manual(url, api_url):
     [block] = python_blocks("docs/guide/openai-agents.md")
-    exec(block.replace("http://localhost:8080", url), {})
-    assert capsys.readouterr().out == f"{messages('My tree is a quince.')}\nopenai/orchard\n"
+    command = [sys.executable, "-c", block.replace("http://localhost:8080", url)]
+    assert subprocess.check_output(command, env=stand_in_environment(api_url), text=True) == "My tree is a quince.\n"
+    session = LedgerSession("orchard", url)
+    question, answer = asyncio.run(session.get_items())
+    assert ([question], answer["role"]) == (messages("My tree is a quince."), "assistant")
+    assert session.context == "openai/orchard"
 
 
 JAVASCRIPT = """

@@ -1,6 +1,8 @@
 import { expect, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { frameworksFolder } from "../../../scripts/steps/install.ts";
+import { projectRoot } from "../../../scripts/steps/project.ts";
+import { codeBlocks } from "../../docs/code-blocks.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { builtExecutable } from "../../support/built-executable.ts";
 
@@ -10,10 +12,18 @@ const canRun =
   Bun.which("unshare") !== null &&
   Bun.spawnSync([...isolated, "node", "--version"]).success;
 
-test.skipIf(!canRun)(
-  "the example resumes a real query from an empty home (needs unshare -n, ip, node and the SDK's binary)",
-  async () => {
+const example = await Bun.file(`${projectRoot}/examples/claude-agent.mjs`).text();
+const guide = await Bun.file(`${projectRoot}/docs/guide/claude-agent.md`).text();
+const block = codeBlocks(guide).find(({ language }) => language === "js")?.text ?? "";
+
+test.skipIf(!canRun).each([
+  ["the example", example],
+  ["the guide's block", block.replace('"My plant is a fern."', "process.argv[2]")],
+])(
+  "%s resumes a real query from an empty home (needs unshare -n, ip, node and the SDK's binary)",
+  async (_, program) => {
     using folder = temporaryDirectory();
+    await Bun.write(`${folder.path}/claude-agent.mjs`, program);
     const command = [
       process.execPath,
       `${import.meta.dir}/two-homes.ts`,

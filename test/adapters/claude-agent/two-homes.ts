@@ -1,7 +1,6 @@
-// Runs the example twice, each time with an empty home, against a mock of the Messages API. Start it in a network namespace.
-import { cp, mkdir } from "node:fs/promises";
+// Runs the folder's claude-agent.mjs twice, each time with an empty home, against a mock of the Messages API. Start it in a network namespace.
+import { mkdir } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
-import { projectRoot } from "../../../scripts/steps/project.ts";
 import { linkPackages } from "../../support/linked-packages.ts";
 
 if (Object.keys(networkInterfaces()).join() !== "lo")
@@ -36,7 +35,6 @@ using api = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch: answer });
 await using held = new AsyncDisposableStack();
 held.use(Bun.spawn([executable, "serve", "--data", `${folder}/data`], { stdout: "ignore" }));
 await linkPackages(folder);
-await cp(`${projectRoot}/examples/claude-agent.mjs`, `${folder}/claude-agent.mjs`);
 for (const prompt of ["plant-fern", "plant-moss"]) {
   const home = `${folder}/${crypto.randomUUID()}`;
   await mkdir(home);

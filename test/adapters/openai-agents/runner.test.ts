@@ -5,6 +5,7 @@ import { assistantMessage, functionCall, modelResponse, ScriptedModel } from "@o
 import { projectRoot } from "../../../scripts/steps/project.ts";
 import { LedgerSession, withAtomicCompaction } from "../../../src/adapters/openai-agents/index.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
+import { codeBlocks } from "../../docs/code-blocks.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { linkPackages } from "../../support/linked-packages.ts";
 import { startServerProcess } from "../../support/server-process.ts";
@@ -126,6 +127,45 @@ test("an atomic compaction that stops halfway leaves the old history", async () 
   expect(() => withAtomicCompaction(compacting(new sdk.MemorySession()))).toThrow("is a LedgerSession");
 });
 
+/** Stands in for the Responses API. Answers with the conversation that it got, and never answers "hang". */
+function echoingApi(onHang?: () => void): Disposable & { env: Record<string, string | undefined> } {
+  const api = Bun.serve({
+    hostname: "127.0.0.1",
+    port: 0,
+    async fetch(request) {
+      const { input } = (await request.json()) as { input: { role: string; content: unknown }[] };
+      if (input.at(-1)?.content === "hang") return await new Promise<Response>(() => onHang?.());
+      const text = input.map(({ role, content }) => (role === "user" ? content : "answer")).join(" ");
+      const content = [{ type: "output_text", text, annotations: [] }];
+      const id = `msg_${input.length}`;
+      return Response.json({
+        id: "resp",
+        output: [{ id, type: "message", role: "assistant", status: "completed", content }],
+      });
+    },
+  });
+  const env = {
+    PATH: process.env["PATH"],
+    OPENAI_BASE_URL: api.url.href,
+    OPENAI_API_KEY: "stand-in",
+    OPENAI_AGENTS_DISABLE_TRACING: "1",
+  };
+  return { env, [Symbol.dispose]: () => void api.stop(true) };
+}
+
+test.skipIf(Bun.which("node") === null)("the guide's block stores its turn (needs node)", async () => {
+  using folder = temporaryDirectory();
+  using api = echoingApi();
+  await linkPackages(folder.path);
+  const guide = await Bun.file(`${projectRoot}/docs/guide/openai-agents.md`).text();
+  const block = codeBlocks(guide).find(({ language }) => language === "js")?.text ?? "";
+  await Bun.write(`${folder.path}/agent.mjs`, block.replace("http://localhost:8080", server.url));
+  await using agent = Bun.spawn(["node", "agent.mjs"], { cwd: folder.path, env: api.env });
+  expect(await agent.stdout.text()).toBe("My plant is a fern.\n");
+  const { messages } = await ledger.conversation("openai/garden");
+  expect(messages.map(({ role }) => role)).toEqual(["user", "assistant"]);
+});
+
 test.skipIf(Bun.which("node") === null)(
   "the example continues after kill -9 of itself and the server (needs node)",
   async () => {
@@ -133,28 +173,8 @@ test.skipIf(Bun.which("node") === null)(
     await linkPackages(folder.path);
     await copyFile(`${projectRoot}/examples/openai-agents.mjs`, `${folder.path}/agent.mjs`);
     const asked = Promise.withResolvers<void>();
-    const api = Bun.serve({
-      hostname: "127.0.0.1",
-      port: 0,
-      async fetch(request) {
-        const { input } = (await request.json()) as { input: { role: string; content: unknown }[] };
-        if (input.at(-1)?.content === "hang") return await new Promise<Response>(() => asked.resolve());
-        const text = input.map(({ role, content }) => (role === "user" ? content : "answer")).join(" ");
-        const content = [{ type: "output_text", text, annotations: [] }];
-        const id = `msg_${input.length}`;
-        return Response.json({
-          id: "resp",
-          output: [{ id, type: "message", role: "assistant", status: "completed", content }],
-        });
-      },
-    });
-    using _ = { [Symbol.dispose]: () => void api.stop(true) };
-    const env = {
-      PATH: process.env["PATH"],
-      OPENAI_BASE_URL: api.url.href,
-      OPENAI_API_KEY: "stand-in",
-      OPENAI_AGENTS_DISABLE_TRACING: "1",
-    };
+    using api = echoingApi(asked.resolve);
+    const { env } = api;
     const ask = (LEDGER_URL: string, prompt: string) =>
       Bun.spawn(["node", "agent.mjs", prompt], { cwd: folder.path, env: { ...env, LEDGER_URL } });
 
