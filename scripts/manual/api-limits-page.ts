@@ -65,9 +65,9 @@ converge-ledger append demo facts "hello" --idempotency-key "$(printf '%0129d' 0
 | a request in JSON | ${count(limits.jsonValuesMax)} values (MESSAGE_TOO_MANY_PARTS), and ${count(limits.jsonDepthMax)} levels (MESSAGE_MALFORMED) |
 | WalkCauses | see [Asking why](../guide/causes.md#asking-why) |
 | ListConversations, ReadConversation, SealExtract | see [Limits of conversations](conversations.md#limits) |
-| ReadInputs | see [Limits of inputs](../guide/debugging.md#limits) |
+| ReadInputs | see [Limits of inputs](inputs.md#limits) |
 | CountConversations | see [Counts](conversations.md#counts) |
-| GetUsageReport | see [Limits of usage](../guide/usage.md#limits) |
+| GetUsageReport | see [Limits of usage](usage.md#limits) |
 | AddFeedback, ListFeedback | see [Limits of feedback](../guide/feedback.md#limits) |
 | ListSenders | see [the sample of senders](senders.md#the-sample) |
 | Search | see [Limits of search](search.md#limits) |

@@ -1,5 +1,5 @@
 /**
- * The tables of filters in docs/reference/conversations.md and docs/guide/usage.md.
+ * The tables of filters in docs/reference/conversations.md and docs/reference/usage.md.
  *
  * @module
  */

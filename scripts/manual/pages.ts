@@ -31,7 +31,7 @@ export async function generatedPages(read: ReadPage = readCommitted): Promise<Ma
     "docs/reference/conversations.md": withTables(await read("docs/reference/conversations.md"), {
       filters: filterTable(listFilters),
     }),
-    "docs/guide/usage.md": withTables(await read("docs/guide/usage.md"), {
+    "docs/reference/usage.md": withTables(await read("docs/reference/usage.md"), {
       filters: filterTable(usageFilters),
     }),
     "docs/reference/errors.md": await errorsPage(),
