@@ -8,6 +8,7 @@ import type { Feedback } from "../../src/client/feedback.ts";
 import { finishLabel } from "../../src/core/finish-text.ts";
 import { textOf } from "../../src/core/json-view.ts";
 import { hasLabels } from "../../src/core/labels.ts";
+import type { Period } from "../../src/core/period.ts";
 import { unlessThrown } from "../../src/core/unless-thrown.ts";
 import { failureKeyOf } from "../../src/readers/failure-key.ts";
 import type { FeedbackRecord } from "../../src/readers/feedback/record.ts";
@@ -22,12 +23,13 @@ type RowTest = (row: Row) => boolean;
 
 /**
  * `filters` are the list's. Returns the first row that they name as bad; if they name none, the first bad one among the turns that
- * they select, or else the first answer of those turns. Returns undefined for the top.
+ * they select, or else the first answer of those turns. Turns in the list's `period` come first. Returns undefined for the top.
  */
 export function soughtRowOf(
   rows: readonly Row[],
   filters: URLSearchParams,
   feedbackOf: (row: Row) => readonly Feedback[],
+  period?: Period,
 ): Row | undefined {
   const given = (name: string): string => filters.get(name) ?? "";
   const [error, finish, feedback, tool, model] = [
@@ -58,7 +60,9 @@ export function soughtRowOf(
   const narrowed = turns.filter((turn) => narrowing.every((test) => turn.some(test)));
   const tests = named.length > 0 ? named : [hasFailed, hasEndedBadly, rated("flagged")];
   // Without labels, the list's filters may hold for different turns.
-  for (const candidates of named.length > 0 ? [narrowed, turns] : [narrowed])
+  const lists = named.length > 0 ? [narrowed, turns] : [narrowed];
+  const inPeriod = lists.map((list) => list.filter((turn) => turn.some((row) => isWithin(row, period))));
+  for (const candidates of [...inPeriod, ...lists])
     for (const test of tests) {
       const turn = candidates.find((each) => each.some(test));
       if (turn !== undefined) return answerAt(turn, test);
@@ -81,6 +85,13 @@ function answerAt(turn: readonly Row[], test: RowTest): Row | undefined {
   const at = turn.findIndex(test);
   const row = turn[at];
   return row && hasFailed(row) ? (turn.slice(0, at + 1).findLast(hasInput) ?? row) : row;
+}
+
+function isWithin({ turn }: Row, period: Period | undefined): boolean {
+  const timeNs = turn?.message.timeNs;
+  if (period === undefined || timeNs === undefined) return false;
+  const { sinceNs = timeNs, untilNs } = period;
+  return timeNs >= sinceNs && (untilNs === undefined || timeNs < untilNs);
 }
 
 function hasFailed(row: Row): boolean {

@@ -97,7 +97,7 @@ describe("the answer that a list's filters select", () => {
     ...turn("4", said("assistant", "disliked")),
     ...turn("4", call("refund"), failure("refund", "Refunds are closed")),
     ...turn("5", said("assistant", "before the crash"), noticeOf("The graph has crashed", true)),
-  ].map((message, at) => ({ ...message, contextId: "", sequence: BigInt(at + 1) }));
+  ].map((message, at) => ({ ...message, contextId: "", sequence: BigInt(at + 1), timeNs: BigInt(at) }));
   const rows = rowsOf({ messages, others: { entries: new Map() } } as unknown as TranscriptState);
   const nameOf = (row: (typeof rows)[number] | undefined): string | undefined => {
     const part = row?.turn?.parts[0];
@@ -133,6 +133,18 @@ describe("the answer that a list's filters select", () => {
       nameOf(each) === "disliked" ? [feedback] : [],
     );
     expect(nameOf(row)).toBe(expected);
+  });
+
+  test.each([
+    ["failed=true", 5n, undefined, "refund"],
+    ["failed=true", 14n, 99n, "before the crash"],
+    ["failed=true", undefined, 5n, "track"],
+    ["label=release=4", 7n, 11n, "cut"],
+    ["finish=length", 14n, undefined, "cut"],
+  ])("%s prefers the period from %p to %p", (query, sinceNs, untilNs, expected) => {
+    expect(nameOf(soughtRowOf(rows, new URLSearchParams(query), () => [], { sinceNs, untilNs }))).toBe(
+      expected,
+    );
   });
 });
 
