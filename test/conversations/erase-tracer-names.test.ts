@@ -113,6 +113,22 @@ test("the user of a request is none among several named users", async () => {
   expect((await erased(contexts, user)).after).toEqual([0, 1]);
 });
 
+const randomId = "362e8278-34cb-4f46-959a-7807170d2379";
+
+test.each([
+  [randomId, hashed, [`otel/shop/${randomId}`]],
+  [randomId, { "user.id": "user-43", ...hashed }, []],
+  ["chat-7", hashed, []],
+])("the erasure of the stored chat %s spares traces with %j, and names %j", async (id, attributes, named) => {
+  await using server = await startInProcessServer(writer);
+  const client = createLedgerClient({ url: server.url });
+  await client.append(`chats/${id}`, "message", { role: "user", content: "money", user_id: "user-42" });
+  await storeSample(server.url, await turnsWith({ money: { "session.id": id, ...attributes } }));
+  const { stays } = await client.eraseUser("user-42", { prefix: "chats/" });
+  expect(stays.map(({ context }) => context)).toEqual(named);
+  expect(await entriesWith(client, "money")).toBe(1);
+});
+
 test("where only requests name users, another user's turn stays", async () => {
   const contexts = await turnsWith({ money: { "llm.user": "user-42" }, deposit: hashed });
   expect((await erased(contexts, user)).after).toEqual([0, 1]);

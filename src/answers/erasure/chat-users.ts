@@ -7,8 +7,10 @@
 import { chatNameOf } from "../../indexes/catalog/relatives.ts";
 import type { Row } from "../../readers/rows/row.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import { spansOfConversation } from "../../readers/formats/otel/messages.ts";
 import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
-import { identify, sampleOf } from "../../readers/members.ts";
+import type { Trace } from "../../readers/formats/otel/trace.ts";
+import { identify, membersOfKnown, sampleOf } from "../../readers/members.ts";
 import { usersIn } from "./plan.ts";
 import type { ErasurePort } from "./port.ts";
 
@@ -25,6 +27,22 @@ export class ChatUsers {
   /** Returns the users of all halves. Returns none if the context is in no conversation, or cannot be read. */
   async of(contextId: string): Promise<readonly string[]> {
     return (await this.halvesOf(contextId)).flatMap(({ users }) => users);
+  }
+
+  /** True for a conversation that is only traced, and whose users come only from requests to models, such as `llm.user`. */
+  async hasOnlyRequestUsers(id: string): Promise<boolean> {
+    if ((await this.halvesOf(id)).some(({ source }) => source !== "otel")) return false;
+    try {
+      return await this.#port.read(async (outlines) => {
+        const traces: Trace[] = [];
+        await membersOfKnown(outlines, { id, source: "otel" }, {}, (trace) => traces.push(trace));
+        const spans = spansOfConversation(id, traces);
+        return spans.length > 0 && spans.every((span) => span.hasOnlyRequestUsers);
+      });
+    } catch {
+      this.#port.signal.throwIfAborted();
+      return false;
+    }
   }
 
   /** Returns the halves of the context's chat, as far as the caller may read them. */

@@ -138,12 +138,18 @@ export class SameIds {
     return plans.some(({ id }) => mayShareTenant(id, contextId));
   }
 
-  /** If the erased chat names nobody, only a random id ties it to a chat with a user. */
+  /**
+   * If the erased chat names nobody, only a random id ties it to a chat with a user. That id also outweighs the user of a request,
+   * which may be a hash of the person.
+   */
   async #isOthers(contextId: string): Promise<boolean> {
     const users = await this.#users.of(contextId);
     if (users.length === 0) return false;
     const own = await (this.#ownUsers ??= this.#readOwnUsers());
-    return own.size === 0 ? !looksRandom(nameIn(contextId)) : users.every((user) => !own.has(digestOf(user)));
+    const isRandom = looksRandom(nameIn(contextId));
+    if (own.size === 0) return !isRandom;
+    if (users.some((user) => own.has(digestOf(user)))) return false;
+    return !(isRandom && (await this.#users.hasOnlyRequestUsers(contextId)));
   }
 
   /** Returns digests, because the note on a deleted thread has only those. */
