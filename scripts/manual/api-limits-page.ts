@@ -68,11 +68,11 @@ converge-ledger append demo facts "hello" --idempotency-key "$(printf '%0129d' 0
 | ReadInputs | see [Limits of inputs](inputs.md#limits) |
 | CountConversations | see [Counts](conversations.md#counts) |
 | GetUsageReport | see [Limits of usage](usage.md#limits) |
-| AddFeedback, ListFeedback | see [Limits of feedback](../guide/feedback.md#limits) |
+| AddFeedback, ListFeedback | see [Limits of feedback](feedback.md#limits) |
 | ListSenders | see [the sample of senders](senders.md#the-sample) |
 | Search | see [Limits of search](search.md#limits) |
 | [own attribute names](../guide/attributes.md) | for ${limits.namedServicesMax} services; a name of ${limits.attributeNameBytesMax} bytes; ${limits.combinedAttributesMax} attributes in the id of a conversation |
-| [the labels of a turn](../guide/labels.md#limits) | ${limits.turnLabelsMax}; a name of ${limits.labelNameLengthMax} and a value of ${limits.labelValueLengthMax} characters |
+| [the labels of a turn](labels.md#limits) | ${limits.turnLabelsMax}; a name of ${limits.labelNameLengthMax} and a value of ${limits.labelValueLengthMax} characters |
 | [own prices](../guide/costs.md) | ${count(limits.ownPricesMax)} in a ledger; a model's name of ${limits.pricedModelLengthMax} characters |
 | [a loaded price list](../guide/costs.md#renew-the-price-list) | ${size(limits.priceListBytesMax)} and ${count(limits.priceListModelsMax)} models; a sum names ${limits.unratedTiersMax} tiers without a rate |
 | [consumers](../guide/consumers.md) | ${count(limits.consumersMax)} in a ledger, and ${limits.consumersPerScopeMax} for one scope; a cursor of ${size(limits.consumerCursorBytesMax)} |
