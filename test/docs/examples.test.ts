@@ -69,6 +69,7 @@ test("only these examples are not run", () => {
     "README.md: test/demo runs it on the demo",
     "README.md: python/tests runs it on a thread of LangGraph",
     "docs/guide/adk.md: needs ADK",
+    "docs/guide/ai-sdk.md: needs a model; test/adapters/ai-sdk/streams.test.ts runs it with a stand-in",
     "docs/guide/ai-sdk.md: needs React; test/adapters/ai-sdk/browser.test.ts runs this block in a browser",
     "docs/guide/chat.md: test/examples/chat/guide.test.ts runs the route and the hook in a browser",
     "docs/guide/chat.md: test/examples/chat/guide.test.ts runs the route and the hook in a browser",

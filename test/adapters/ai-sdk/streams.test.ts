@@ -5,6 +5,7 @@ import { doneEvent, textOf } from "../../../src/adapters/ai-sdk/chunks.ts";
 import { createResumableStreamContext } from "../../../src/adapters/ai-sdk/index.ts";
 import { StreamLog } from "../../../src/adapters/ai-sdk/stream-log.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
+import { codeBlocks } from "../../docs/code-blocks.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { linkPackages } from "../../support/linked-packages.ts";
 import { startServerProcess } from "../../support/server-process.ts";
@@ -274,4 +275,24 @@ test.skipIf(Bun.which("node") === null)("the example runs (needs node)", async (
   expect(await Bun.$`node ai-sdk.mjs`.cwd(folder.path).env(env).text()).toEndWith(
     "after the reload: Ferns like shade, damp soil and a little patience.\n",
   );
+});
+
+test("the guide's routes stream an answer, and replay it after a reload", async () => {
+  using folder = temporaryDirectory();
+  await linkPackages(folder.path);
+  const [block] = codeBlocks(await Bun.file(`${projectRoot}/docs/guide/ai-sdk.md`).text());
+  const routes = block?.text.replace('{ url: "http://localhost:8080" }', JSON.stringify({ url, token }));
+  const model = JSON.stringify(`${projectRoot}/examples/chat/scripted-model.mjs`);
+  await Bun.write(`${folder.path}/routes.mjs`, `import { scriptedModel as model } from ${model};\n${routes}`);
+  type Route = (request: Request) => Promise<Response>;
+  const { POST, GET } = (await import(`${folder.path}/routes.mjs`)) as { POST: Route; GET: Route };
+
+  const messages = [{ id: "question", role: "user", parts: [{ type: "text", text: "Hello" }] }];
+  const body = JSON.stringify({ id: "of the guide", messages });
+  const answer = await (
+    await POST(new Request("http://localhost/api/chat", { method: "POST", body }))
+  ).text();
+  expect(answer).toContain('"type":"text-delta"');
+  const reload = new Request("http://localhost/api/chat/of%20the%20guide/stream?last=question&parts=1");
+  await until("the answer is stored", async () => (await (await GET(reload)).text()) === answer);
 });
