@@ -20,7 +20,8 @@ export async function installFrameworks(): Promise<void> {
   await install(frameworksFolder);
 }
 
-async function install(cwd: string): Promise<void> {
+/** Installs the locked packages of a folder; ends this process if that fails. */
+export async function install(cwd: string): Promise<void> {
   const { exitCode, report } = await capture([bun, "install", "--frozen-lockfile"], { cwd });
   if (exitCode !== 0) {
     console.error(report);

@@ -96,6 +96,7 @@ export const testsElsewhere: Readonly<Record<string, readonly string[]>> = {
   "scripts/{test-released,test-released.ts}": ["project/released-verdict", "released/previous/its-tests"],
   "scripts/{price-list,update-price-list.ts}": ["prices"],
   "scripts/wasm.ts": ["hash", "search/vectors"],
+  "scripts/{working-day,working-day.ts}": ["working-day"],
 
   src: sourceRules,
   "src/adapters": ["released/adapters"],

@@ -339,6 +339,7 @@ const releaseFiles = [
   "release/release",
   "sim/ledger/mutants/mutants",
   "trials/world/*",
+  "working-day/{compare,options}",
   // These repeat interop/memberlist/in-process, with real processes and their longer waits.
   "interop/memberlist/executable",
   "interop/serf",
@@ -351,6 +352,7 @@ const releaseFiles = [
   "runtimes/next",
   // These build the previous release from the git history.
   "released/previous/*",
+  "working-day/day",
 ];
 
 /** Glob patterns from the project's root. A file that matches both tiers is in the release tier. */

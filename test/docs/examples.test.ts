@@ -92,6 +92,7 @@ test("only these examples are not run", () => {
     "docs/internals/benchmarking.md: takes hours",
     "docs/internals/contributing.md: these are the project's own builds, tests and benchmarks",
     "docs/internals/releasing.md: takes minutes",
+    "docs/internals/working-day.md: takes half an hour; test/working-day runs short days",
     "docs/operations/platforms.md: test/project/platform-trial.test.ts runs the trial",
     "docs/operations/platforms.md: test/install runs the script",
     "docs/operations/platforms.md: needs emulators",

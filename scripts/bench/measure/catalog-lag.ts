@@ -6,7 +6,7 @@ const pollMs = 200;
 /** The catalog's job leaves a context for minutes after a slow reading. */
 const restingContextsMax = 20;
 
-export async function catalogLag(ledger: Ledger): Promise<number> {
+export async function catalogLag(ledger: Pick<Ledger, "metrics">): Promise<number> {
   return Number(/^converge_ledger_catalog_lag (\S+)$/m.exec(await ledger.metrics())?.[1] ?? 0);
 }
 

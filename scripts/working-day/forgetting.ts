@@ -1,0 +1,97 @@
+/**
+ * Forgets people as docs/guide/erasure.md says. An erasure is repeated only where the manual asks for that.
+ *
+ * @module
+ */
+
+import { IncompleteErasureError, type LedgerClient } from "../../src/client/index.ts";
+import { SeededRandom } from "../../src/server/demo/random.ts";
+import { until } from "../../test/support/until.ts";
+import { patienceMs } from "./applications.ts";
+import type { Crowd } from "./crowd.ts";
+import type { Journal } from "./journal.ts";
+import { type Chat, isStored, type Person } from "./truth.ts";
+
+export interface ForgettingSettings {
+  readonly seed: number;
+  readonly ledger: LedgerClient;
+  readonly crowd: Crowd;
+  readonly journal: Journal;
+  /** Resolves when all servers are new. */
+  readonly upgraded: Promise<void>;
+}
+
+export class Forgetting {
+  readonly #settings: ForgettingSettings;
+  readonly #random: SeededRandom;
+  readonly #requests: Promise<void>[] = [];
+
+  constructor(settings: ForgettingSettings) {
+    this.#settings = settings;
+    this.#random = new SeededRandom(`${settings.seed} forgetting`);
+  }
+
+  /** Chooses a person, and resolves when their erasure is being sent. */
+  async begin(moment: "in a turn" | "any"): Promise<void> {
+    const { crowd, journal } = this.#settings;
+    const candidates = moment === "any" ? crowd.chats : [...crowd.answering.keys()];
+    const known = candidates.filter(({ person }) => !person.isForgotten);
+    const person = known[Math.floor(this.#random.fraction() * known.length)]?.person;
+    if (person === undefined) return;
+    person.isForgotten = true;
+    // A turn that has not reached the model might begin after the erasure, and would rightly stay.
+    const hasBegun = ({ turns }: Chat): boolean => turns.at(-1)?.calls.length !== 0;
+    await until(
+      "the person's turns have begun",
+      () => this.#answeringChats(person).every(hasBegun),
+      patienceMs,
+    );
+    const request = this.#forget(person).catch((error: unknown) =>
+      journal.differ(`the erasure of ${person.id} has failed: ${String(error)}`),
+    );
+    this.#requests.push(request);
+  }
+
+  async finish(): Promise<void> {
+    await Promise.all(this.#requests);
+  }
+
+  async #forget(person: Person): Promise<void> {
+    const { crowd, journal, upgraded } = this.#settings;
+    const running = this.#answeringChats(person);
+    const answers = running.flatMap((chat) => crowd.answering.get(chat) ?? []);
+    const meetsOldServer = Bun.peek.status(upgraded) === "pending";
+    journal.count("people forgotten");
+    journal.count("  of them in mid-turn", Number(running.length > 0));
+    journal.record(`forgetting ${person.id}; running: ${running.map(({ id }) => id).join(", ")}`);
+    const isComplete = await this.#erase(person, meetsOldServer || running.some(isStored));
+    if (meetsOldServer) journal.count("  erased again after the upgrade");
+    else if (running.some(({ application }) => application === "graph"))
+      journal.count("  erased again after a running graph");
+    else if (!isComplete) journal.count("  erased again after an incomplete report");
+    else return;
+    await Promise.all([upgraded, ...answers]);
+    await this.#erase(person, false);
+  }
+
+  async #erase({ id }: Person, mayBeIncomplete: boolean): Promise<boolean> {
+    const { ledger, journal } = this.#settings;
+    try {
+      const { conversations, stays, otherUsers } = await ledger.eraseUser(id, { allApplications: true });
+      journal.record(
+        `erased ${id}: ${JSON.stringify({ conversations: conversations.map((chat) => chat.id), stays })}`,
+      );
+      if (otherUsers.length > 0)
+        journal.differ(`the erasure of ${id} names other users: ${otherUsers.join(", ")}`);
+      return true;
+    } catch (error) {
+      if (!(error instanceof IncompleteErasureError && mayBeIncomplete)) throw error;
+      journal.record(`incomplete for ${id}: ${error.message}`);
+      return false;
+    }
+  }
+
+  #answeringChats(person: Person): Chat[] {
+    return [...this.#settings.crowd.answering.keys()].filter((chat) => chat.person === person);
+  }
+}

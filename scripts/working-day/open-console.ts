@@ -1,0 +1,115 @@
+/**
+ * The console in Chromium: one tab with the list, and one that follows a running conversation.
+ *
+ * @module
+ */
+
+import { type Browser, chromium, type Page } from "playwright-core";
+import { chromiumPath } from "../../test/support/chromium.ts";
+import { until } from "../../test/support/until.ts";
+import { patienceMs } from "./applications.ts";
+import type { Crowd } from "./crowd.ts";
+import type { Journal } from "./journal.ts";
+import { pause } from "./pause.ts";
+import { type Chat, conversationIdOf, firstWord } from "./truth.ts";
+
+const lookMs = 1000;
+
+export interface ConsoleSettings {
+  readonly url: string;
+  readonly crowd: Crowd;
+  readonly journal: Journal;
+  readonly folder: string;
+}
+
+export function launchBrowser(): Promise<Browser> {
+  return chromium.launch({
+    executablePath: chromiumPath ?? "",
+    args: ["--disable-gpu"],
+    handleSIGINT: false,
+    handleSIGTERM: false,
+    handleSIGHUP: false,
+  });
+}
+
+/** The old version's list stays open through the upgrade. The new one is loaded once, and must outlast the kills. */
+export async function watchConsole(
+  browser: Browser,
+  settings: ConsoleSettings,
+  { upgraded, closing }: { upgraded: Promise<void>; closing: AbortSignal },
+): Promise<void> {
+  const { url, crowd, journal, folder } = settings;
+  const [list, conversation] = [await newTab(browser, journal), await newTab(browser, journal)];
+  await open(list, `${url}/console/`, "main");
+  await upgraded;
+  await open(list, `${url}/console/`, ".row-title a");
+  while (!closing.aborted) {
+    const chat = [...crowd.continuing].findLast(({ expires, person }) => !expires && !person.isForgotten);
+    if (chat === undefined) await pause(lookMs, closing);
+    else await follow(conversation, chat, settings, closing);
+  }
+  await shows(list, "a chat of the last minutes", settings, () =>
+    crowd.chats
+      .filter(({ turns }) => (turns.at(-1)?.startedMs ?? 0) > Date.now() - 2 * patienceMs)
+      .map(({ word }) => word),
+  );
+  await list.screenshot({ path: `${folder}/console-list.png` });
+}
+
+/** The page must show each further question without a reload. */
+async function follow(
+  page: Page,
+  chat: Chat,
+  settings: ConsoleSettings,
+  closing: AbortSignal,
+): Promise<void> {
+  const { url, crowd, journal } = settings;
+  const id = conversationIdOf(chat);
+  await open(page, `${url}/console/c/${encodeURIComponent(id)}`, "main h1");
+  const turnsBefore = chat.turns.length;
+  while (!closing.aborted && crowd.continuing.has(chat) && chat.turns.length < turnsBefore + 3)
+    await pause(lookMs, closing);
+  if (chat.turns.length === turnsBefore) return;
+  const newestQuestion = (): string[] => [
+    chat.person.isForgotten ? "" : firstWord(chat.turns.at(-1)?.question ?? ""),
+  ];
+  if (await shows(page, `the newest question of ${id}`, settings, newestQuestion))
+    journal.count("running conversations followed in the console");
+}
+
+async function shows(
+  page: Page,
+  name: string,
+  { journal, folder }: ConsoleSettings,
+  anyOf: () => string[],
+): Promise<boolean> {
+  const hasOne = async (): Promise<boolean> => {
+    const text = await page.locator("body").innerText();
+    return anyOf().some((word) => text.includes(word));
+  };
+  try {
+    return await until(name, hasOne, patienceMs / 2, lookMs);
+  } catch {
+    journal.differ(`the console does not show ${name}`);
+    await page.screenshot({ path: `${folder}/console-${journal.differences.length}.png` });
+    return false;
+  }
+}
+
+async function newTab(browser: Browser, journal: Journal): Promise<Page> {
+  const page = await browser.newPage();
+  page.setDefaultTimeout(patienceMs);
+  page.on("pageerror", (error) => journal.differ(`the console has thrown at ${page.url()}: ${error.stack}`));
+  page.on("crash", () => journal.differ(`the console has crashed at ${page.url()}`));
+  return page;
+}
+
+/** A page that a kill has cut off while it loaded is loaded again, as a person would do. */
+async function open(page: Page, url: string, selector: string): Promise<void> {
+  const load = async (): Promise<boolean> => {
+    await page.goto(url);
+    await page.locator(selector).first().waitFor({ timeout: 20_000 });
+    return true;
+  };
+  await until(`${url} is open`, load, patienceMs, lookMs);
+}

@@ -1,0 +1,127 @@
+/**
+ * The events of the day, while the crowd talks. Times are shares of the day's length.
+ *
+ * @module
+ */
+
+import { transcriptDifferences } from "./compare.ts";
+import { Forgetting } from "./forgetting.ts";
+import { type Levels, sampleLevels } from "./levels.ts";
+import { show } from "./observed.ts";
+import { launchBrowser, watchConsole } from "./open-console.ts";
+import { pause } from "./pause.ts";
+import { expiringPatterns } from "./script.ts";
+import type { Launch } from "./servers.ts";
+import type { Stage } from "./stage.ts";
+import { type Chat, conversationIdOf, isTraced } from "./truth.ts";
+
+const upgradeAt = [0.12, 0.22];
+/** The second half has no restart, so that memory and lag can level off. */
+const killAt = { alone: 0.3, inErasure: 0.37, inBackup: 0.44 };
+const backupEvery = 0.1;
+/** Rare enough that most people stay. */
+const turnsPerErasure = 60;
+const turnsPerReading = 10;
+
+export async function workingHours(stage: Stage): Promise<Levels[]> {
+  const { seed, crowd, applications, ledger, journal, servers, durationMs, stack, folder } = stage;
+  const browser = stack.adopt(await launchBrowser(), (opened) => opened.close());
+  const closing = new AbortController();
+  const { signal } = closing;
+  stack.defer(() => closing.abort());
+  const startMs = Date.now();
+  const at = (share: number): Promise<void> => pause(startMs + share * durationMs - Date.now(), signal);
+  const upgraded = upgrade(stage, at);
+  const forgetting = new Forgetting({ seed, ledger, crowd, journal, upgraded });
+  const afterTurn = turnFollower(stage, forgetting, upgraded);
+  const killed = upgraded.then(() => kill(stage, forgetting, at));
+  const [levels] = await Promise.all([
+    killed.then(() => Promise.all(servers.map((server) => sampleLevels(server, signal)))),
+    Promise.all([killed, at(1)]).then(() => closing.abort()),
+    crowd.talk(applications, afterTurn, signal),
+    watchConsole(browser, { url: servers[0].url, crowd, journal, folder }, { upgraded, closing: signal }),
+    backUp(stage, signal),
+  ]);
+  await Promise.all([forgetting.finish(), applications.flush(), browser.close()]);
+  return levels;
+}
+
+async function upgrade(stage: Stage, at: (share: number) => Promise<void>): Promise<void> {
+  const { servers, journal, to } = stage;
+  for (const [index, server] of servers.entries()) {
+    await at(upgradeAt[index] ?? 0);
+    journal.note(`upgrading ${server.name}`);
+    await server.stop("SIGTERM");
+    // New features wait until every server is new.
+    await server.start(server === servers.at(-1) ? withRetention(stage) : { executable: to, flags: [] });
+  }
+}
+
+async function kill(
+  stage: Stage,
+  forgetting: Forgetting,
+  at: (share: number) => Promise<void>,
+): Promise<void> {
+  const { servers, journal, backups } = stage;
+  const killAll = async (chosen: Stage["servers"][number][], moment: string): Promise<void> => {
+    journal.note(`kill -9 of ${chosen.map(({ name }) => name).join(" and ")}${moment}`);
+    journal.count("kills", chosen.length);
+    await Promise.all(chosen.map((server) => server.stop("SIGKILL")));
+    await Promise.all(chosen.map((server) => server.start(withRetention(stage))));
+  };
+  await at(killAt.alone);
+  await killAll([servers[0]], "");
+  await at(killAt.inErasure);
+  await forgetting.begin("any");
+  await Bun.sleep(50 + 250 * Math.random());
+  await killAll([...servers], ", just after the start of an erasure");
+  await at(killAt.inBackup);
+  void backups.take();
+  await Bun.sleep(300 + 500 * Math.random());
+  await killAll([servers[0]], ", just after the start of a backup");
+}
+
+function withRetention({ to, traceAgeMs }: Stage): Launch {
+  const flags = expiringPatterns.flatMap((pattern) => [
+    "--retain-traces",
+    `${pattern}=${traceAgeMs / 1000}s`,
+  ]);
+  return { executable: to, flags };
+}
+
+async function backUp({ backups, durationMs }: Stage, closing: AbortSignal): Promise<void> {
+  for (;;) {
+    await pause(backupEvery * durationMs, closing);
+    if (closing.aborted) return;
+    await backups.take();
+  }
+}
+
+/** Returns what happens after a turn: now and then someone is forgotten, or the chat is read. */
+function turnFollower(
+  stage: Stage,
+  forgetting: Forgetting,
+  upgraded: Promise<void>,
+): (chat: Chat) => Promise<void> {
+  let turns = 0;
+  return async (chat) => {
+    const number = (turns += 1);
+    if (number % turnsPerErasure === 0)
+      await forgetting.begin(number % (3 * turnsPerErasure) === 0 ? "any" : "in a turn");
+    const isDue = number % turnsPerReading === 1 || (chat.expires && chat.turns.length === 1);
+    if (isDue && Bun.peek.status(upgraded) === "fulfilled") await readRunning(stage, chat);
+  };
+}
+
+/** This is the only reading of traces that will expire: they must be whole until then. */
+async function readRunning({ applications, ledger, journal, traceAgeMs }: Stage, chat: Chat): Promise<void> {
+  const mayHaveExpired = (): boolean =>
+    chat.expires && Date.now() - (chat.turns[0]?.startedMs ?? 0) >= traceAgeMs;
+  if (mayHaveExpired()) return;
+  await applications.flush(chat.application);
+  const shown = await show(ledger, chat);
+  if (chat.person.isForgotten || mayHaveExpired()) return;
+  journal.count("running chats compared");
+  const place = `${conversationIdOf(chat)}, after turn ${chat.turns.length}`;
+  journal.differ(...transcriptDifferences(chat, shown, isTraced(chat)).map((text) => `${place}: ${text}`));
+}
