@@ -9,6 +9,7 @@ import pytest
 
 from claude_store.javascript import link_packages, needs_javascript
 from converge_ledger.claude_agent import LedgerSessionStore
+from support.manual import python_blocks
 from support.server import plain_environment
 
 pytestmark = needs_javascript
@@ -56,8 +57,9 @@ def test_both_stores_skip_the_same_lines_and_keep_their_own_summaries(url, prefi
 def test_the_examples_continue_each_others_session_through_kills(tmp_path):
     if not shutil.which("unshare") or subprocess.run([*ISOLATED, "true"], capture_output=True).returncode != 0:
         pytest.skip("needs unshare -n and ip")
+    [block] = python_blocks("docs/guide/claude-agent.md")
     done = subprocess.run(
-        [*ISOLATED, sys.executable, "-m", "claude_store.two_languages", tmp_path],
+        [*ISOLATED, sys.executable, "-m", "claude_store.two_languages", tmp_path, block],
         env={**os.environ, "PYTHONPATH": os.pathsep.join(sys.path)},
         capture_output=True,
         text=True,

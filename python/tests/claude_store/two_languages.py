@@ -1,6 +1,6 @@
 """Runs both examples and the guide's block on the same session, each time with an empty home, and prints their answers.
 
-Start it in a network namespace, with a folder as its argument.
+Start it in a network namespace, with a folder and the block as its arguments.
 """
 
 import asyncio
@@ -20,12 +20,11 @@ from claude_store.javascript import link_packages
 from claude_store.messages_api import MessagesApi
 from converge_ledger import Ledger
 from converge_ledger.claude_agent import LedgerSessionStore
-from support.manual import python_blocks
 from support.server import REPOSITORY, Server
 from support.waiting import PATIENCE, until
 
 assert [name for _, name in socket.if_nameindex()] == ["lo"], "this needs a network with only loopback"
-folder = Path(sys.argv[1])
+folder, block = Path(sys.argv[1]), sys.argv[2]
 link_packages(folder)
 PYTHON = [sys.executable, REPOSITORY / "examples/python/claude_agent.py"]
 JAVASCRIPT = ["node", shutil.copy(REPOSITORY / "examples/claude-agent.mjs", folder)]
@@ -67,7 +66,6 @@ try:
     server.start()
     start(JAVASCRIPT, "plant-moss").wait(PATIENCE)
     start(PYTHON, "plant-elm").wait(PATIENCE)
-    [block] = python_blocks("docs/guide/claude-agent.md")
     program = block.replace("http://localhost:8080", server.url).replace("My plant is a fern.", "plant-ivy")
     start([sys.executable, "-c"], program).wait(PATIENCE)
 
