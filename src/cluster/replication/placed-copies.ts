@@ -57,14 +57,18 @@ export class PlacedCopies extends RetriedWork {
     return round !== undefined && this.#isOver(round) ? round.mark : undefined;
   }
 
-  /** How many nodes have said so of today's roster, as far as this one has heard; this one included once it says so. */
+  /**
+   * How many nodes have said so of today's roster, as far as this one has heard; this one included once it says so. A node that still
+   * announces contexts of its own does not count among others, because its death would stop every new context.
+   */
   get nodesPlaced(): number {
     const { view, hasher } = this.#parts;
     const roster = view.roster();
     const mark = rosterMark(roster, hasher);
     const said = (nodeId: string): string | undefined =>
       nodeId === view.selfId ? this.rosterMark : view.placedAmong(nodeId);
-    return roster.filter((nodeId) => said(nodeId) === mark).length;
+    const isNeeded = (nodeId: string): boolean => roster.length > 1 && view.mayKeepAlone(nodeId);
+    return roster.filter((nodeId) => said(nodeId) === mark && !isNeeded(nodeId)).length;
   }
 
   /** The cluster looks different. */

@@ -90,6 +90,16 @@ test("says so once everything is kept by those that are to keep it, and they kno
   expect(placed.rosterMark).toBe(mark);
 });
 
+test("a node whose death would stop new contexts is not counted as balanced", async () => {
+  const { fake, placed } = world();
+  for (const nodeId of roster) fake.placed.set(nodeId, mark);
+  fake.alone.add(other);
+  await fake.time.run(100);
+  expect(placed.nodesPlaced).toBe(3);
+  fake.alone.clear();
+  expect(placed.nodesPlaced).toBe(4);
+});
+
 test("waits until a context has found its place", async () => {
   const { fake, stored, placed } = world();
   const last = own.toSorted().at(-1) ?? "";
