@@ -48,6 +48,29 @@ test.each([
   expect((await eraseIn(["otel/shop/*"], args)).err).not.toContain("has spans in traces");
 });
 
+test.each([
+  ["logid", "--conversation otel/store/logid"],
+  ["logprefix", "--user logprefix --prefix otel/store/"],
+  ["loguser", "--user loguser"],
+])("a repeated erasure of %s is incomplete while its log record stays", async (name, args) => {
+  const resource = { attributes: { "service.name": "store" } };
+  await send(url, [
+    ...turnOf({ trace: name, conversation: name, word: "turn", user: name, service: "store" }),
+    { resource, body: `${name}word`, attributes: { "session.id": name, "user.id": name } },
+  ]);
+  const patterns = ["otel/store/*", "otel/traces/*"];
+  expect(await eraseIn(patterns, args)).toMatchObject({ code: 1 });
+  expect(await eraseIn(patterns, args)).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("repeat the erasure with the scopes read:otel/store erase:otel/store"),
+  });
+  expect(await entriesWith(client, `${name}word`)).toBe(1);
+
+  expect(await eraseIn([...patterns, "otel/store"], args)).toMatchObject({ code: 0 });
+  expect(await entriesWith(client, `${name}word`)).toBe(0);
+  expect(await eraseIn(patterns, args)).toMatchObject({ code: 0 });
+});
+
 test("the token learns nothing of another service's traces with the same ids", async () => {
   await sendWithoutPointer("same", "bank");
   await client.append("otel/shop/same", "message", { role: "user", content: "Hello" });

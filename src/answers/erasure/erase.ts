@@ -16,7 +16,7 @@ import type { Chat } from "./chats.ts";
 import { ChosenStays } from "./chosen-stays.ts";
 import { noteChats, releaseNotes, reportHiddenHalves } from "./halves/keep-links.ts";
 import { groupChatNotices } from "./group-chats.ts";
-import { reportHiddenTraces } from "./hidden-traces.ts";
+import { reportHiddenRecords } from "./hidden-traces.ts";
 import { leftChats, planChats } from "./named-chats.ts";
 import { isAboutRecords } from "./only-traces.ts";
 import type { Part } from "./parts.ts";
@@ -56,7 +56,7 @@ export async function* eraseConversations(
   const chats = await withStrayTraces(erasure, withoutErasedStays(yield* planChats(erasure)));
   const related = await findRelated(erasure, chats);
   const chosen = await ChosenStays.plan(erasure, chats, related);
-  await reportHiddenTraces(erasure, [...chosen.chats, ...chats]);
+  await reportHiddenRecords(erasure, [...chosen.chats, ...chats]);
   yield* chosen.chats.flatMap(plannedConversations);
   const plans = [...chosen.chats, ...chats].flatMap((chat) => chat.plans);
   const ownParts = plans.flatMap(({ parts }) => parts);

@@ -12,6 +12,7 @@ import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Trace } from "../../readers/formats/otel/trace.ts";
 import { readTrace } from "../../readers/read-context.ts";
 import type { Chat } from "./chats.ts";
+import { reportHiddenLogs } from "./hidden-logs.ts";
 import { layoutsOf, type Plan, tracesNaming } from "./plan.ts";
 import type { ErasurePort, UnrestrictedReads } from "./port.ts";
 import { type Erasure, reportDeniedHalf } from "./request.ts";
@@ -21,8 +22,8 @@ import { listedTraces, recordNaming } from "./user-search.ts";
 const uncheckedText =
   "traces that this token may not read could not all be checked; repeat the erasure, or use a token that may read them";
 
-/** Adds a gap for the traces of the chats, and of the request's user, that the caller may not read. */
-export async function reportHiddenTraces(erasure: Erasure, chats: readonly Chat[]): Promise<void> {
+/** Adds a gap for the traces and log records of the chats, and of the request's user, that the caller may not read. */
+export async function reportHiddenRecords(erasure: Erasure, chats: readonly Chat[]): Promise<void> {
   const { port, request } = erasure;
   const reads = port.may(onAll("read")) ? undefined : port.unrestricted?.();
   if (reads === undefined) return;
@@ -36,6 +37,7 @@ export async function reportHiddenTraces(erasure: Erasure, chats: readonly Chat[
         else reportDeniedHalf(erasure, text);
       }
     if (request.user !== undefined) await reportTracesOfUser(erasure, reads, request.user);
+    await reportHiddenLogs(erasure, reads, chats);
     if (reads.port.gaps.size > 0) port.gaps.add(uncheckedText);
   } catch (error) {
     // The message may name a context that the caller may not read.

@@ -10,7 +10,7 @@ import { refused } from "../../core/reasons.ts";
 import { feedbackContextOf } from "../../readers/feedback/contexts.ts";
 import { withoutErasedStays } from "../erasure/chat-stays.ts";
 import type { Chat } from "../erasure/chats.ts";
-import { reportHiddenTraces } from "../erasure/hidden-traces.ts";
+import { reportHiddenRecords } from "../erasure/hidden-traces.ts";
 import { planChats } from "../erasure/named-chats.ts";
 import type { Part, Stay } from "../erasure/parts.ts";
 import type { ErasurePort } from "../erasure/port.ts";
@@ -42,7 +42,7 @@ export async function* planCopy(port: ErasurePort, given: ErasureRequest): Async
   const chats = await withStrayTraces(erasure, withoutErasedStays(step.value));
   const { parts, stays, conversationsWithoutUser } = await findRelated(erasure, chats);
   await noteTracedOutside(erasure, chats, parts);
-  await reportHiddenTraces(erasure, chats);
+  await reportHiddenRecords(erasure, chats);
   await reportUnreadable(port, [...partsOf(chats), ...parts]);
   await reportUnreadableStores(erasure, chats);
 
