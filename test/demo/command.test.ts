@@ -1,7 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readdirSync, writeFileSync } from "node:fs";
+import { projectRoot } from "../../scripts/steps/project.ts";
 import { LedgerSaver } from "../../src/adapters/langgraph/index.ts";
 import { createLedgerClient, type LedgerClient } from "../../src/client/index.ts";
+import { codeBlocks } from "../docs/code-blocks.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { type DemoProcess, startDemoProcess } from "../support/demo-process.ts";
 import { runExecutable, spawnExecutable } from "../support/server-process.ts";
@@ -116,6 +118,27 @@ describe("a demo among the settings of a real ledger", () => {
     const shown = (await lines("show", conversations[0]?.id ?? "")).join("\n");
     expect(shown).toMatch(/ask for it[^]*78\d{3}[^]*Never ask[^]*12345[^]*OrderNotFound[^]*thumb down/);
     expect(demo.child.stdout()).toContain("compare by release");
+  });
+
+  test("the README's commands lead from the bad release to its cause", async () => {
+    const blocks = codeBlocks(await Bun.file(`${projectRoot}/README.md`).text());
+    const [compare = "", list = "", show = "", input = ""] = blocks
+      .filter(({ text }) => text.includes("--compare-by"))
+      .flatMap(({ text }) =>
+        Array.from(text.matchAll(/^converge-ledger (.*?) *(?:#|$)/gm), ([, args]) => args),
+      );
+    const run = async (args: string): Promise<string> => (await lines(...args.split(" "))).join("\n");
+
+    expect(await run(compare)).toMatch(/^1\.5 [^]*OrderNotFound/m);
+    const failed = (await run(list)).split("\n").map((line) => line.replace(/\t.*/, ""));
+    const shown = await Array.fromAsync(failed, (id) => run(show.replace("CONVERSATION", id)));
+    const begunBefore = shown.find((text) => text.includes("release=1.4")) ?? "";
+    const answers = Array.from(
+      begunBefore.matchAll(/^assistant .*?(\S+@\d+)/gm),
+      ([, address = ""]) => address,
+    );
+    const inputs = await Array.fromAsync(answers, (address) => run(input.replace("CTX@SEQ", address)));
+    expect(inputs.join("\n")).toMatch(/were not sent[^]*release 1\.4 → 1\.5/);
   });
 
   test("each failure of the usage report leads to conversations", async () => {

@@ -10,7 +10,12 @@ import { copyExample } from "./application.ts";
 const open = useChromium();
 const guide = await Bun.file(`${projectRoot}/docs/guide/chat.md`).text();
 const glue = codeBlocks(guide).flatMap(({ language, text }) => (language === "js" ? [text] : []));
-const [route = "", hook = ""] = glue;
+const [guideRoute = "", hook = ""] = glue;
+const readme = codeBlocks(await Bun.file(`${projectRoot}/README.md`).text());
+const routes: Readonly<Record<string, string>> = {
+  "the guide's": guideRoute.replace('import { after } from "next/server";', "const after = () => {};"),
+  "the README's": readme.find(({ text }) => text.includes("createChatStore"))?.text ?? "",
+};
 
 test("the guide's glue has at most 20 lines, with its imports", () => {
   const written = glue.flatMap((text) => text.split("\n")).filter((line) => line.trim() !== "");
@@ -19,10 +24,10 @@ test("the guide's glue has at most 20 lines, with its imports", () => {
   expect(written.filter((line) => line.length > 100)).toEqual([]);
 });
 
-const server = `
+const serverWith = (route: string): string => `
 import { scriptedModel as model } from "./original-model.mjs";
 const signedInUser = () => "u1";
-${route.replace('import { after } from "next/server";', "const after = () => {};")}
+${route.replace('"http://localhost:8080"', "process.env.LEDGER_URL")}
 const page = new Response('<main></main><script src="/page.js"></script>', { headers: { "content-type": "text/html" } });
 const routes = { "/": page, "/page.js": Bun.file("page.js"), "/api/chat": handle, "/api/chat/*": handle };
 console.log(Bun.serve({ hostname: "127.0.0.1", port: 0, routes }).url.href);
@@ -39,12 +44,12 @@ function Page() {
 createRoot(document.querySelector("main")).render(createElement(StrictMode, null, createElement(Page)));
 `;
 
-test.skipIf(lacksChromium)(
-  "the guide's route and hook make a chat that two tabs share (needs Chromium)",
-  async () => {
+test.skipIf(lacksChromium).each(Object.entries(routes))(
+  "%s route and the guide's hook make a chat that two tabs share (needs Chromium)",
+  async (_page, route) => {
     await using ledger = await startCliServer();
     await copyExample(ledger.folder);
-    await Bun.write(`${ledger.folder}/route.mjs`, server);
+    await Bun.write(`${ledger.folder}/route.mjs`, serverWith(route));
     await Bun.write(`${ledger.folder}/page.js`, await bundled(page));
     await using application = Bun.spawn([process.execPath, "route.mjs"], {
       cwd: ledger.folder,
