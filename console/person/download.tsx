@@ -9,6 +9,7 @@ import { useState } from "preact/hooks";
 import { save } from "../proof/save.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Problem, Text } from "../shell/parts.tsx";
+import { searchLink } from "../shell/router.ts";
 import { serverUrl } from "../shell/server.ts";
 import { applicationsOf, type Person, planErasure } from "./erasure.ts";
 
@@ -54,7 +55,10 @@ function Copy({ person }: { readonly person: Person }): JSX.Element {
     return (
       <p role="status">
         The copy is saved{allowsGaps && ", but may be incomplete"}. It covers all time. Read it before you
-        hand it out: group chats, notes and the results of tools may be about other people.
+        hand it out: group chats, notes and the results of tools may be about other people. Chats under the
+        person's other ids, or under none, are not in it:{" "}
+        <a href={searchLink({ q: `"${person.user.replaceAll('"', " ")}"` })}>search for the id</a>, the name
+        and the address.
       </p>
     );
   return (

@@ -42,6 +42,11 @@ function PersonView({ person }: { readonly person: Person }): JSX.Element {
   const [isForgetting, setForgetting] = useState(false);
   const [downloads, setDownloads] = useState(0);
   const mayErase = caller.value?.scopes.some((scope) => scope === "*" || scope.startsWith("erase:")) === true;
+  const toggleForgetting = (): void => {
+    // Both panels ask for an application, and a click in the wrong one would save a copy.
+    setDownloads(0);
+    setForgetting(!isForgetting);
+  };
   return (
     <>
       <Heading title={person.user}>
@@ -50,7 +55,7 @@ function PersonView({ person }: { readonly person: Person }): JSX.Element {
           Download
         </button>
         {mayErase ? (
-          <button type="button" onClick={() => setForgetting(!isForgetting)}>
+          <button type="button" onClick={toggleForgetting}>
             {isForgetting ? "Back to the conversations" : "Forget this person"}
           </button>
         ) : (

@@ -85,6 +85,16 @@ export function collect(value: string, before: readonly string[] | undefined): r
   return [...(before ?? []), value];
 }
 
+/** Returns the parser of an option that selects data. A second value would replace the first, and leave its data out unnoticed. */
+export function single(flag: string): (value: string, before: string | undefined) => string {
+  return (value, before) => {
+    if (before === undefined || before === value) return value;
+    throw new UsageError(
+      `${flag} takes one value, but has ${quote(before)} and ${quote(value)}: run the command once for each`,
+    );
+  };
+}
+
 /** Where a command writes what it makes. */
 export type OutputOptions = Values<typeof outputOptions>;
 

@@ -36,7 +36,19 @@ describe.skipIf(lacksChromium)("a person's copy in Chromium", () => {
     expect(files.text()).toContain("acmeword");
     expect(files.text()).not.toContain("clinicword");
     await page.getByText("The copy is saved.").waitFor();
+    await page.getByRole("link", { name: "search for the id" }).waitFor();
     await expectAccessible(page, "download");
+  });
+
+  test("does not offer its applications beside those of an erasure", async () => {
+    await using tab = await open(address);
+    const { page } = tab;
+    await signIn(page, "read:*", "erase:*");
+    await page.getByRole("button", { name: "Download" }).click();
+    await page.getByRole("button", { name: "All applications" }).waitFor();
+    await page.getByRole("button", { name: "Forget this person" }).click();
+    await page.getByRole("radio", { name: "All applications" }).waitFor();
+    expect(await page.getByText("All applications").count()).toBe(1);
   });
 
   test("the plan of an erasure counts the turns of other people that stay", async () => {

@@ -153,7 +153,8 @@ function* filesOf(
 ): Generator<CopyFile, void> {
   function* textChunks(): Generator<string, void> {
     const problem = isCut ? "parts of it are cut off or cannot be read" : "";
-    yield (groupChat ? groupChatText : "") + transcriptText({ ...head, problem }, { isPlain: true });
+    yield (groupChat ? groupChatText : "") +
+      transcriptText({ ...head, source: "", problem }, { isPlain: true });
     for (const message of messages) {
       const speakerNote = speakerNotes[`${message.role} ${message.turn ?? "own"}`];
       yield `\n${messageText(message, { isPlain: true, speakerNote })}`;

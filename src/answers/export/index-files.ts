@@ -10,6 +10,16 @@ import type { ExportOutcome } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import type { ListedConversation } from "./chat-files.ts";
 import type { CopyFile } from "./files.ts";
 
+const legend = `How to read a conversation
+
+  - Open its .txt file with any text editor. Times are in UTC.
+  - "user" marks a message that you wrote, unless it is marked as another person's.
+  - "assistant" marks an answer from a program or from staff, with the name of any AI model.
+  - "call" marks an action of the program, such as looking up an order, and then its result.
+  - "feedback" marks a rating or a note on the message above it.
+  - "system" marks the place of the application's instructions to the AI model.
+`;
+
 export function indexFilesOf(
   user: string,
   listed: readonly ListedConversation[],
@@ -24,6 +34,7 @@ export function indexFilesOf(
     `The data of the user ${safeJson(user)}, copied at ${made.toISOString()}\n`,
     ...(complete ? [] : [warning]),
     contentsText(outcome, hasAttachments),
+    ...(listed.length === 0 ? [] : [legend]),
     limitsText(doubtful),
   ];
   return [
@@ -57,7 +68,7 @@ function limitsText(doubtful: number): string {
   const lines = [
     "the application's instructions to the model, its settings, and its costs",
     "the names of those who gave feedback",
-    "technical attributes of traces",
+    "technical attributes of traces and messages, and further columns of imported answers",
     "erased data, and earlier versions of items",
     "files of which only an address is stored",
     "data that does not name this user, or lies outside the applications that were searched",

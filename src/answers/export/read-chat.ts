@@ -20,6 +20,7 @@ import { ContextReads, type ReadTrace } from "../../readers/read-context.ts";
 import { readConversation, toldByTraces } from "../../readers/read-conversation.ts";
 import type { ScanReader } from "../scan-reader.ts";
 import { plannedPort, rangesByContext } from "./planned-entries.ts";
+import { withRowFields } from "./row-fields.ts";
 
 export interface ReadChat {
   readonly halves: readonly Conversation[];
@@ -104,7 +105,7 @@ async function tracedHalfOf(
 async function storedHalfOf(
   reads: ContextReads,
   { id, parts }: Plan,
-  { plannedIds }: Subject,
+  { user, plannedIds }: Subject,
 ): Promise<Conversation[]> {
   let half = await readConversation(reads, id);
   const known = new Set(half?.members.map(({ contextId }) => contextId));
@@ -116,7 +117,7 @@ async function storedHalfOf(
     for (const member of delegate.members) known.add(member.contextId);
     half = half === undefined ? delegate : withDelegate(half, delegate);
   }
-  return half === undefined ? [] : [half];
+  return half === undefined ? [] : [await withRowFields(reads, half, user)];
 }
 
 function withDelegate(half: Conversation, delegate: Conversation): Conversation {

@@ -25,7 +25,7 @@ import type { Message } from "../../readers/message.ts";
 import { rangesByContext, valuesIn } from "./planned-entries.ts";
 import { dateOf } from "./stored-json.ts";
 
-const secretName =
+export const secretName =
   /authorization|cookie|credential|passw|secret|(?:api|access|private)[-_.]?key|token$|system[-_.]?(?:prompt|instruction)/i;
 
 /** `told` has the contexts whose messages are in a conversation of the copy. */

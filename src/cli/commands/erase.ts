@@ -4,7 +4,7 @@ import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
 import { Erasures, rangeText } from "../erase/erasures.ts";
 import { namingStayingNotes } from "../erase/staying-feedback.ts";
 import { UsageError } from "../errors.ts";
-import { collect, sequence } from "../options.ts";
+import { collect, sequence, single } from "../options.ts";
 import type { Session } from "../session.ts";
 import { escapeText } from "../text.ts";
 
@@ -25,10 +25,18 @@ const grammar = {
     "--whole": "treat the whole argument as the context, even if it ends with @ and digits",
     "--conversation <CTX>": {
       help: "a conversation with its traces, subagents and runs",
+      parse: single("--conversation"),
       conflicts: ofContext,
     },
-    "--user <ID>": { help: "all conversations of this user", conflicts: [...ofContext, "conversation"] },
-    "--prefix <PREFIX>": "with --user: only the conversations whose ids begin with this, and their traces",
+    "--user <ID>": {
+      help: "all conversations of this user",
+      parse: single("--user"),
+      conflicts: [...ofContext, "conversation"],
+    },
+    "--prefix <PREFIX>": {
+      help: "with --user: only the conversations whose ids begin with this, and their traces",
+      parse: single("--prefix"),
+    },
     "--related": "with --user: also the user's items in stores, with their earlier versions",
     "--namespace <PATTERN>": {
       help: "with --related: a namespace of the user's items, such as users/{user}; may be repeated",

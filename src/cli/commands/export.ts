@@ -1,6 +1,6 @@
 import { type Grammar, type OptionsOf, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
-import { collect } from "../options.ts";
+import { collect, single } from "../options.ts";
 import { refusePattern } from "../patterns.ts";
 
 const grammar = {
@@ -13,10 +13,14 @@ const grammar = {
   options: {
     "--user <ID>": {
       help: "a copy for this person: conversations, feedback and items in stores",
+      parse: single("--user"),
       conflicts: ["unwitnessed", "cosignContext", "withNodeLog"],
       implies: { takesLong: true },
     },
-    "--prefix <PREFIX>": "with --user: only the application whose conversations begin with this",
+    "--prefix <PREFIX>": {
+      help: "with --user: only the application whose conversations begin with this",
+      parse: single("--prefix"),
+    },
     "--namespace <PATTERN>": {
       help: "with --user: a namespace of the user's items, such as users/{user}; may be repeated",
       parse: collect,

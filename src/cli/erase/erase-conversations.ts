@@ -29,6 +29,8 @@ interface Answer {
 }
 
 const namedApplicationsMax = 10;
+const backupsText =
+  'earlier backups still have this data: run "converge-ledger backup PLACE" again for each place (docs/operations/backup.md)';
 
 export async function eraseConversations(session: Session, options: EraseOptions): Promise<void> {
   const request = requestOf(options);
@@ -53,6 +55,7 @@ export async function eraseConversations(session: Session, options: EraseOptions
     if (session.io.stderr.isTerminal) await notify(session, "dry-run", "dry run: nothing was erased");
     return;
   }
+  if (subject !== "" && session.io.stderr.isTerminal) await notify(session, "backups", backupsText);
   await erasures.finish();
   if (answer.outcome.gaps.length > 0) throw new Ended(1);
 }

@@ -6,13 +6,16 @@
  */
 
 import { reservedPrefix } from "../../core/own-contexts.ts";
+import { chatsMentioning, mentionPhraseOf, ownerLinesOf } from "../mentioning-chats.ts";
 import { notify } from "../notices.ts";
 import type { Session } from "../session.ts";
 import { countText, escapeText } from "../text.ts";
 
 const namedMax = 20;
-/** A number or a very short id occurs in texts by chance. */
-const distinctiveId = /^(?=.*\p{L}).{3,}$/u;
+const advice = [
+  'if a chat is the same person\'s, erase it with "converge-ledger erase --user OTHER-ID" or "converge-ledger erase --conversation CTX"',
+  'another person would lose their whole chat that way; "converge-ledger erase CTX@SEQ" erases one entry, but not its copies in checkpoints and traces, and can break a stored thread',
+];
 
 /** `planned` has the contexts that the plan names already. */
 export async function tellMentions(
@@ -21,8 +24,9 @@ export async function tellMentions(
   prefix: string,
   planned: ReadonlySet<string>,
 ): Promise<void> {
-  if (!distinctiveId.test(user)) return;
-  const contexts = (await contextsMentioning(session, user, prefix)).filter(
+  const phrase = mentionPhraseOf(user);
+  if (phrase === undefined) return;
+  const contexts = (await contextsMentioning(session, phrase, prefix)).filter(
     (contextId) => !planned.has(contextId) && !contextId.startsWith(reservedPrefix),
   );
   if (contexts.length === 0) return;
@@ -32,14 +36,18 @@ export async function tellMentions(
     ...named.map((contextId) => `  ${contextId}`),
     ...(contexts.length > namedMax ? [`  and ${contexts.length - namedMax} more`] : []),
     "this list compares words: it may have similar ids, and lack escaped or encoded mentions; read each before you erase it",
-    '"converge-ledger search WORDS" shows the entries; "converge-ledger erase CTX@SEQ" erases one, and "converge-ledger erase --conversation CTX" a chat',
-  ];
-  await notify(session, "mentions", lines.map((line) => escapeText(line)).join("\n"), { contexts: named });
+  ].map((line) => escapeText(line));
+  // The list above is complete without this, which an older server cannot answer.
+  const found = await chatsMentioning(session, phrase, prefix, planned).catch(() =>
+    session.signal.throwIfAborted(),
+  );
+  if (found && found.chats.length > 0) lines.push("their conversations, by user:", ...ownerLinesOf(found));
+  const facts = { contexts: named, conversations: found?.chats ?? [] };
+  await notify(session, "mentions", [...lines, ...advice].join("\n"), facts);
 }
 
-async function contextsMentioning(session: Session, user: string, prefix: string): Promise<string[]> {
+async function contextsMentioning(session: Session, text: string, prefix: string): Promise<string[]> {
   const { client, signal } = session;
-  const text = `"${user.replaceAll('"', " ")}"`;
   try {
     const { groups } = await client.count({ prefix, text, groupBy: "context", signal });
     return groups.flatMap(({ group }) => group["context"] ?? []);

@@ -7,9 +7,12 @@
 import { type ExportReport, IncompleteExportError } from "../../client/export-report.ts";
 import { counted } from "../../core/counted.ts";
 import { defined } from "../../core/defined.ts";
-import { safeJson, withoutControls } from "../../core/utf8.ts";
+import { decodeUtf8, safeJson, withoutControls } from "../../core/utf8.ts";
 import { Ended } from "../errors.ts";
+import { chatsMentioning, mentionPhraseOf, ownerLinesOf } from "../mentioning-chats.ts";
+import { notify } from "../notices.ts";
 import type { Session } from "../session.ts";
+import { escapeText } from "../text.ts";
 import { Folder, privateModes } from "./folder.ts";
 
 interface UserExport {
@@ -25,16 +28,47 @@ export async function exportUser(session: Session, given: UserExport): Promise<v
   const applications = prefix === undefined ? { allApplications: true as const } : { prefix };
   const options = { ...applications, ...defined({ namespaces }), signal };
   await using folder = await Folder.open(directory, privateModes);
-  const report = await client
-    .exportUser(user, (path, data) => folder.write(path, data), options)
-    .catch((error: unknown) => {
-      if (error instanceof IncompleteExportError) return error.report;
-      throw error;
-    });
+  let copied = new Set<string>();
+  const write = (path: string, data: Uint8Array): unknown => {
+    if (path === "index.json") copied = conversationIdsIn(data);
+    return folder.write(path, data);
+  };
+  const report = await client.exportUser(user, write, options).catch(async (error: unknown) => {
+    if (error instanceof IncompleteExportError) return error.report;
+    if (session.readFailure(error).reason === "USER_NOT_FOUND") await tellMentions(session, given, copied);
+    throw error;
+  });
   await folder.publish();
   const lines = json ? [safeJson({ directory, ...report })] : linesOf(report, directory);
   await io.stdout.write(lines.map((line) => `${withoutControls(line).replaceAll("\n", "\\n")}\n`).join(""));
+  await tellMentions(session, given, copied);
   if (!report.complete) throw new Ended(1);
+}
+
+function conversationIdsIn(index: Uint8Array): Set<string> {
+  const { conversations = [] } = JSON.parse(decodeUtf8(index)) as { conversations?: { id: string }[] };
+  return new Set(conversations.map(({ id }) => id));
+}
+
+async function tellMentions(
+  session: Session,
+  { user, prefix = "" }: UserExport,
+  copied: ReadonlySet<string>,
+): Promise<void> {
+  const phrase = mentionPhraseOf(user);
+  if (phrase === undefined) return;
+  const found = await chatsMentioning(session, phrase, prefix, copied).catch((error: unknown) => {
+    session.signal.throwIfAborted();
+    const why = escapeText(session.readFailure(error).message);
+    return notify(session, "limited", `mentions of the user were not searched for: ${why}`);
+  });
+  if (!found || (found.isComplete && found.chats.length === 0)) return;
+  const lines = [
+    `conversations that only mention ${escapeText(user)} are not copied:`,
+    ...ownerLinesOf(found),
+    'read each with "converge-ledger show CTX"; if its user is the same person, export that id too',
+  ];
+  await notify(session, "mentions", lines.join("\n"), { conversations: found.chats });
 }
 
 function linesOf(report: ExportReport, directory: string): string[] {
