@@ -14,6 +14,8 @@ import { pause } from "./pause.ts";
 import { type Chat, conversationIdOf, firstWord } from "./truth.ts";
 
 const lookMs = 1000;
+/** Enough chats begin in this time, even in the smallest crowd. */
+const newChatMs = 300_000;
 
 export interface ConsoleSettings {
   readonly url: string;
@@ -48,11 +50,8 @@ export async function watchConsole(
     if (chat === undefined) await pause(lookMs, closing);
     else await follow(conversation, chat, settings, closing);
   }
-  await shows(list, "a chat of the last minutes", settings, () =>
-    crowd.chats
-      .filter(({ turns }) => (turns.at(-1)?.startedMs ?? 0) > Date.now() - 2 * patienceMs)
-      .map(({ word }) => word),
-  );
+  const newest = crowd.chats.filter(({ turns }) => (turns[0]?.startedMs ?? 0) > Date.now() - newChatMs);
+  await shows(list, "a chat that began in the last minutes", settings, () => newest.map(({ word }) => word));
   await list.screenshot({ path: `${folder}/console-list.png` });
 }
 
