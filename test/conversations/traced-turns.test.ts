@@ -202,6 +202,11 @@ describe("turns", () => {
     expect(chatOf(again).slice(2)).toEqual([dog, "(No.)", forDog, cat, forCat]);
   });
 
+  test("that are stopped do not take the answer of their regeneration", async () => {
+    const conversation = await read(first, model(rules, [bike, forBike, dog]), second, third);
+    expect(chatOf(conversation).filter((text) => text.includes(forDog))).toEqual([forDog]);
+  });
+
   test("without a traced model come with a caveat", async () => {
     const conversation = await read(...turns.map(([question, answer]) => run(question, answer)));
     expect([chatOf(conversation), conversation.caveats.length]).toEqual([turns.flat(), 1]);

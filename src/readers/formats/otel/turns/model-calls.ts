@@ -17,7 +17,7 @@ import {
   type Surroundings,
   tokensOf,
 } from "./operations.ts";
-import { keysOf, openRequestOf, openRequestsOf } from "./wording.ts";
+import { keysOf, openRequestOf, openRequestsOf, wordsOf } from "./wording.ts";
 
 export interface ModelCall extends Operation, Surroundings {
   /** The histories of all calls together may be too large to keep. */
@@ -179,8 +179,9 @@ export function completeFromHistory(call: ModelCall, later: readonly ModelCall[]
     const asked = history.findLastIndex(({ role }, at) => at < end && role !== "assistant");
     const before = history[asked];
     if (before === undefined || keysOf(before)[0] !== key) {
-      // Later histories have the answer of the retry.
-      if (call.isBlank && next.lastInput !== undefined && keysOf(next.lastInput)[0] === key) return;
+      // Later histories have the answer of the retry or the regeneration.
+      const hasSameRequest = next.lastInput !== undefined && keysOf(next.lastInput)[0] === key;
+      if (hasSameRequest && (call.isBlank || mayRepeat(next, call))) return;
       continue;
     }
     const parts = history.slice(asked + 1, end + 1).flatMap((message) => message.parts);
@@ -190,4 +191,12 @@ export function completeFromHistory(call: ModelCall, later: readonly ModelCall[]
       next.span.contextId === call.span.contextId ? [...call.answerIn, ...next.layers] : next.layers;
     return;
   }
+}
+
+/** A side call, such as a guardrail, may get the same request too, but with other instructions or without the history. */
+function mayRepeat(later: ModelCall, call: ModelCall): boolean {
+  return (
+    wordsOf(later.instructions) === wordsOf(call.instructions) &&
+    later.readInput().length === call.readInput().length
+  );
 }
