@@ -5,6 +5,7 @@ import { nameOf } from "../../src/adapters/names.ts";
 import { RelatedRows } from "../../src/indexes/catalog/related-rows.ts";
 import { readableTranscript } from "../../src/client/conversations.ts";
 import type { PlacedMessage } from "../../src/readers/conversation.ts";
+import { stopped } from "../../src/readers/formats/ai-sdk/facts.ts";
 import { jsonOf } from "../../src/readers/message.ts";
 import { streamConversation } from "../../src/answers/transcript/stream-conversation.ts";
 import { responsesOf } from "../../src/readers/transcript.ts";
@@ -158,6 +159,55 @@ test.each([0, 18, 38])(
     expect(relations(half(storedId, stored, "u1"), half(id, traced, "u1"))).toEqual([`${storedId} = ${id}`]);
   },
 );
+
+describe("a regenerated answer adds no turn", () => {
+  const at = (ms: number, role: string, ...parts: PlacedMessage["parts"]): Partial<PlacedMessage> => ({
+    role,
+    timeNs: 1_800_000_000_000_000_000n + BigInt(ms * 1e6),
+    parts,
+  });
+  const asks = (ms: number, text = "Is it ripe?"): Said => at(ms, "user", { kind: "text", text });
+  const says = (ms: number, text: string): Said => at(ms, "assistant", { kind: "text", text });
+  const fails = (ms: number): Partial<PlacedMessage> =>
+    at(ms, "assistant", { kind: "notice", text: "503", isError: true });
+  const stops = (ms: number): Said => at(ms, "assistant", { kind: "text", text: "It" }, stopped);
+
+  test.each<[string, Said[], Said[], number]>([
+    [
+      "after a failed attempt that only the traces have",
+      [asks(0), says(0, "Yes."), says(100, "Not yet.")],
+      [asks(1), says(50, "Yes."), asks(101), fails(110), says(150, "Not yet.")],
+      1,
+    ],
+    [
+      "if it fails",
+      [asks(0), says(0, "Yes."), fails(100)],
+      [asks(1), says(50, "Yes."), asks(101), fails(110)],
+      1,
+    ],
+    [
+      "if it is stopped just after a failure",
+      [asks(0), says(0, "Yes."), stops(100)],
+      [asks(1), says(50, "Yes."), { ...fails(90), model: "small-1" }, asks(101), says(150, "It")],
+      1,
+    ],
+    [
+      "if its failure is nearer to that of the request before",
+      [asks(0), fails(0), fails(100), asks(200, "And now?")],
+      [asks(1), fails(10), fails(90), asks(101), fails(150), asks(201, "And now?")],
+      2,
+    ],
+    [
+      "but the same words, stored twice, do",
+      [asks(0), says(0, "Yes."), asks(100), says(100, "Not yet.")],
+      [asks(1), says(50, "Yes."), asks(101), fails(110), says(150, "Not yet.")],
+      2,
+    ],
+  ])("%s", (_, stored, traced, turns) => {
+    const steps = joinedSteps([half("chats/1", stored), half("otel/shop/1", traced)]);
+    expect(steps.filter(({ kind }) => kind === "user")).toHaveLength(turns);
+  });
+});
 
 test("halves of different users are not joined", () => {
   const of = (said: Said[]): string[] =>

@@ -41,7 +41,9 @@ export function tracedCopies<Step extends MarkedStep>(
   for (const at of markPositions) pairing.pairEqual(({ marks }) => marks[at]);
   pairing.pairEqual(usageOf, mayBeOneCall);
   pairing.pairQuestions();
-  pairing.pairEqual(({ kind, agent, tool }) => `${kind} ${agent === undefined} ${tool}`, isCopyWithoutMarks);
+  // A stopped call may be nearer in time to a failed attempt than to its own span.
+  pairing.pairEqual((step) => (step.status === "error" ? undefined : sortOf(step)), isCopyWithoutMarks);
+  pairing.pairEqual(sortOf, isCopyWithoutMarks);
   pairing.pairEqual(({ kind, agent }) => (kind === "tool" ? agent === undefined : undefined), isRenamedTool);
   return pairing.copies;
 }
@@ -183,6 +185,10 @@ function questionsByAnswer<Step extends MarkedStep>(steps: readonly Step[]): Map
   return questions;
 }
 
+function sortOf({ kind, agent, tool }: MarkedStep): string {
+  return `${kind} ${agent === undefined} ${tool}`;
+}
+
 function mayBeOneCall(step: MarkedStep, copy: MarkedStep): boolean {
   return !haveOtherIds(step, copy) && (isBlank(step) || isBlank(copy) || areSimultaneous(step, copy));
 }
@@ -211,6 +217,10 @@ function lacksText({ marks }: MarkedStep): boolean {
   return marks[markAt.text] === undefined;
 }
 
+function haveSameText(one: MarkedStep, other: MarkedStep): boolean {
+  return !lacksText(one) && one.marks[markAt.text] === other.marks[markAt.text];
+}
+
 function isBlank(step: MarkedStep): boolean {
   return lacksText(step) && step.marks[markAt.callId] === undefined;
 }
@@ -226,17 +236,24 @@ export function repeatedQuestions<Step extends MarkedStep>(
   return new Map([...repeatsByTime(stored, unpaired), ...repeatsByAnswer(stored, traced, copies, unpaired)]);
 }
 
-/** In traces without text, each call of a model may seem to answer a question of its own. */
+/**
+ * In traces without text, each call of a model may seem to answer a question of its own. So may each repetition of a failed request,
+ * which has no id or words to be paired by.
+ */
 function* repeatsByTime<Step extends MarkedStep>(
   stored: readonly Step[],
   unpaired: ReadonlySet<Step>,
 ): Generator<[Step, Step]> {
   const questions = stored.filter(({ kind }) => kind === "user");
   const endMs = stored.at(-1)?.timeMs ?? 0;
+  const failed = new Set(
+    [...questionsByCall(stored)].flatMap(([{ status }, question]) => (status === "error" ? [question] : [])),
+  );
   for (const step of unpaired) {
     const next = firstIndexWhere(questions.length, (at) => (questions[at] as Step).timeMs > step.timeMs);
     const question = questions[next - 1];
-    if (question !== undefined && lacksText(step) && step.timeMs <= endMs) yield [step, question];
+    if (question === undefined || step.timeMs > endMs) continue;
+    if (lacksText(step) || (failed.has(question) && haveSameText(step, question))) yield [step, question];
   }
 }
 
@@ -247,13 +264,23 @@ function* repeatsByAnswer<Step extends MarkedStep>(
   copies: ReadonlyMap<Step, Step>,
   unpaired: ReadonlySet<Step>,
 ): Generator<[Step, Step]> {
-  const tracedQuestions = questionsByAnswer(traced);
-  let question: Step | undefined;
-  for (const step of stored) {
-    if (step.kind === "user" && step.agent === undefined) question = step;
-    const repeat = tracedQuestions.get(copies.get(step) ?? step);
-    if (question === undefined || repeat === undefined || !unpaired.has(repeat)) continue;
-    if (!lacksText(repeat) && repeat.marks[markAt.text] === question.marks[markAt.text])
+  const tracedQuestions = questionsByCall(traced);
+  for (const [call, question] of questionsByCall(stored)) {
+    const repeat = tracedQuestions.get(copies.get(call) ?? call);
+    if (repeat !== undefined && unpaired.has(repeat) && haveSameText(repeat, question))
       yield [repeat, question];
   }
+}
+
+/** Has every call of a turn, because the first may be a failed attempt that only the traces have. */
+function questionsByCall<Step extends MarkedStep>(steps: readonly Step[]): Map<Step, Step> {
+  const questions = new Map<Step, Step>();
+  let question: Step | undefined;
+  for (const step of steps) {
+    if (step.agent !== undefined) continue;
+    if (step.kind === "user") question = step;
+    else if ((step.kind === "model" || step.kind === "run") && question !== undefined)
+      questions.set(step, question);
+  }
+  return questions;
 }
