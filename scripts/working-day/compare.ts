@@ -62,17 +62,21 @@ export function differencesOf(chats: readonly Chat[], seen: Observation): string
 
 export function transcriptDifferences(chat: Chat, shown: Shown | undefined, hasTraces: boolean): string[] {
   if (shown === undefined) return ["show has no message"];
+  const summary = expectedSummary(chat, hasTraces);
   const expected = expectedLines(chat);
   const uncertain = uncertainLines(chat);
   const calls = callsOf([chat]);
   const hasOnlyStops =
     calls.some(({ reply }) => reply === "stopped") && calls.every(({ tokens }) => tokens === undefined);
   return [
-    ...fieldDifferences("show", shown.summary, expectedSummary(chat, hasTraces)),
+    ...fieldDifferences("show", shown.summary, summary),
     ...(["current", "abandoned", "subagent"] as const).flatMap((part) =>
       listDifferences(`${part} messages`, shown.lines[part], { expected: expected[part], uncertain }),
     ),
-    ...fieldDifferences("show", shown, { problem: hasTraces && hasOnlyStops ? noTokens : "" }),
+    ...fieldDifferences("show", shown, {
+      failedParts: summary.failures,
+      problem: hasTraces && hasOnlyStops ? noTokens : "",
+    }),
   ];
 }
 

@@ -18,6 +18,7 @@ import { type Chat, conversationIdOf } from "./truth.ts";
 export interface Shown {
   readonly summary: Summary;
   readonly lines: Lines;
+  readonly failedParts: number;
   readonly problem: string;
   /** The ids under which its traces are. */
   readonly twins: readonly string[];
@@ -95,8 +96,15 @@ export async function show(ledger: LedgerClient, chat: Chat): Promise<Shown | un
     groups.subagent,
   ].map((messages) => messages?.flatMap(linesOf));
   if (current.length + abandoned.length + subagent.length === 0) return undefined;
-  const { problem, twins } = transcript;
-  return { summary: summaryOf(transcript), lines: { current, abandoned, subagent }, problem, twins };
+  const { problem, twins, messages } = transcript;
+  const failedParts = messages.flatMap(({ parts }) => parts).filter(({ failed }) => failed).length;
+  return {
+    summary: summaryOf(transcript),
+    lines: { current, abandoned, subagent },
+    failedParts,
+    problem,
+    twins,
+  };
 }
 
 export async function wordsBelow(ledger: LedgerClient, prefix: string): Promise<Set<string>> {

@@ -11,7 +11,7 @@ import { streamConversation } from "../../src/answers/transcript/stream-conversa
 import { responsesOf } from "../../src/readers/transcript.ts";
 import { chatNameOf } from "../../src/readers/twins/chat-name.ts";
 import { readHalves, stepsOfHalves } from "../../src/readers/twins/chat.ts";
-import { markedStepsOf } from "../../src/readers/twins/joined-messages.ts";
+import { joinedMessages, markedStepsOf } from "../../src/readers/twins/joined-messages.ts";
 import { type Namesake, relativesAmong } from "../../src/readers/twins/relatives.ts";
 import { joinedSteps } from "../../src/readers/twins/step-pairs.ts";
 import { alignedByTime } from "../../src/readers/twins/time-alignment.ts";
@@ -207,6 +207,26 @@ describe("a regenerated answer adds no turn", () => {
     const steps = joinedSteps([half("chats/1", stored), half("otel/shop/1", traced)]);
     expect(steps.filter(({ kind }) => kind === "user")).toHaveLength(turns);
   });
+});
+
+test("a call that fails after a tool is shown once, although the store tells it at the call before", () => {
+  const failure = { kind: "notice", text: "400", isError: true } as const;
+  const call = { kind: "call", id: "call_x7Kq2LmP9aZ4", name: "find", arguments: jsonOf({}) } as const;
+  const told = (contextId: string, ...answers: PlacedMessage["parts"][]): PlacedMessage[] => [
+    { contextId, sequence: 1n, role: "user", parts: [{ kind: "text", text: "Is it ripe?" }] },
+    ...answers.map((parts) => ({ contextId, sequence: 2n, role: "assistant", model: "small-1", parts })),
+  ];
+  const stored = { source: "ai-sdk", messages: told("chats/1", [call, failure]) } as const;
+  const partsBeside = (...answers: PlacedMessage["parts"][]): string[] =>
+    joinedMessages(stored, { source: "otel", messages: told("otel/traces/1", ...answers) }).flatMap(
+      ({ contextId, parts }) => parts.map(({ kind }) => `${kind} in ${contextId}`),
+    );
+  expect(partsBeside([call], [failure])).toEqual([
+    "text in chats/1",
+    "call in chats/1",
+    "notice in otel/traces/1",
+  ]);
+  expect(partsBeside([call])).toEqual(["text in chats/1", "call in chats/1", "notice in chats/1"]);
 });
 
 test("halves of different users are not joined", () => {

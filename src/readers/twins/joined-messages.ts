@@ -42,12 +42,26 @@ export function joinedMessages(stored: Told, traced: Told): PlacedMessage[] {
   for (const [step, copy] of copies)
     if (step.kind === "tool") join.pairTools(step, copy);
     else join.pairMessages(step, copy, countedFor(step));
+  const beforeFailures = callsBeforeFailures(tracedSteps);
+  for (const [step, copy] of copies) if (beforeFailures.has(copy)) join.omitFailure(step);
   for (const [repeat, question] of repeatedQuestions(storedSteps, tracedSteps, copies))
     join.pairMessages(question, repeat, countedFor(question));
   join.omitRepeats(
     new Set(tracedSteps.flatMap((step) => (step.kind === "tool" ? [] : messagesOfStep(step)))),
   );
   return join.messages();
+}
+
+/** Returns the calls of models that succeeded, in turns whose next call failed. A store may tell that failure as theirs. */
+function callsBeforeFailures(traced: readonly PairedStep[]): Set<PairedStep> {
+  const main = traced.filter(
+    ({ kind, agent }) => agent === undefined && (kind === "user" || kind === "model"),
+  );
+  return new Set(
+    main.filter(
+      ({ kind, status }, at) => kind === "model" && status === "ok" && main[at + 1]?.status === "error",
+    ),
+  );
 }
 
 class MessageJoin {
@@ -105,6 +119,12 @@ class MessageJoin {
     const failure = error === undefined || error === step.error ? [] : noticeOf(error, true).parts;
     const parts = [...last.parts.filter(isKept), ...failure];
     this.#changedFacts.set(last, { ...this.#changedFacts.get(last), finish, parts });
+  }
+
+  omitFailure({ message, continuation }: PairedStep): void {
+    const last = continuation?.at(-1) ?? message;
+    for (const part of last.parts)
+      if (part.kind === "notice" && part.isError === true) this.#changePart(last, part, undefined);
   }
 
   pairTools(step: PairedStep, copy: PairedStep): void {
