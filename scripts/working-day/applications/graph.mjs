@@ -8,7 +8,7 @@ import { createLedgerClient } from "../../../src/client/index.ts";
 import { connections, findOrder, inTurn, modelUrl, serve } from "./serve.mjs";
 
 const modelOf = (model) => new ChatOpenAI({ model, apiKey: "none", configuration: { baseURL: modelUrl } });
-/** With `streamMode: "messages"`, LangChain leaves the model's name out of its answers: see docs/reference/reading-rules.md. */
+/** With `streamMode: "messages"`, LangChain leaves the model's name out of its answers: see docs/reference/langgraph.md. */
 const nameModel = createMiddleware({
   name: "nameModel",
   async wrapModelCall(request, handler) {
