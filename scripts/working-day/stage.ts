@@ -15,6 +15,7 @@ import type { Journal } from "./journal.ts";
 import { startModel } from "./model.ts";
 import type { Options } from "./options.ts";
 import { clientOf, Server } from "./servers.ts";
+import { startOwned } from "./start-owned.ts";
 import { prices } from "./truth.ts";
 
 export interface Day extends Options {
@@ -101,5 +102,9 @@ async function startDatabase(
   stack: AsyncDisposableStack,
 ): Promise<PostgresServer> {
   await outputOf([executable, "keygen", "--key-file", `${folder}/ledger.key`]);
-  return stack.adopt(await startPostgres({ parent: folder }), (postgres) => postgres.stop("fast"));
+  return await startOwned(
+    stack,
+    () => startPostgres({ parent: folder }),
+    (postgres) => postgres.stop("fast"),
+  );
 }

@@ -13,6 +13,7 @@ import { pause } from "./pause.ts";
 import { expiringPatterns } from "./script.ts";
 import type { Launch } from "./servers.ts";
 import type { Stage } from "./stage.ts";
+import { startOwned } from "./start-owned.ts";
 import { type Chat, conversationIdOf, isTraced } from "./truth.ts";
 
 const upgradeAt = [0.12, 0.22];
@@ -25,7 +26,7 @@ const turnsPerReading = 10;
 
 export async function workingHours(stage: Stage): Promise<Levels[]> {
   const { seed, crowd, applications, ledger, journal, servers, durationMs, stack, folder } = stage;
-  const browser = stack.adopt(await launchBrowser(), (opened) => opened.close());
+  const browser = await startOwned(stack, launchBrowser, (opened) => opened.close());
   const closing = new AbortController();
   const { signal } = closing;
   stack.defer(() => closing.abort());
