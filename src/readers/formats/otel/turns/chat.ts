@@ -32,6 +32,8 @@ export interface Turn extends MainLine {
   question: Question | undefined;
   /** The words of the messages that the user has sent just before the question. */
   readonly preface: ReadonlySet<string>;
+  /** The answer as a later history has it, if the turn has recorded no messages. */
+  keptAnswer?: Pick<Question, "message" | "layers"> | undefined;
   /** What the chat went on without. */
   abandoned?: "answer" | "turn";
 }

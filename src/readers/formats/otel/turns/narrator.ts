@@ -78,6 +78,7 @@ export class Narrator {
         this.#addInput(event.purpose);
         this.#addOverdueResults(event.purpose);
         this.#addAnswer(event.purpose);
+        this.#addKeptAnswer(event.purpose);
         break;
       case "tool start":
         this.#startTool(event.operation, event.tool);
@@ -192,6 +193,19 @@ export class Narrator {
     if (!hasPart(answer, "call")) return;
     const callers = new Set([transcript, ...(this.#callers.get(call.tool) ?? [])]);
     this.#callers.set(call.tool, [...callers].slice(0, neighboursMax));
+  }
+
+  /** The words are in the entry of a later call. They are a message of their own, so that each call keeps its address. */
+  #addKeptAnswer({ call, turn }: Purpose): void {
+    if (turn?.keptAnswer === undefined || call !== turn.closing.last) return;
+    const { message, layers } = turn.keptAnswer;
+    this.#chat.add(message, {
+      ...placeOf(layers),
+      timeNs: endOf(call.span).timeNs,
+      fromHistory: "turn",
+      hasNoCall: true,
+    });
+    this.#inputs.note(message, this.#chat);
   }
 
   /** Adds the call, unless a model has asked for it. */

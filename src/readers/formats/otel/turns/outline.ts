@@ -25,6 +25,7 @@ import { queryOf } from "./outcomes.ts";
 import { mayBeSession, runsBySpan, runsOf, wholeRunCalls } from "./runs.ts";
 import { sideRunsOf } from "./side-runs.ts";
 import type { Speaker } from "./transcript.ts";
+import { completeUnrecordedTurns } from "./unrecorded-turns.ts";
 import { hasSameWords } from "./wording.ts";
 
 export interface Purpose {
@@ -82,6 +83,7 @@ export function* outlineOf(spans: readonly Span[]): Generator<void, Outline> {
   );
 
   const turns = withEarlyEnds(chat, exchanges);
+  completeUnrecordedTurns(chat);
   const turnOf = new Map(turns.flatMap((turn) => turn.exchanges.map((exchange) => [exchange, turn])));
   const purposes = exchanges.flatMap((exchange) => {
     const turn = turnOf.get(exchange);
