@@ -26,7 +26,7 @@ export const unlinkedText =
   "entries that were read from a ledger are appended without their causes, which name the originals; snapshot and load keep causes";
 
 const notRecordedText =
-  '"(not recorded)": the instrumentation sent no text; for most, set OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT=true in the traced program; "converge-ledger senders" names the setting for yours';
+  '"(not recorded)": the instrumentation sent no text; for most, set OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT=true in the traced program; some then send it as logs, so export those too; "converge-ledger senders" names the setting for yours';
 
 const unknownNamesText =
   '"(not recorded)": no known attribute has the text; "converge-ledger senders" proposes names for your own attributes';
