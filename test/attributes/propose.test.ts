@@ -77,6 +77,23 @@ test("beside a known instrumentation: only the ids, also from JSON", () => {
   expect(proposed(traces)).toEqual({ user: "metadata.customer_id", conversation: "metadata.ticket" });
 });
 
+test("beside a known instrumentation: the model of other calls, but not one on the span around a known call", () => {
+  const ownCall = { "llm.deployment": "support-70b", "llm.tok_in": 100, "llm.tok_out": 9 };
+  expect(
+    proposed([
+      [{}, knownCall],
+      [{}, ownCall],
+    ]),
+  ).toEqual({ model: "llm.deployment", inputTokens: "llm.tok_in", outputTokens: "llm.tok_out" });
+  const around = { "llm.deployment": "gpt-4.1" };
+  expect(
+    proposed([
+      [around, knownCall],
+      [{}, ownCall],
+    ]),
+  ).not.toHaveProperty("model");
+});
+
 test("an id that unrelated users share is combined with the user, and that of a group chat is not", () => {
   const traces = twice((n) => [{ ...knownCall, "user.id": `u-${n}`, "session.id": "1" }]);
   expect(proposed(traces, true)).toEqual({ conversation: "user.id+session.id" });

@@ -124,6 +124,16 @@ describe("names", () => {
     expect(sender).toMatchObject({ conversations: 2, lacks: [] });
     expect(sender?.proposal).toBeUndefined();
   });
+
+  test("senders names the steps that are left: the model, and the regrouping", async () => {
+    await say("partly", first, second);
+    const { model, ...withoutModel } = ownNames;
+    await client.attributes.set("partly", { ...withoutModel, conversation: "app.chat" });
+    const { out } = await run("senders partly/");
+    expect(out).toContain("no model (2 of 2): calls have tokens but name no model");
+    expect(out).toContain(`attributes set partly --prefix partly/ --model ${model}\n`);
+    expect(out).toMatch(/^ +remedy: .*: converge-ledger attributes regroup partly$/m);
+  });
 });
 
 describe("conversations", () => {

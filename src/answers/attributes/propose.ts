@@ -116,28 +116,28 @@ class Proposer {
     ] as const)
       this.#choose(fact, isCount, isOnSpansOfModels, lacks("inputTokens"));
     this.#choose("tokens", isUsage, isOnSpansOfModels, lacks("inputTokens"));
-    const hasKnownModels = this.#read
-      .values()
-      .some(
-        (record) =>
-          !isUnknownModelCall(record) &&
-          spanKindOf(record) === "llm" &&
-          (factName(record.attributes, "model") ?? factName(record.attributes, "requestedModel")) !==
-            undefined,
-      );
-    if (!hasKnownModels) {
-      const namesModels: Test = (attribute) => textsOf(attribute).some((text) => modelName.test(text));
-      const isOfCalls: Test = (attribute) =>
-        namesModels(attribute) ||
-        this.#isBeside(attribute, "inputTokens", "outputTokens", "tokens") ||
-        this.#someRecord(attribute, isUnknownModelCall);
-      this.#choose("model", isId, isOfCalls);
-      this.#take(
-        "model",
-        this.#free.find((attribute) => isId(attribute) && namesModels(attribute)),
-      );
-    }
+    this.#chooseModel();
     this.#choose("cost", isAmount, (attribute) => this.#isOnCalls(attribute));
+  }
+
+  #chooseModel(): void {
+    const isCallWithoutModel: Test = (attribute) =>
+      this.#isBeside(attribute, "inputTokens", "outputTokens", "tokens") ||
+      this.#someRecord(
+        attribute,
+        (record) => isUnknownModelCall(record) || (spanKindOf(record) === "llm" && !hasKnownModel(record)),
+      );
+    if (this.#read.values().some(hasKnownModel)) {
+      // The name would make a further call of a span around a known one.
+      this.#choose("model", isId, onEachRecord(isCallWithoutModel));
+      return;
+    }
+    const namesModels: Test = (attribute) => textsOf(attribute).some((text) => modelName.test(text));
+    this.#choose("model", isId, (attribute) => namesModels(attribute) || isCallWithoutModel(attribute));
+    this.#take(
+      "model",
+      this.#free.find((attribute) => isId(attribute) && namesModels(attribute)),
+    );
   }
 
   #chooseForTools(): void {
@@ -167,11 +167,7 @@ class Proposer {
           return !hasKnownSide && ["llm", "agent", "chain", "other"].includes(spanKindOf(record));
         });
     // The name would make a call of every span that has it.
-    const isOnCalls: Test = (attribute) =>
-      attribute.values
-        .keys()
-        .take(recordsPerTest)
-        .every((sampled) => this.#isOnCalls({ ...attribute, values: new Map([[sampled, ""]]) }));
+    const isOnCalls = onEachRecord((attribute) => this.#isOnCalls(attribute));
     this.#choose("prompt", isText, isOnCalls, lacks("input"));
     this.#choose("completion", isText, isOnCalls, lacks("output"));
     this.#choose("answer", isProse, varies, lacks("output"));
@@ -286,4 +282,20 @@ class Proposer {
   #hasChildren({ record }: TelemetryRecord): boolean {
     return this.#evidence.records.some((other) => other.record.record["parentSpanId"] === record["spanId"]);
   }
+}
+
+function onEachRecord(test: Test): Test {
+  return (attribute) =>
+    attribute.values
+      .keys()
+      .take(recordsPerTest)
+      .every((sampled) => test({ ...attribute, values: new Map([[sampled, ""]]) }));
+}
+
+function hasKnownModel(record: TelemetryRecord): boolean {
+  return (
+    !isUnknownModelCall(record) &&
+    spanKindOf(record) === "llm" &&
+    (factName(record.attributes, "model") ?? factName(record.attributes, "requestedModel")) !== undefined
+  );
 }

@@ -41,6 +41,7 @@ const causes: Readonly<Record<Fact, string>> = {
   user: "no user is named, so a list or an erasure by user does not find them",
   "conversation-id": "no span names a conversation, so each trace is listed as one",
   tokens: "no answer has the model's usage, so sums of tokens are 0",
+  model: "calls have tokens but name no model, so they have no price",
 };
 
 /** `isCut` is true if only the beginning was read. */
@@ -72,6 +73,7 @@ function lackingFacts({ id, source, users, messages, caveats }: Conversation, is
   const isUnderstood = caveats.every(({ kind }) => kind !== "unknown" && kind !== "encrypted");
   const answers = messages.filter(isAnswer);
   if (isUnderstood && messages.some(lacksText)) facts.push("text");
+  if (answers.some(lacksModel)) facts.push("model");
   if (isPartial) return facts;
   const isEncrypted = caveats.some(({ kind }) => kind === "encrypted");
   if (users.length === 0 && (messages.length > 0 || isEncrypted)) facts.push("user");
@@ -91,6 +93,10 @@ function isAnswer({ role, parts, fromHistory }: Message): boolean {
 
 function hasTokens({ tokens }: Message): boolean {
   return tokens !== undefined && tokens.input + tokens.output > 0;
+}
+
+function lacksModel(message: Message): boolean {
+  return hasTokens(message) && message.model === undefined && message.cost === undefined;
 }
 
 function lacksText({ parts }: Message): boolean {

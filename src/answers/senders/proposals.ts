@@ -5,7 +5,7 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import { namesAt, rowsFor, serviceKeyOf } from "../../core/attribute-names.ts";
+import { namesAt, needsRegrouping, rowsFor, serviceKeyOf } from "../../core/attribute-names.ts";
 import { attributesCommand } from "../../core/attributes-command.ts";
 import { limits } from "../../core/limits.ts";
 import { AttributeProposalSchema } from "../../gen/converge/ledger/v1/attributes_pb.ts";
@@ -29,10 +29,15 @@ export async function addProposals(reader: ScanReader, senders: readonly Sender[
     const sample = new TraceSample(reader);
     await sample.addNewest(listId);
     const table = await reader.attributeNames();
+    const rows = rowsFor(table, serviceKeyOf(service), listId);
+    const ungrouped = rows.findLast(needsRegrouping);
+    if (ungrouped?.names.conversation !== undefined)
+      for (const lack of lacks.filter(({ kind }) => kind === "conversation-id"))
+        lack.remedy = `group the stored traces by the attribute that you have named: ${attributesCommand("regroup", { service, prefix: ungrouped.prefix })}`;
     const { names, attributes } = propose({
       records: await sample.recordsOf(service),
       read: ({ contextId, record }) => ownDialectOf(table, contextId)(record),
-      names: namesAt(rowsFor(table, serviceKeyOf(service), listId)),
+      names: namesAt(rows),
       hasSharedIds: lacks.some(({ kind }) => kind === "shared"),
       lacksText: lacks.some(({ kind }) => ["text", "format", "messages", "missing"].includes(kind)),
     });

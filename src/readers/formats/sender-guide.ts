@@ -7,7 +7,7 @@
 import type { Caveat } from "../caveat.ts";
 import type { Sample } from "./format.ts";
 
-export type Fact = "text" | "user" | "conversation-id" | "tokens";
+export type Fact = "text" | "user" | "conversation-id" | "tokens" | "model";
 
 /** How a sender supplies each fact, without a full stop. A fact without a remedy is not expected of the format. */
 export type Remedies = Readonly<Partial<Record<Fact, string>>>;

@@ -21,8 +21,8 @@ class Instrumentation:
 @dataclass(frozen=True, slots=True)
 class SenderLack:
     kind: str
-    """`text`, `user`, `conversation-id`, `tokens`, `format`, `messages`, `access`, `cut`, `encrypted`, `missing`
-    or `shared`."""
+    """`text`, `user`, `conversation-id`, `tokens`, `model`, `format`, `messages`, `access`, `cut`, `encrypted`,
+    `missing` or `shared`."""
     count: int
     cause: str
     remedy: str

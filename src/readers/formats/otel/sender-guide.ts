@@ -60,6 +60,9 @@ const general: Remedies = {
 const ownTextNames =
   'name the attributes that have the texts with "converge-ledger attributes set", or record gen_ai.input.messages and gen_ai.output.messages';
 
+const ownModelName =
+  'name the attribute that has the model with "converge-ledger attributes set", or record gen_ai.request.model';
+
 /** Their caveats name the settings for texts. */
 const ofCodingAgents: Remedies = {
   user: "sign in with an account, or set OTEL_RESOURCE_ATTRIBUTES=enduser.id=NAME",
@@ -86,7 +89,13 @@ const byScope: readonly (readonly [RegExp, Remedies])[] = [
   ],
   [/^opentelemetry\.util\.genai/, { text: `set ${capture}=SPAN_ONLY` }],
   [
-    /^opentelemetry\.instrumentation\.(?:openai_v2|google_genai|botocore)|^@opentelemetry\/instrumentation-/,
+    /^opentelemetry\.instrumentation\.openai_v2/,
+    {
+      text: `set ${capture}=true and export logs too, since the messages are log records; or, to have them in the spans, set it to SPAN_ONLY with OTEL_SEMCONV_STABILITY_OPT_IN=gen_ai_latest_experimental`,
+    },
+  ],
+  [
+    /^opentelemetry\.instrumentation\.(?:google_genai|botocore)|^@opentelemetry\/instrumentation-/,
     {
       text: `set ${capture}=true and export logs too; with OTEL_SEMCONV_STABILITY_OPT_IN=gen_ai_latest_experimental the value is SPAN_ONLY`,
     },
@@ -203,10 +212,12 @@ const byScope: readonly (readonly [RegExp, Remedies])[] = [
 export function traceRemediesOf(spans: readonly Span[]): Remedies {
   if (spans.some(({ agentEvent }) => agentEvent !== undefined)) return ofCodingAgents;
   const modelCalls = spans.filter(({ kind }) => kind === "llm");
+  const lacksModel = modelCalls.some(({ model, isGuessed }) => model === undefined && !isGuessed);
+  const usual = lacksModel ? { ...general, model: ownModelName } : general;
   const telling = modelCalls.length > 0 ? modelCalls : spans;
   for (const name of new Set(telling.map(({ instrumentation }) => instrumentation.name ?? ""))) {
     const [, remedies] = byScope.find(([scope]) => scope.test(name)) ?? [];
-    if (remedies !== undefined) return { ...general, ...remedies };
+    if (remedies !== undefined) return { ...usual, ...remedies };
   }
-  return modelCalls.some(({ isGuessed }) => isGuessed) ? { ...general, text: ownTextNames } : general;
+  return modelCalls.some(({ isGuessed }) => isGuessed) ? { ...usual, text: ownTextNames } : usual;
 }
