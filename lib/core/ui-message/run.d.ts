@@ -12,6 +12,8 @@ export interface ModelCall {
     readonly responseId?: string;
     readonly finishReason?: string;
     readonly rawFinishReason?: string;
+    /** Without the time of its tools. The SDK reports it from version 7 on. */
+    readonly durationMs?: number;
     /** The SDK's `LanguageModelUsage`. */
     readonly usage?: unknown;
     readonly providerMetadata?: unknown;
@@ -33,6 +35,8 @@ export interface Run {
     /** Only for a run that continues a message: the metadata that this run wrote. */
     readonly metadata?: unknown;
 }
+/** False for a run that a stop, a failure or a limit of the model has cut off. */
+export declare function hasEndedInOrder({ ending, finishReason }: Run): boolean;
 /** The payload of a chat store's `message` entry. */
 export interface StoredMessage extends UiMessage {
     /** The number of leading parts of the previous version that come before `parts`. */

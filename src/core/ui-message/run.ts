@@ -15,6 +15,8 @@ export interface ModelCall {
   readonly responseId?: string;
   readonly finishReason?: string;
   readonly rawFinishReason?: string;
+  /** Without the time of its tools. The SDK reports it from version 7 on. */
+  readonly durationMs?: number;
   /** The SDK's `LanguageModelUsage`. */
   readonly usage?: unknown;
   readonly providerMetadata?: unknown;
@@ -37,6 +39,11 @@ export interface Run {
   readonly calls?: readonly ModelCall[];
   /** Only for a run that continues a message: the metadata that this run wrote. */
   readonly metadata?: unknown;
+}
+
+/** False for a run that a stop, a failure or a limit of the model has cut off. */
+export function hasEndedInOrder({ ending, finishReason }: Run): boolean {
+  return ending === "finished" && ["stop", "tool-calls", undefined].includes(finishReason);
 }
 
 /** The payload of a chat store's `message` entry. */

@@ -50,9 +50,19 @@ function streamOf(generated, messageMetadata) {
         return generated;
     throw new TypeError("the function of respond returned no stream: return the result of streamText, or a UI message stream");
 }
-function modelCallOf({ response, usage, finishReason, rawFinishReason, providerMetadata, }) {
+function modelCallOf({ response, usage, finishReason, rawFinishReason, providerMetadata, performance, }) {
     const { modelId: model, id: responseId } = isObject(response) ? response : {};
-    return { model, responseId, finishReason, rawFinishReason, usage, providerMetadata };
+    const { responseTimeMs } = isObject(performance) ? performance : {};
+    const durationMs = typeof responseTimeMs === "number" ? Math.round(responseTimeMs) : undefined;
+    return {
+        model,
+        responseId,
+        finishReason,
+        rawFinishReason,
+        durationMs,
+        usage,
+        providerMetadata,
+    };
 }
 function causeOf(error) {
     const message = isObject(error) ? error["message"] : error;

@@ -1,5 +1,7 @@
 import { isToolPart } from "../../../core/ui-message/message.js";
+import { hasEndedInOrder } from "../../../core/ui-message/run.js";
 import { approvalOf } from "../../../core/ui-message/tool-part.js";
+import { withoutItems } from "./provider-items.js";
 const noResult = "The answer ended before this call had a result. The call may or may not have taken effect.";
 function isApproved(part) {
     return part["state"] === "approval-responded" && approvalOf(part)["approved"] === true;
@@ -12,9 +14,7 @@ function awaitsResult(part) {
             (state === "output-available" && preliminary === true)));
 }
 export function abandonedCallsOf({ parts }, run) {
-    if (run === undefined)
-        return [];
-    if (run.ending === "finished" && ["stop", "tool-calls", undefined].includes(run.finishReason))
+    if (run === undefined || hasEndedInOrder(run))
         return [];
     return parts.flatMap((part, at) => (awaitsResult(part) ? [at] : []));
 }
@@ -52,8 +52,8 @@ function outlineOf({ parts }) {
     const contents = parts.filter(({ type }) => type !== "step-start");
     return JSON.stringify(contents.map((part) => (isToolPart(part) ? [part["state"], approvalOf(part)["approved"]] : part.type)));
 }
-export function forModel({ message, abandonedCalls }, isContinued) {
-    const parts = message.parts.flatMap((part, at) => {
+export function forModel({ message, abandonedCalls, cutParts }, isContinued) {
+    const acceptedFormOf = (part, at) => {
         if (isToolPart(part) && ["input-streaming", "approval-requested"].includes(String(part["state"])))
             return [];
         // Before version 7, the SDK gives a denial its result only in the request that continues its answer.
@@ -69,6 +69,7 @@ export function forModel({ message, abandonedCalls }, isContinued) {
             return [];
         const { output: _output, preliminary: _preliminary, ...call } = part;
         return [{ ...call, state: "output-error", errorText: noResult }];
-    });
+    };
+    const parts = message.parts.flatMap((part, at) => cutParts.has(at) ? acceptedFormOf(part, at).flatMap(withoutItems) : acceptedFormOf(part, at));
     return { ...message, parts };
 }

@@ -12,6 +12,8 @@ export interface ChatNode extends Place {
     readonly run: Run | undefined;
     /** The indexes of tool calls that a run left without a result. */
     readonly abandonedCalls: ReadonlySet<number>;
+    /** The indexes of parts whose items the provider may lack or refuse. */
+    readonly cutParts: ReadonlySet<number>;
 }
 export declare class ChatTree {
     #private;

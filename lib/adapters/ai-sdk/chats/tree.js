@@ -1,3 +1,4 @@
+import { cutPartsOf } from "./provider-items.js";
 import { abandonedCallsOf } from "./tool-calls.js";
 export class ChatTree {
     head;
@@ -12,7 +13,8 @@ export class ChatTree {
         const added = run?.hasUnseenStep === true ? parts.slice(0, -1) : parts;
         const message = { id, role, ...(metadata !== undefined && { metadata }), parts: [...kept, ...added] };
         const abandonedCalls = new Set([...(previous?.abandonedCalls ?? []), ...abandonedCallsOf(message, run)]);
-        this.#nodes.set(node, { node, parent, message, run, abandonedCalls });
+        const cutParts = new Set([...(previous?.cutParts ?? []), ...cutPartsOf(message, run)]);
+        this.#nodes.set(node, { node, parent, message, run, abandonedCalls, cutParts });
         this.head = node;
         if (previous !== undefined)
             return;

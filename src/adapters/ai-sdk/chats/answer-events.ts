@@ -87,9 +87,20 @@ function modelCallOf({
   finishReason,
   rawFinishReason,
   providerMetadata,
+  performance,
 }: UiEvent): ModelCall {
   const { modelId: model, id: responseId } = isObject(response) ? response : {};
-  return { model, responseId, finishReason, rawFinishReason, usage, providerMetadata } as ModelCall;
+  const { responseTimeMs } = isObject(performance) ? performance : {};
+  const durationMs = typeof responseTimeMs === "number" ? Math.round(responseTimeMs) : undefined;
+  return {
+    model,
+    responseId,
+    finishReason,
+    rawFinishReason,
+    durationMs,
+    usage,
+    providerMetadata,
+  } as ModelCall;
 }
 
 function causeOf(error: unknown): string {

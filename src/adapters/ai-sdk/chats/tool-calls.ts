@@ -5,14 +5,16 @@
  */
 
 import { isToolPart, type UiMessage, type UiPart } from "../../../core/ui-message/message.ts";
-import type { Run } from "../../../core/ui-message/run.ts";
+import { hasEndedInOrder, type Run } from "../../../core/ui-message/run.ts";
 import { approvalOf } from "../../../core/ui-message/tool-part.ts";
+import { withoutItems } from "./provider-items.ts";
 
 /** An answer as the tree has it. */
 interface Answer {
   readonly message: UiMessage;
   readonly run: Run | undefined;
   readonly abandonedCalls: ReadonlySet<number>;
+  readonly cutParts: ReadonlySet<number>;
 }
 
 const noResult = "The answer ended before this call had a result. The call may or may not have taken effect.";
@@ -33,8 +35,7 @@ function awaitsResult(part: UiPart): boolean {
 
 /** After a run that ended in order, a call without a result is the page's. After any other, it may be one of the server. */
 export function abandonedCallsOf({ parts }: UiMessage, run: Run | undefined): number[] {
-  if (run === undefined) return [];
-  if (run.ending === "finished" && ["stop", "tool-calls", undefined].includes(run.finishReason)) return [];
+  if (run === undefined || hasEndedInOrder(run)) return [];
   return parts.flatMap((part, at) => (awaitsResult(part) ? [at] : []));
 }
 
@@ -80,11 +81,11 @@ function outlineOf({ parts }: UiMessage): string {
 }
 
 /**
- * Returns an answer without the unfinished calls that models refuse. A call that may have run gets an error as its result. An
- * approved call stays only in the answer that is being continued, and only until a run has tried it.
+ * Returns an answer without the unfinished calls and items that models refuse. A call that may have run gets an error as its
+ * result. An approved call stays only in the answer that is being continued, and only until a run has tried it.
  */
-export function forModel({ message, abandonedCalls }: Answer, isContinued: boolean): UiMessage {
-  const parts = message.parts.flatMap((part, at) => {
+export function forModel({ message, abandonedCalls, cutParts }: Answer, isContinued: boolean): UiMessage {
+  const acceptedFormOf = (part: UiPart, at: number): UiPart[] => {
     if (isToolPart(part) && ["input-streaming", "approval-requested"].includes(String(part["state"])))
       return [];
     // Before version 7, the SDK gives a denial its result only in the request that continues its answer.
@@ -97,6 +98,9 @@ export function forModel({ message, abandonedCalls }: Answer, isContinued: boole
     if (part["providerExecuted"] === true) return [];
     const { output: _output, preliminary: _preliminary, ...call } = part;
     return [{ ...call, state: "output-error", errorText: noResult }];
-  });
+  };
+  const parts = message.parts.flatMap((part, at) =>
+    cutParts.has(at) ? acceptedFormOf(part, at).flatMap(withoutItems) : acceptedFormOf(part, at),
+  );
   return { ...message, parts };
 }

@@ -7,6 +7,7 @@
 import type { UiMessage } from "../../../core/ui-message/message.ts";
 import type { Run, StoredMessage } from "../../../core/ui-message/run.ts";
 import type { Place } from "./layout.ts";
+import { cutPartsOf } from "./provider-items.ts";
 import { abandonedCallsOf } from "./tool-calls.ts";
 
 export interface ChatNode extends Place {
@@ -15,6 +16,8 @@ export interface ChatNode extends Place {
   readonly run: Run | undefined;
   /** The indexes of tool calls that a run left without a result. */
   readonly abandonedCalls: ReadonlySet<number>;
+  /** The indexes of parts whose items the provider may lack or refuse. */
+  readonly cutParts: ReadonlySet<number>;
 }
 
 export class ChatTree {
@@ -33,7 +36,8 @@ export class ChatTree {
     const added = run?.hasUnseenStep === true ? parts.slice(0, -1) : parts;
     const message = { id, role, ...(metadata !== undefined && { metadata }), parts: [...kept, ...added] };
     const abandonedCalls = new Set([...(previous?.abandonedCalls ?? []), ...abandonedCallsOf(message, run)]);
-    this.#nodes.set(node, { node, parent, message, run, abandonedCalls });
+    const cutParts = new Set([...(previous?.cutParts ?? []), ...cutPartsOf(message, run)]);
+    this.#nodes.set(node, { node, parent, message, run, abandonedCalls, cutParts });
     this.head = node;
     if (previous !== undefined) return;
     this.#newest = node;

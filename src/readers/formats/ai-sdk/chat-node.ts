@@ -142,7 +142,9 @@ function settle(steps: Step[], { calls, total, ending, source, start }: Run): vo
     // Feedback on the running answer, and a hit in its deltas, are at the entries of its run.
     const alsoIn = [...(step === last ? (start?.batches ?? []) : []), ...(source.alsoIn ?? [])];
     step.sources.push({ ...source, alsoIn });
-    step.timeNs = step === steps[0] ? firstTimeNs : source.timeNs;
+    // An answer that broke off may be stored long after its end.
+    const isWholeAnswer = step === last && ending === undefined;
+    step.timeNs = step === steps[0] && !isWholeAnswer ? firstTimeNs : source.timeNs;
   }
 }
 

@@ -47,5 +47,7 @@ export function factsOfCall(call: JsonObject): Facts {
   const response = { usage, providerMetadata, raw: { usage: asObject(usage)["raw"] } };
   const { tokens, cost } = callFactsOf(response, { name: provider, model });
   const finish = finishNamed(rawFinishReason) === "refused" ? "refused" : finishNamed(finishReason);
-  return defined({ tokens, cost, finish, model, responseId: firstText(responseId) });
+  const told = call["durationMs"];
+  const durationMs = typeof told === "number" && told >= 0 ? told : undefined;
+  return defined({ tokens, cost, finish, model, durationMs, responseId: firstText(responseId) });
 }

@@ -9,7 +9,10 @@ import { defined } from "../../../core/defined.ts";
 import { isWorthKeeping, type Message, type Notice, type Source } from "../../message.ts";
 import { type Piece, type Stage, steeringType, stepStartType } from "./piece.ts";
 
-export type Facts = Pick<Message, "tokens" | "cost" | "finish" | "costSinceNs" | "model" | "responseId">;
+export type Facts = Pick<
+  Message,
+  "tokens" | "cost" | "finish" | "costSinceNs" | "model" | "responseId" | "durationMs"
+>;
 
 export interface Step {
   readonly pieces: Piece[];

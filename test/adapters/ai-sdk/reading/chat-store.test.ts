@@ -14,6 +14,7 @@ import { until } from "../../../support/until.ts";
 import { type Assistant, createAssistant } from "../chats/assistant.ts";
 import { Hold } from "../chats/model.ts";
 import { handlerOf, Page } from "../chats/page.ts";
+import { nextMoment } from "../chats/truth.ts";
 import { twelveChats } from "../chats/twelve-chats.ts";
 
 const worker = new URL("../../../../src/server/store-writer.ts", import.meta.url);
@@ -210,4 +211,20 @@ test("a chat waits until its approval is decided", async () => {
   assistant.willReply(["The invoice is paid."]);
   await page.decide(true);
   expect(await waiting()).toBe(0);
+});
+
+test("an answer has the time of its end and the duration of its call, so usage has the time to answer", async () => {
+  const [{ assistant, page, context, userId }, hold] = [await newChat(), new Hold()];
+  assistant.willReply(["The estuary is", hold, " wide."]);
+  const sent = page.sendMessage({ text: "Tell me of the Tagus." });
+  await hold.reached;
+  await nextMoment();
+  hold.release();
+  await sent;
+  const [stored] = await ledger.last(context, { limit: 1 });
+  const { messages } = await ledger.conversation(context);
+  expect(messages.at(-1)).toMatchObject({ durationMs: expect.any(Number) });
+  expect(messages.at(-1)?.time).toEqual(stored?.time);
+  const { totals } = await ledger.usage({ user: userId });
+  expect(totals).toMatchObject({ timeToAnswer: { measured: 1 } });
 });

@@ -1,0 +1,26 @@
+import { asObject } from "../../../core/json-values.js";
+import { hasEndedInOrder } from "../../../core/ui-message/run.js";
+const metadataFields = ["providerMetadata", "callProviderMetadata", "resultProviderMetadata"];
+export function cutPartsOf({ parts }, run) {
+    if (run === undefined || hasEndedInOrder(run) || run.hasUnseenStep === true)
+        return [];
+    const stepStart = parts.findLastIndex(({ type }) => type === "step-start");
+    const first = Math.max(run.firstPart, stepStart + 1);
+    const step = parts.slice(first);
+    return step.some(refersToItem) ? step.map((_, offset) => first + offset) : [];
+}
+export function withoutItems(part) {
+    if (part.type === "reasoning" || part.type === "custom" || part["providerExecuted"] === true)
+        return [];
+    const fields = metadataFields.filter((field) => part[field] !== undefined);
+    return [{ ...part, ...Object.fromEntries(fields.map((field) => [field, withoutItemIds(part[field])])) }];
+}
+function refersToItem(part) {
+    return metadataFields.some((field) => Object.values(asObject(part[field])).some((facts) => "itemId" in asObject(facts)));
+}
+function withoutItemIds(metadata) {
+    return Object.fromEntries(Object.entries(asObject(metadata)).map(([provider, facts]) => {
+        const { itemId: _itemId, ...others } = asObject(facts);
+        return [provider, others];
+    }));
+}

@@ -1,0 +1,43 @@
+/**
+ * A provider with OpenAI's Responses API is sent the `itemId` of a part in place of its content. It keeps no items of a response that
+ * was cut off, and refuses a reasoning item without the item after it. Either fault would fail every later request of the chat.
+ *
+ * @module
+ */
+
+import { asObject } from "../../../core/json-values.ts";
+import type { UiMessage, UiPart } from "../../../core/ui-message/message.ts";
+import { hasEndedInOrder, type Run } from "../../../core/ui-message/run.ts";
+
+const metadataFields = ["providerMetadata", "callProviderMetadata", "resultProviderMetadata"];
+
+/** Returns the indexes of the parts of the step in which a run was cut off, if they refer to a provider's items. */
+export function cutPartsOf({ parts }: UiMessage, run: Run | undefined): number[] {
+  if (run === undefined || hasEndedInOrder(run) || run.hasUnseenStep === true) return [];
+  const stepStart = parts.findLastIndex(({ type }) => type === "step-start");
+  const first = Math.max(run.firstPart, stepStart + 1);
+  const step = parts.slice(first);
+  return step.some(refersToItem) ? step.map((_, offset) => first + offset) : [];
+}
+
+/** Returns a text or a call of the application's tool without its item ids. Other parts cannot be sent without their items. */
+export function withoutItems(part: UiPart): UiPart[] {
+  if (part.type === "reasoning" || part.type === "custom" || part["providerExecuted"] === true) return [];
+  const fields = metadataFields.filter((field) => part[field] !== undefined);
+  return [{ ...part, ...Object.fromEntries(fields.map((field) => [field, withoutItemIds(part[field])])) }];
+}
+
+function refersToItem(part: UiPart): boolean {
+  return metadataFields.some((field) =>
+    Object.values(asObject(part[field])).some((facts) => "itemId" in asObject(facts)),
+  );
+}
+
+function withoutItemIds(metadata: unknown): object {
+  return Object.fromEntries(
+    Object.entries(asObject(metadata)).map(([provider, facts]) => {
+      const { itemId: _itemId, ...others } = asObject(facts);
+      return [provider, others];
+    }),
+  );
+}
