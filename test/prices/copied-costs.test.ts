@@ -77,3 +77,9 @@ test("the total of a run is taken only if no traced call has its own cost", () =
   expect(copiedBeside({})).toEqual([included, total]);
   expect(copiedBeside({ cost: 1 })).toEqual([]);
 });
+
+test("a traced call takes the reasoning tokens that only its stored copy has", () => {
+  const traced: CostedStep = { tokens: { input: 100, output: 20 } };
+  const stored: CostedStep = { tokens: { input: 100, output: 20, reasoning: 15 } };
+  expect(withCopiedUsage(new Map([[stored, traced]])).get(traced)).toEqual(stored);
+});

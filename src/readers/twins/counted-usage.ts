@@ -10,6 +10,8 @@ import type { Step as WholeStep } from "../steps.ts";
 
 export type CostedStep = Pick<WholeStep, "cost" | "isCostInTotal" | "tokens">;
 
+const details = ["tier", "extras", "reasoning"] as const;
+
 type EndedStep = Pick<WholeStep, "status" | "tokens">;
 
 /** Tells if a stored step counts in the place of its traced copy: only it has the tokens or the outcome. */
@@ -53,7 +55,7 @@ function billingOf(
   // The total of a run cannot stand beside the costs of its calls.
   if (!hasTotals && told.isBilled === true && step.tokens.isBilled !== true && step.isCostInTotal !== true)
     return { cost, tokens: { ...withDetailsOf(step.tokens, told), isBilled: true } };
-  const lacksDetails = (told.tier && !step.tokens.tier) || (told.extras && !step.tokens.extras);
+  const lacksDetails = details.some((name) => told[name] && !step.tokens?.[name]);
   return lacksDetails ? { tokens: withDetailsOf(step.tokens, told) } : undefined;
 }
 
