@@ -87,7 +87,7 @@ export function priceHints({ models, notices }: UsageReport): string[] {
   hints.push(...rateHints(models));
   if (lacking.length > unpriced.length)
     hints.push(
-      'a call without its model or tokens has no price; "converge-ledger senders" tells how to send them',
+      'a call without its model or tokens has no price; "converge-ledger senders" tells how to send them, but a stopped call has none',
     );
   if (models.some(({ spend, failures }) => failures > 0 && (spend?.unpricedCalls ?? 0) > 0))
     hints.push("a failed call usually reports no tokens, and then has no price");
