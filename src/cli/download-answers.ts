@@ -40,6 +40,12 @@ export async function downloadAnswers(
   await file?.publish();
   await progress.clear();
   for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
+  if (filters.finish && (filters.failed === true || filters.error))
+    await notify(
+      session,
+      "incomplete",
+      "incomplete: only conversations with both a failure and such an answer were read; to get all, download once with each filter",
+    );
   const lacking = withoutInput === 0 ? "" : `, ${withoutInput} without a stored input`;
   const message =
     answers === 0

@@ -342,6 +342,13 @@ test("the download has the answers that the list's filters select", async () => 
   ]);
 });
 
+test("a download of failed and cut answers says that it reads only chats with both", async () => {
+  const errorsOf = async (...filters: string[]) =>
+    (await cli(url, ["conversations", bad, "--download", "--finish", "length", ...filters])).err;
+  expect(await errorsOf("--failed")).toContain("download once with each filter");
+  expect(await errorsOf()).not.toContain("incomplete");
+});
+
 test("a failed tool flags the answer that has called it, with the tool's error", async () => {
   const call = { id: "c1", type: "function", function: { name: "track", arguments: "{}" } };
   await client.append("tools/failed", "chat", [
@@ -357,18 +364,20 @@ test("a failed tool flags the answer that has called it, with the tool's error",
 
 test("the command downloads all pages, and marks inputs that were never stored", async () => {
   const ids = Array.from({ length: 105 }, (_, at) => `many/${at}`);
-  await Promise.all(
-    ids.map(async (id) => {
-      await client.append(id, "chat", [
-        { role: "user", content: "Is it ripe?" },
-        { role: "assistant", content: "No." },
-      ]);
-      await client.addFeedback(id, {
-        message: { context: id, sequence: 1, index: 0 },
-        note: "on the question",
-      });
-    }),
-  );
+  // More at once would exceed the server's limit of scans, and run out of retries on a busy machine.
+  for (let at = 0; at < ids.length; at += 15)
+    await Promise.all(
+      ids.slice(at, at + 15).map(async (id) => {
+        await client.append(id, "chat", [
+          { role: "user", content: "Is it ripe?" },
+          { role: "assistant", content: "No." },
+        ]);
+        await client.addFeedback(id, {
+          message: { context: id, sequence: 1, index: 0 },
+          note: "on the question",
+        });
+      }),
+    );
   await using folder = await mkdtempDisposable(`${tmpdir()}/download-`);
   const { err } = await cli(url, ["conversations", "many/", "--download", "-o", `${folder.path}/bad.jsonl`]);
   const lines = Bun.JSONL.parse(await Bun.file(`${folder.path}/bad.jsonl`).text()) as FlaggedAnswer[];
