@@ -53,6 +53,7 @@ export function costLineOf({ answer, costTerms }: ModelInput): string {
 }
 
 export function changedSinceOf({ changes }: ModelInput): string {
+  if (changes?.sinceEarlierRelease === true) return "since the release before";
   return changes?.sinceEarlierTurn === true ? "since the turn before" : "since the last call";
 }
 

@@ -9,6 +9,7 @@ import { ownerTask } from "../answers/chat-reader.ts";
 import { extractTask } from "../answers/evidence/extract/serve.ts";
 import { feedbackListTask, feedbackPlaceTask, titlePlaceTask } from "../answers/feedback/feedback-tasks.ts";
 import { inputsTask } from "../answers/inputs/inputs-task.ts";
+import { releaseChangesTask } from "../answers/inputs/release-call.ts";
 import { stepsDerivation } from "../answers/steps/steps-derivation.ts";
 import { transcriptTask } from "../answers/transcript/transcript-task.ts";
 import { namesTask } from "../indexes/catalog/context-names.ts";
@@ -30,6 +31,7 @@ const tasks = [
   ownerTask,
   transcriptTask,
   inputsTask,
+  releaseChangesTask,
   feedbackListTask,
   feedbackPlaceTask,
   titlePlaceTask,

@@ -15,6 +15,8 @@ import { type ChatHost, ChatReader } from "../chat-reader.ts";
 import type { Address } from "./chat-answers.ts";
 import type { AnswerFilters } from "./flagged.ts";
 import { ChatInputs } from "./model-input.ts";
+import { hasChanges } from "./previous-call.ts";
+import type { ReleaseCall } from "./release-call.ts";
 
 interface InputsQuestion {
   readonly contextId: string;
@@ -24,7 +26,13 @@ interface InputsQuestion {
   readonly prices: RecordedPrices | undefined;
 }
 
-export const inputsTask: ReadingTask<InputsQuestion, AsyncGenerator<ModelInput, void>, ChatHost> = {
+interface ReadInput {
+  readonly input: ModelInput;
+  /** Only for a single answer whose own chat shows no changes. */
+  readonly releaseCall?: ReleaseCall | undefined;
+}
+
+export const inputsTask: ReadingTask<InputsQuestion, AsyncGenerator<ReadInput, void>, ChatHost> = {
   name: "inputs",
   async *run(call, { contextId, address, filters, prices }, host) {
     using reader = new ChatReader(call, host);
@@ -36,13 +44,17 @@ export const inputsTask: ReadingTask<InputsQuestion, AsyncGenerator<ModelInput, 
       chat,
       prices === undefined ? withoutEstimates : await pricerOf(prices),
     );
-    const wanted = filters === undefined ? [await inputs.inputAt(address)] : inputs.flaggedInputs(filters);
+    const single = filters === undefined ? await inputs.inputAt(address) : undefined;
+    const releaseCall =
+      single && !hasChanges(single.changes) ? await inputs.releaseCallAt(address) : undefined;
     // A slow client must not keep the turn from other large reads.
     reader.release();
     call.hold(keptBytes);
-    for await (const input of wanted) {
+    if (single !== undefined) yield { input: single, releaseCall };
+    if (filters === undefined) return;
+    for await (const input of inputs.flaggedInputs(filters)) {
       reader.release();
-      yield input;
+      yield { input };
     }
   },
 };

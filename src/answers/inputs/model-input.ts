@@ -30,6 +30,7 @@ import { findRequest, originalOf } from "./find-request.ts";
 import { type AnswerFilters, feedbackByAnswer, flaggedAnswersOf } from "./flagged.ts";
 import { historyOf } from "./history.ts";
 import { changesSincePrevious } from "./previous-call.ts";
+import { type ReleaseCall, releaseCallOf } from "./release-call.ts";
 import type { Request } from "./request.ts";
 
 interface Further {
@@ -75,6 +76,13 @@ export class ChatInputs {
         `the entry has several answers, and this is the last: for another, give the index ${indexes.join(", ")}`,
       );
     return input;
+  }
+
+  /** Takes an address as `inputAt` does. */
+  async releaseCallAt(address: Address | undefined): Promise<ReleaseCall | undefined> {
+    const answers = this.#answers;
+    const answer = (address && answers.answersAt(address).at(-1)) ?? this.#lastAnswer();
+    return await releaseCallOf(this.#port, answers, originalOf(answers, answer) ?? answer);
   }
 
   /** Reads each input when it is asked for. */

@@ -18,9 +18,9 @@ interface EarlierCall extends ComparedCall {
 }
 
 /** The earlier calls whose records are read. */
-const earlierCallsMax = 8;
+export const earlierCallsMax = 8;
 
-type Changes = Omit<MessageInitShape<typeof InputChangesSchema>, "$typeName" | "$unknown">;
+export type Changes = Omit<MessageInitShape<typeof InputChangesSchema>, "$typeName" | "$unknown">;
 
 /** Returns undefined for an agent's first call. A change that came with the first call of a turn is told for its later calls too. */
 export async function changesSincePrevious(
@@ -68,7 +68,7 @@ async function comparableAmong(
   return latest;
 }
 
-function hasChanges(changes: Changes | undefined): boolean {
+export function hasChanges(changes: Changes | undefined): boolean {
   return Object.values(changes ?? {}).some((list) => Array.isArray(list) && list.length > 0);
 }
 
@@ -86,13 +86,17 @@ function earlierAnswersOf(answers: ChatAnswers, answer: PlacedMessage): PlacedMe
     .reverse();
 }
 
-/** After a handoff the chat goes on with another agent, which only the spans name. */
 function speakerOf(answers: ChatAnswers, answer: PlacedMessage): string {
-  let span: Span | undefined = answers.callOf(answer)?.[0];
-  while (span !== undefined && span.agentName === undefined) span = span.parent;
-  return JSON.stringify([answer.agent, answer.isSideCall, answer.user, span?.agentName]);
+  return JSON.stringify([answer.agent, answer.isSideCall, answer.user, tracedAgentOf(answers, answer)]);
 }
 
-function isWhole({ missing, isCut }: Request): boolean {
+/** After a handoff the chat goes on with another agent, which only the spans name. */
+export function tracedAgentOf(answers: ChatAnswers, answer: PlacedMessage): string | undefined {
+  let span: Span | undefined = answers.callOf(answer)?.[0];
+  while (span !== undefined && span.agentName === undefined) span = span.parent;
+  return span?.agentName;
+}
+
+export function isWhole({ missing, isCut }: Request): boolean {
   return missing === undefined && isCut !== true;
 }

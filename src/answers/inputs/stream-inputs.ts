@@ -7,6 +7,7 @@ import {
   type ReadInputsResponse,
   ReadInputsResponseSchema,
 } from "../../gen/converge/ledger/v1/conversations_pb.ts";
+import { InputChangesSchema } from "../../gen/converge/ledger/v1/inputs_pb.ts";
 import { streamTask } from "../../readers/threads/reading-task.ts";
 import type { ConversationCall } from "../conversation-call.ts";
 import { questionOf } from "../list/question.ts";
@@ -14,6 +15,7 @@ import { ScanReader, unansweredGaps } from "../scan-reader.ts";
 import type { Address } from "./chat-answers.ts";
 import type { AnswerFilters } from "./flagged.ts";
 import { inputsTask } from "./inputs-task.ts";
+import { changesSinceReleaseBefore } from "./release-before.ts";
 
 export interface InputsRequest extends Pick<ReadInputsRequest, "contextId" | "flaggedIn"> {
   readonly message?: Address | undefined;
@@ -49,8 +51,10 @@ export async function* streamInputs(
     inputs.return().catch(reportError);
     reader[Symbol.dispose]();
   });
-  for await (const input of inputs) {
+  for await (const { input, releaseCall } of inputs) {
     input.caveats.push(...unansweredGaps(reader));
+    const changes = releaseCall && (await changesSinceReleaseBefore(reader, call.catalog, releaseCall));
+    if (changes !== undefined) input.changes = create(InputChangesSchema, changes);
     reader.slot.waitForClient();
     yield create(ReadInputsResponseSchema, { input });
     await reader.slot.pause();

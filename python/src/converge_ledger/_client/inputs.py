@@ -90,6 +90,8 @@ class InputChanges:
     changed_tools: list[str]
     since_earlier_turn: bool
     """Nothing has changed within the turn, so `previous` is the last call before it."""
+    since_earlier_release: bool
+    """The chat shows no changes, so `previous` is the last call of another release, in any chat."""
 
 
 @dataclass(frozen=True, slots=True)

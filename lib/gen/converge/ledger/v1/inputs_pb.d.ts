@@ -189,6 +189,12 @@ export type InputChanges = Message<"converge.ledger.v1.InputChanges"> & {
      * @generated from field: bool since_earlier_turn = 7;
      */
     sinceEarlierTurn: boolean;
+    /**
+     * True if the chat itself shows no changes, and previous is the agent's last call of another release, usually in another chat.
+     *
+     * @generated from field: bool since_earlier_release = 8;
+     */
+    sinceEarlierRelease: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.InputChanges.
