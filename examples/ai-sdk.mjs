@@ -1,4 +1,5 @@
 // The routes of a chat whose answers survive a reload, and the SDK's client that calls them. It needs no API key.
+// This is for an application that keeps its messages in its own database. For a new chat, see chat/start.mjs.
 //
 //   npm install git+file:///path/to/converge-ledger ai
 //   npx --no-install converge-ledger serve    in one terminal
