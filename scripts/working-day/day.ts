@@ -22,20 +22,21 @@ export async function runDay(day: Day): Promise<number> {
       process.on(signal, () => resolve("interrupted"));
   });
   const stack = new AsyncDisposableStack();
-  const playing = play(day, journal, stack).catch((error: unknown) =>
-    journal.differ(`the day has broken off: ${Bun.inspect(error)}`),
-  );
+  const playing = play(day, journal, stack).catch((error: unknown) => {
+    journal.differ(`the day has broken off: ${Bun.inspect(error)}`);
+    journal.close(failure(journal, day));
+  });
   const isInterrupted = (await Promise.race([playing, interrupted])) === "interrupted";
   if (isInterrupted) journal.close("interrupted");
   await stack.disposeAsync();
   if (isInterrupted) return 130;
   const { length } = journal.differences;
-  journal.close(
-    length === 0
-      ? "the ledger equals the truth"
-      : `FAILED: ${length} differences, all in ${day.folder}/day.log`,
-  );
+  journal.close(length === 0 ? "the ledger equals the truth" : failure(journal, day));
   return length === 0 ? 0 : 1;
+}
+
+function failure({ differences }: Journal, { folder }: Day): string {
+  return `FAILED: ${differences.length} differences, all in ${folder}/day.log`;
 }
 
 async function play(day: Day, journal: Journal, stack: AsyncDisposableStack): Promise<void> {

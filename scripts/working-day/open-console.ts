@@ -14,6 +14,7 @@ import { pause } from "./pause.ts";
 import { type Chat, conversationIdOf, firstWord } from "./truth.ts";
 
 const lookMs = 1000;
+const slowMs = 3000;
 /** Enough chats begin in this time, even in the smallest crowd. */
 const newChatMs = 300_000;
 
@@ -42,9 +43,9 @@ export async function watchConsole(
 ): Promise<void> {
   const { url, crowd, journal, folder } = settings;
   const [list, conversation] = [await newTab(browser, journal), await newTab(browser, journal)];
-  await open(list, `${url}/console/`, "main");
+  await open(list, `${url}/console/`, "main", settings);
   await upgraded;
-  await open(list, `${url}/console/`, ".row-title a");
+  await open(list, `${url}/console/`, ".row-title a", settings);
   while (!closing.aborted) {
     const chat = [...crowd.continuing].findLast(({ expires, person }) => !expires && !person.isForgotten);
     if (chat === undefined) await pause(lookMs, closing);
@@ -64,7 +65,7 @@ async function follow(
 ): Promise<void> {
   const { url, crowd, journal } = settings;
   const id = conversationIdOf(chat);
-  await open(page, `${url}/console/c/${encodeURIComponent(id)}`, "main h1");
+  await open(page, `${url}/console/c/${encodeURIComponent(id)}`, "main h1", settings);
   const turnsBefore = chat.turns.length;
   while (!closing.aborted && crowd.continuing.has(chat) && chat.turns.length < turnsBefore + 3)
     await pause(lookMs, closing);
@@ -79,7 +80,7 @@ async function follow(
 async function shows(
   page: Page,
   name: string,
-  { journal, folder }: ConsoleSettings,
+  settings: ConsoleSettings,
   anyOf: () => string[],
 ): Promise<boolean> {
   const hasOne = async (): Promise<boolean> => {
@@ -89,8 +90,7 @@ async function shows(
   try {
     return await until(name, hasOne, patienceMs / 2, lookMs);
   } catch {
-    journal.differ(`the console does not show ${name}`);
-    await page.screenshot({ path: `${folder}/console-${journal.differences.length}.png` });
+    await differ(page, `does not show ${name}`, settings);
     return false;
   }
 }
@@ -99,16 +99,32 @@ async function newTab(browser: Browser, journal: Journal): Promise<Page> {
   const page = await browser.newPage();
   page.setDefaultTimeout(patienceMs);
   page.on("pageerror", (error) => journal.differ(`the console has thrown at ${page.url()}: ${error.stack}`));
+  page.on("response", (response) => {
+    const { responseStart } = response.request().timing();
+    if (responseStart > slowMs)
+      journal.record(`the console has waited ${responseStart.toFixed(0)} ms for ${response.url()}`);
+  });
   page.on("crash", () => journal.differ(`the console has crashed at ${page.url()}`));
   return page;
 }
 
 /** A page that a kill has cut off while it loaded is loaded again, as a person would do. */
-async function open(page: Page, url: string, selector: string): Promise<void> {
+async function open(page: Page, url: string, selector: string, settings: ConsoleSettings): Promise<void> {
+  const startMs = Date.now();
   const load = async (): Promise<boolean> => {
     await page.goto(url);
-    await page.locator(selector).first().waitFor({ timeout: 20_000 });
-    return true;
+    const content = page.locator(selector).first();
+    await content
+      .or(page.getByText("did not load"))
+      .first()
+      .waitFor({ timeout: patienceMs / 2 });
+    return await content.isVisible();
   };
-  await until(`${url} is open`, load, patienceMs, lookMs);
+  await until(url, load, patienceMs, lookMs).catch(() => differ(page, `does not open ${url}`, settings));
+  settings.journal.record(`the console has taken ${Date.now() - startMs} ms for ${url}`);
+}
+
+async function differ(page: Page, text: string, { journal, folder }: ConsoleSettings): Promise<void> {
+  journal.differ(`the console ${text}`);
+  await page.screenshot({ path: `${folder}/console-${journal.differences.length}.png` });
 }
