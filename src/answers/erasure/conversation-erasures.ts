@@ -6,6 +6,7 @@
 
 import type { Pass } from "../../record/access/pass.ts";
 import { FairQueue } from "../../system/tasks/fair-queue.ts";
+import { JobLine } from "../../system/tasks/job-line.ts";
 import type { ExportEvent, ExportRequest } from "../export/export-user.ts";
 import type { ErasureEvent, ErasureRequest } from "./request.ts";
 import type { ServerPortParts } from "./server-port.ts";
@@ -18,13 +19,29 @@ export class ConversationErasures {
   readonly #parts: ServerPortParts;
   readonly #steps = new FairQueue({ runningMax, waitingMax, calls: "erasures of conversations" });
   readonly #exportSteps = new FairQueue({ runningMax: 2, waitingMax, calls: "exports of users" });
+  readonly #userErasures: JobLine;
 
   constructor(parts: ServerPortParts) {
     this.#parts = parts;
+    this.#userErasures = new JobLine(parts.notes.clock, {
+      runningMax,
+      waitingMax,
+      calls: "erasures of users",
+    });
   }
 
   /** Works at the pace of the consumer, which holds no place while it waits. Throws LedgerError, or the reason of the signal. */
-  async *erase(pass: Pass, request: ErasureRequest, signal: AbortSignal): AsyncGenerator<ErasureEvent, void> {
+  erase(pass: Pass, request: ErasureRequest, signal: AbortSignal): AsyncGenerator<ErasureEvent, void> {
+    const events = this.#inSteps(pass, request, signal);
+    // The deletion of one chat is short, and a person waits for it.
+    return request.user === undefined ? events : this.#userErasures.run(pass.caller, signal, events);
+  }
+
+  async *#inSteps(
+    pass: Pass,
+    request: ErasureRequest,
+    signal: AbortSignal,
+  ): AsyncGenerator<ErasureEvent, void> {
     const [{ eraseConversations }, { ServerErasurePort }] = await Promise.all([
       import("./erase.ts"),
       import("./server-port.ts"),

@@ -40,7 +40,7 @@ export interface NoteParts {
   readonly attributeNames?: NameSource | undefined;
   readonly scans: ScanPool;
   readonly catalog: Catalog | undefined;
-  readonly clock: Pick<Clock, "nowNs">;
+  readonly clock: Pick<Clock, "nowNs" | "after">;
 }
 
 /** An exporter that cannot reach the server gives up sooner. */
