@@ -1,6 +1,10 @@
 /** The list of senders, and the hints of `conversations` that lead to it. */
 
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
+import { AIMessage, HumanMessage } from "@langchain/core/messages";
+import { emptyCheckpoint } from "@langchain/langgraph-checkpoint";
+import { createResumableStreamContext } from "../../src/adapters/ai-sdk/index.ts";
+import { LedgerSaver } from "../../src/adapters/langgraph/index.ts";
 import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient, type LedgerClient, type Sender } from "../../src/client/index.ts";
 import { listSenders } from "../../src/answers/senders/list-senders.ts";
@@ -122,6 +126,36 @@ describe("a sender", () => {
     );
     expect(await lines()).toEqual(["otel/gateway 0", "otel/shop 1 text"]);
     expect(await lines("otel/shop")).toEqual(["otel/shop 1 text"]);
+  });
+
+  test("is not blamed for the tokens of a stopped answer", async () => {
+    const events = [{ type: "text-delta", id: "0", delta: "It is" }, { type: "abort" }];
+    const stream = new ReadableStream<string>({
+      start(controller) {
+        for (const event of events) controller.enqueue(`data: ${JSON.stringify(event)}\n\n`);
+        controller.close();
+      },
+    });
+    await createResumableStreamContext({ url }).record("1", undefined, { userId: "7" })({ stream });
+    expect(await lines()).toEqual(["streams/ 1"]);
+  });
+
+  test("is told how to name the model of LangChain's answers", async () => {
+    const checkpointer = new LedgerSaver({ client });
+    const answer = new AIMessage({
+      content: "No.",
+      response_metadata: { usage: { prompt_tokens: 3, completion_tokens: 1 } },
+    });
+    const checkpoint = {
+      ...emptyCheckpoint(),
+      channel_values: { messages: [new HumanMessage("Is it raining?"), answer] },
+      channel_versions: { messages: 1 },
+    };
+    const config = { configurable: { thread_id: "1", user_id: "7" } };
+    await checkpointer.put(config, checkpoint, { source: "loop", step: 0, parents: {} }, { messages: 1 });
+    expect((await client.senders()).senders[0]?.lacks).toMatchObject([
+      { kind: "model", remedy: expect.stringContaining("response_metadata.model_name") },
+    ]);
   });
 
   test("in an unknown dialect is told so", async () => {

@@ -7,6 +7,7 @@
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Caveat } from "../../readers/caveat.ts";
 import type { Conversation } from "../../readers/conversation.ts";
+import { stopped } from "../../readers/formats/ai-sdk/facts.ts";
 import { notRecorded } from "../../readers/formats/otel/turns/wording.ts";
 import type { Fact, Lack, Remedies } from "../../readers/formats/sender-guide.ts";
 import type { Message } from "../../readers/message.ts";
@@ -82,12 +83,12 @@ function lackingFacts({ id, source, users, messages, caveats }: Conversation, is
   return facts;
 }
 
-/** A failed call has no usage, and neither has an answer that only a history tells. */
+/** A failed or stopped call has no usage, and neither has an answer that only a history tells. */
 function isAnswer({ role, parts, fromHistory }: Message): boolean {
   return (
     role === "assistant" &&
     fromHistory === undefined &&
-    !parts.some((part) => part.kind === "notice" && part.isError === true)
+    !parts.some((part) => part.kind === "notice" && (part.isError === true || part.text === stopped.text))
   );
 }
 

@@ -4,6 +4,7 @@ export const plainGuide: SenderGuide = {
   remedies: {
     user: "give a message the field user_id, userId or user, which may also be in its metadata",
     tokens: 'give each answer the field usage, such as {"input_tokens":12,"output_tokens":5}',
+    model: "give each answer the field model",
   },
 };
 
