@@ -12,6 +12,9 @@ import type { Crowd } from "./crowd.ts";
 import type { Journal } from "./journal.ts";
 import { type Chat, isStored, type Person } from "./truth.ts";
 
+/** An erasure that takes longer has failed. */
+const erasureMsMax = 600_000;
+
 export interface ForgettingSettings {
   readonly seed: number;
   readonly ledger: LedgerClient;
@@ -76,8 +79,11 @@ export class Forgetting {
 
   async #erase({ id }: Person, mayBeIncomplete: boolean): Promise<boolean> {
     const { ledger, journal } = this.#settings;
+    const startMs = Date.now();
     try {
-      const { conversations, stays, otherUsers } = await ledger.eraseUser(id, { allApplications: true });
+      const options = { allApplications: true, signal: AbortSignal.timeout(erasureMsMax) } as const;
+      const { conversations, stays, otherUsers } = await ledger.eraseUser(id, options);
+      journal.countHighest("  seconds of the slowest erasure", Math.ceil((Date.now() - startMs) / 1000));
       journal.record(
         `erased ${id}: ${JSON.stringify({ conversations: conversations.map((chat) => chat.id), stays })}`,
       );

@@ -6,6 +6,7 @@ const countNames = [
   "  erased again after the upgrade",
   "  erased again after a running graph",
   "  erased again after an incomplete report",
+  "  seconds of the slowest erasure",
   "kills",
   "backups",
   "backups that a restart broke off",
@@ -49,6 +50,10 @@ export class Journal {
 
   count(name: CountName, amount = 1): void {
     this.counts.set(name, (this.counts.get(name) ?? 0) + amount);
+  }
+
+  countHighest(name: CountName, value: number): void {
+    this.counts.set(name, Math.max(this.counts.get(name) ?? 0, value));
   }
 
   /** Any difference fails the day. */

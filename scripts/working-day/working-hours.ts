@@ -20,8 +20,6 @@ const upgradeAt = [0.12, 0.22];
 /** The second half has no restart, so that memory and lag can level off. */
 const killAt = { alone: 0.3, inErasure: 0.37, inBackup: 0.44 };
 const backupEvery = 0.1;
-/** Rare enough that most people stay. */
-const turnsPerErasure = 60;
 const turnsPerReading = 10;
 
 export async function workingHours(stage: Stage): Promise<Levels[]> {
@@ -104,6 +102,8 @@ function turnFollower(
   forgetting: Forgetting,
   upgraded: Promise<void>,
 ): (chat: Chat) => Promise<void> {
+  // About one a minute among a hundred chats. A short day needs them sooner.
+  const turnsPerErasure = Math.min(200, 30 * stage.minutes);
   let turns = 0;
   return async (chat) => {
     const number = (turns += 1);
