@@ -5,10 +5,17 @@
  */
 
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { storedChat } from "../../test/adapters/ai-sdk/chats/stored-chat.ts";
+import { twelveChats } from "../../test/adapters/ai-sdk/chats/twelve-chats.ts";
 import type { PinnedFiles } from "../../test/conversations/evidence-samples.ts";
-import { allSamples, handlerSamples, storeSample } from "../../test/recordings/samples.ts";
+import { recordingFiles } from "../../test/recordings/recordings.ts";
+import { allSamples, handlerSamples, sampleOf, storeSample } from "../../test/recordings/samples.ts";
 import { temporaryDirectory } from "../../test/store/temporary-directory.ts";
+import type { Target } from "./calls.ts";
+import { fillLabelledChat } from "./labelled-chats.ts";
 import { type Release, stop } from "./release.ts";
+
+const parallelProofs = 4;
 
 /** With `pattern`, only the conversations whose ids contain it. */
 export async function recordConversationFiles(release: Release, path: string, pattern = ""): Promise<void> {
@@ -20,10 +27,21 @@ export async function recordConversationFiles(release: Release, path: string, pa
   for (const { sample } of handlers) await storeSample(server.url, sample);
   const withExamples = handlers.flatMap((each) => each.ids).filter((id) => id.includes("with-examples"));
   const all = [...samples.keys(), ...withExamples, ...(await storeUnusualChats(server.url))];
+  if (release.isAtLeast("0.6.0"))
+    all.push(
+      ...(await storeMarkedSamples(server)),
+      ...(await playStoredChats(server)),
+      await fillLabelledChat(release, server),
+    );
   const ids = all.filter((id) => id.includes(pattern));
   const proveAll = async (...flags: string[]): Promise<Record<string, string>> => {
-    const files: Record<string, string> = {};
-    for (const id of ids) files[id] = await release.run(["prove", "--conversation", id, ...flags], server);
+    const files = Object.fromEntries(ids.map((id) => [id, ""]));
+    const waiting = ids.values();
+    const work = async (): Promise<void> => {
+      for (const id of waiting)
+        files[id] = await release.run(["prove", "--conversation", id, ...flags], server);
+    };
+    await Promise.all(Array.from({ length: parallelProofs }, work));
     return files;
   };
   const hasExtracts = (await release.run(["help", "prove"])).includes("--extract");
@@ -53,4 +71,23 @@ async function storeUnusualChats(url: string): Promise<string[]> {
   await client.append("unusual/refund", "notes", "Offer half at first.");
   await client.erase("unusual/erased", 2, { reason: "asked for" });
   return Object.keys(chats);
+}
+
+/** Traces with cut, refused and empty answers, and a chat that is stored and traced. */
+async function storeMarkedSamples({ url }: Target): Promise<string[]> {
+  const traced = recordingFiles("endings").filter(({ path }) => path.includes("/otel/"));
+  const samples = new Map([...traced, { scenario: "twins", name: "openai-agents" }].map(sampleOf));
+  for (const sample of samples.values()) await storeSample(url, sample);
+  return [...samples.keys()];
+}
+
+/** The AI SDK's chat store writes these. */
+async function playStoredChats({ url }: Target): Promise<string[]> {
+  const ids: string[] = [];
+  for (const [id, { play }] of Object.entries(twelveChats)) {
+    const chat = storedChat({ url, userId: "7", labels: { release: "1.5" } }, { id });
+    await play(chat);
+    ids.push(await chat.store.contextOf(id));
+  }
+  return ids;
 }

@@ -12,6 +12,7 @@ import { contexts } from "./content.ts";
 import { fillConversations } from "./conversations.ts";
 import { fillFirst, fillLast, fillSecond, issueTokens, repeatableCommands, type Tokens } from "./fill.ts";
 import { embeddingFlags, untilIndexed } from "./indexes.ts";
+import { fillLabelledChat } from "./labelled-chats.ts";
 import { askAll } from "./questions.ts";
 import { type LedgerAnswers, writeJson } from "./recording.ts";
 import { type Release, stop } from "./release.ts";
@@ -45,6 +46,7 @@ export async function recordLedger(release: Release, recording: LedgerRecording)
     await recording.afterFirstEntries?.(target);
     await fillSecond(release, target, folder);
     if (release.isAtLeast("0.5.0")) await fillConversations(release, target);
+    if (release.isAtLeast("0.6.0")) await fillLabelledChat(release, target);
     if (hasTokens) tokens = await issueTokens(release, target);
     await saveCheckpoints(release, target, folder);
     await stop(server);

@@ -20,6 +20,7 @@ import {
 } from "./content.ts";
 import { conversationQuestions, spanReads } from "./conversations.ts";
 import { consumerName, type Tokens } from "./fill.ts";
+import { labelledChatQuestions } from "./labelled-chats.ts";
 import type { LedgerAnswers } from "./recording.ts";
 import type { Release } from "./release.ts";
 
@@ -31,7 +32,6 @@ const unpinned = new Set([
   "detail",
   "details",
   "remedy",
-  "title",
   "excerpt",
   "score",
   "durability",
@@ -78,14 +78,16 @@ export async function askAll(
       spans: await ask(spanReads),
       conversations: await ask(conversationQuestions),
     }),
+    ...(release.isAtLeast("0.6.0") && { "labelled chats": await ask(labelledChatQuestions) }),
   };
 }
 
 /** Throws if the answer has another status. */
 export async function exchange(server: Target, call: Call, status: number): Promise<Exchange> {
   const text = JSON.stringify(await send(server, call));
+  // The title of a refusal is wording too.
   const answer = JSON.parse(text, (name, value: unknown) =>
-    unpinned.has(name) ? undefined : value,
+    unpinned.has(name) || (name === "title" && status >= 400) ? undefined : value,
   ) as Answer;
   if (answer.status !== status) throw new Error(`${JSON.stringify(call)} is answered with ${text}`);
   return { call, answer };

@@ -26,6 +26,7 @@ export const topics = [
   "search",
   "spans",
   "conversations",
+  "labelled chats",
 ] as const;
 export type Topic = (typeof topics)[number];
 

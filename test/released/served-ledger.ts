@@ -28,6 +28,7 @@ const firstWith: Partial<Record<Topic, string>> = {
   search: "0.3.0",
   spans: "0.5.0",
   conversations: "0.5.0",
+  "labelled chats": "0.6.0",
 };
 
 /** A restored ledger signs under new names, and has a commit order of its own. */

@@ -4,6 +4,7 @@ from importlib.util import find_spec
 
 from released.adk_sessions import AdkMemories, AdkSessions
 from released.claude_transcripts import ClaudeTranscripts
+from released.labelled_turns import LabelledTurns
 from released.langgraph_store import StoreItems
 from released.langgraph_threads import PrunedThreads, SharedLists, Threads, UnfinishedSteps
 from released.langgraph_values import CheckpointValues, UnlistedClasses
@@ -26,6 +27,7 @@ SCENARIOS: dict[str, type[Scenario]] = {
     "ADK memories": AdkMemories,
     "Pydantic steps": PydanticSteps,
     "LangGraph threads with shared lists": SharedLists,
+    "labelled turns": LabelledTurns,
 }
 # The last Pydantic AI for Python 3.10 has no ConversationStore.
 HAS_ALL_SCENARIOS = find_spec("pydantic_ai.conversation_store") is not None

@@ -76,3 +76,34 @@ export const tracersThreads: Scenario = {
   retry: (setup) => exportThreads(setup, ["2", "3"]),
   resume: (setup) => exportThreads(setup, ["4", "5"]),
 };
+
+const agentsPrefix = "agents/";
+
+/** The events have no trace, and name their session in an attribute. */
+async function exportEvents(setup: Setup, timeUnixNano: string): Promise<void> {
+  const prompt = "Water the fern";
+  const claude = {
+    ...line("claude_code.user_prompt", timeUnixNano),
+    ...attributes({
+      "event.name": "user_prompt",
+      "session.id": "one",
+      "user.email": "a@example.com",
+      prompt,
+    }),
+  };
+  const codex = {
+    timeUnixNano,
+    ...attributes({ "event.name": "codex.user_prompt", "conversation.id": "two", prompt }),
+  };
+  const headers = { "ledger-prefix": agentsPrefix };
+  await send(setup, "logs", logsOf("claude-code", [claude]), headers);
+  await send(setup, "logs", logsOf("codex_exec", [codex]), headers);
+}
+
+export const agentEvents: Scenario = {
+  since: "0.6.0",
+  write: (setup) => exportEvents(setup, "5"),
+  read: ({ client }) => storedEntries(client, agentsPrefix),
+  retry: (setup) => exportEvents(setup, "5"),
+  resume: (setup) => exportEvents(setup, "6"),
+};

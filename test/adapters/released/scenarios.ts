@@ -1,13 +1,15 @@
 import { answerStreams, continuedMessages } from "./ai-sdk.ts";
+import { storedChats } from "./chat-store.ts";
 import { claudeTranscripts } from "./claude-agent.ts";
 import { hookedTranscripts } from "./hook.ts";
 import { importedChats, importedFiles } from "./imports.ts";
+import { labelledTurns } from "./labels.ts";
 import { expiringItems, storeItems } from "./langgraph-store.ts";
 import { prunedThreads, sharedLists, threads, unfinishedSteps } from "./langgraph-threads.ts";
 import { checkpointValues } from "./langgraph-values.ts";
 import { correctedMemory, mcpMemory } from "./mcp-memory.ts";
 import { openaiSessions } from "./openai-agents.ts";
-import { otlpRecords, tracersThreads } from "./otlp.ts";
+import { agentEvents, otlpRecords, tracersThreads } from "./otlp.ts";
 import type { Scenario } from "./scenario.ts";
 import { splitValues } from "./split-values.ts";
 
@@ -32,4 +34,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   "corrected memories": correctedMemory,
   "LangGraph store with TTLs": expiringItems,
   "LangGraph threads with shared lists": sharedLists,
+  "AI SDK chats": storedChats,
+  "labelled turns": labelledTurns,
+  "events of coding agents": agentEvents,
 };

@@ -22,11 +22,7 @@ async function runStep(release: Release, step: string, { url }: Target, folder: 
     `${projectRoot}/scripts/record-release/adapters/run-step.ts`,
     `${folder}/results.json`,
   ];
-  // As docs/upgrade.md asks of an application that may go back.
-  const env = { CONVERGE_LEDGER_SHARE_LISTS: "false" };
-  await outputOf([bun, script, release.checkout, release.executable, step, previous.version, url, output], {
-    env,
-  });
+  await outputOf([bun, script, release.checkout, release.executable, step, previous.version, url, output]);
   return readJson(output) as Results;
 }
 

@@ -15,8 +15,8 @@ import { lostInRestore } from "../served-ledger.ts";
 import { current, previous } from "./releases.ts";
 import { describeWaysBack } from "./ways-back.ts";
 
-/** The previous release keeps their data, and lacks their calls. */
-const newTopics: readonly Topic[] = ["conversations"];
+/** The previous release keeps their data, and lacks some of their calls and fields. */
+const newTopics: readonly Topic[] = ["conversations", "labelled chats"];
 
 describeWaysBack("a ledger", {
   async write({ data, storeFlags }, folder, backUp) {
