@@ -6,7 +6,7 @@
  */
 
 import { LedgerError } from "../../core/errors.ts";
-import type { CallerCatalog, CatalogView } from "../../indexes/catalog/catalog-port.ts";
+import type { CallerCatalog } from "../../indexes/catalog/catalog-port.ts";
 import { openRows } from "../../indexes/catalog/row-source.ts";
 import { serviceOf } from "../../readers/agents.ts";
 import type { Row } from "../../readers/rows/row.ts";
@@ -25,15 +25,36 @@ interface Candidate {
 const waitMs = 2000;
 const rowsPerRead = 200;
 const readsMax = 50;
+/** A row is read from its entries if the caller may not read all of its contexts, which takes far longer. */
+const searchMs = 2000;
 /** The chats that are read from their entries. */
 const candidatesMax = 5;
 
-/** Returns undefined if it finds no such call, or if the catalog cannot answer. Rejects with LedgerError. */
+/** Returns undefined if it finds no such call, or if the catalog cannot answer. */
 export async function changesSinceReleaseBefore(
   reader: ScanReader,
   catalog: CallerCatalog | undefined,
   call: ReleaseCall,
 ): Promise<Changes | undefined> {
+  // A failing catalog, or another chat that is damaged, too large or just erased, must not hide this input.
+  const passOver = (error: unknown): undefined => {
+    if (reader.slot.signal.aborted || !(error instanceof LedgerError)) throw error;
+  };
+  for (const { id } of (await candidatesIn(reader, catalog, call).catch(passOver)) ?? []) {
+    const question = { contextId: id, call };
+    const reading = runTask(releaseChangesTask, reader.reading, id, question, reader.chatHost);
+    const changes = await reading.catch(passOver);
+    if (changes !== undefined) return changes;
+  }
+  return undefined;
+}
+
+/** The latest first. */
+async function candidatesIn(
+  reader: ScanReader,
+  catalog: CallerCatalog | undefined,
+  call: ReleaseCall,
+): Promise<Candidate[]> {
   const { view } = await openRows(reader.reading, catalog, {
     prefix: call.tracePrefix,
     by: "main",
@@ -42,26 +63,12 @@ export async function changesSinceReleaseBefore(
     acceptsOutdated: true,
     onBacklog: "read-entries",
   });
-  if (view === undefined) return undefined;
-  for (const { id } of await candidatesIn(reader, view, call)) {
-    const question = { contextId: id, call };
-    try {
-      const changes = await runTask(releaseChangesTask, reader.reading, id, question, reader.chatHost);
-      if (changes !== undefined) return changes;
-    } catch (error) {
-      // Another chat that is damaged, too large or just erased must not hide this input.
-      if (reader.slot.signal.aborted || !(error instanceof LedgerError)) throw error;
-    }
-  }
-  return undefined;
-}
-
-/** The latest first. */
-async function candidatesIn(reader: ScanReader, view: CatalogView, call: ReleaseCall): Promise<Candidate[]> {
+  if (view === undefined) return [];
+  const endMs = reader.slot.ageMs + searchMs;
   const during = { firstMs: 0, lastMs: call.timeMs };
   let candidates: Candidate[] = [];
   let after: RowPosition | undefined;
-  for (let reads = 0; reads < readsMax; reads += 1) {
+  for (let reads = 0; reads < readsMax && reader.slot.ageMs < endMs; reads += 1) {
     await reader.slot.pause();
     const { rows, next } = await view.rows({ order: "lastMs", during, after, limit: rowsPerRead });
     candidates = [...candidates, ...rows.flatMap(({ row }) => candidateOf(row, call) ?? [])]

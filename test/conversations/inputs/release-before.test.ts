@@ -1,8 +1,10 @@
 /** A chat that lies within one release is compared with a chat of the release before. */
 
-import { afterAll, expect, test } from "bun:test";
+import { afterAll, expect, spyOn, test } from "bun:test";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { changeLinesOf } from "../../../src/client/input-lines.ts";
+import { LedgerError } from "../../../src/core/errors.ts";
+import { View } from "../../../src/indexes/catalog/view.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
 import { cli, traceContext } from "../erasing.ts";
 import { talk, traceCalls, type TracedCall } from "./traced-calls.ts";
@@ -54,6 +56,21 @@ async function changesOf(id: string): Promise<string[]> {
   return changeLinesOf(await client.input(id));
 }
 
+// Comes first: beside the traces of other services, such a token cannot use the catalog.
+test("a token is shown only a release of the chats that it may read", async () => {
+  await chat("scoped", "open", { second: 1, release: "2.2" });
+  await chat("scoped", "closed", { second: 2, release: "2.3" });
+  const id = await chat("scoped", "asked", { second: 3, release: "2.4" });
+  expect(await changesOf(id)).toContain("release 2.3 → 2.4");
+  const changesWith = async (...contexts: string[]): Promise<string[]> => {
+    const scopes = [...contexts, traceContext("asked 0")].map((each) => `read:${each}`);
+    const { token } = await client.access.issue("reader", scopes);
+    return changeLinesOf(await createLedgerClient({ url, token }).input(id));
+  };
+  expect(await changesWith(id)).toEqual([]);
+  expect(await changesWith("otel/scoped/*", traceContext("open 0"))).toContain("release 2.2 → 2.4");
+});
+
 test("the comparison is with the last earlier call of the same service, environment and agent", async () => {
   const first = await chat("shop", "first", { second: 1, release: "2.2" });
   await chat("shop", "resumed", { second: 2, release: "2.2" }, { second: 19, release: "2.4" });
@@ -83,4 +100,27 @@ test("an erased chat gives nothing to the comparison", async () => {
   expect(await changesOf(id)).toContain("release 2.3 → 2.4");
   await client.erase(traceContext("gone 0"), 1n);
   expect(JSON.stringify(await client.input(id))).not.toContain("Rule 2.3");
+});
+
+test("a catalog that fails does not hide the input", async () => {
+  const id = await chat("failing", "failing", { second: 1, release: "2.4" });
+  await changesOf(id);
+  const error = new LedgerError("DATA_LOSS", "a row is damaged", { reason: "STORE_DAMAGED" });
+  using rows = spyOn(View.prototype, "rows").mockRejectedValue(error);
+  expect((await client.input(id)).instructions).toContain("Rule 2.4.");
+  expect(rows).toHaveBeenCalled();
+});
+
+test("a slow search for the release before is given up", async () => {
+  const id = await chat("slow", "slow", { second: 1, release: "2.4" });
+  await changesOf(id);
+  const now = performance.now.bind(performance);
+  let skippedMs = 0;
+  using _ = spyOn(performance, "now").mockImplementation(() => now() + skippedMs);
+  using rows = spyOn(View.prototype, "rows").mockImplementation(() => {
+    skippedMs += 2000;
+    return Promise.resolve({ rows: [], next: { id, rank: 1n } });
+  });
+  expect((await client.input(id)).instructions).toContain("Rule 2.4.");
+  expect(rows).toHaveBeenCalledTimes(1);
 });
