@@ -1,6 +1,7 @@
 /** A token for one service's conversations, whose pointers are gone while their traces stay. */
 
-import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
+import { ServerErasurePort } from "../../src/answers/erasure/server-port.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { send } from "../console/recorded-traces.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
@@ -51,6 +52,7 @@ test.each([
 test.each([
   ["logid", "--conversation otel/store/logid"],
   ["logprefix", "--user logprefix --prefix otel/store/"],
+  ["logwide", "--user logwide --prefix otel/"],
   ["loguser", "--user loguser"],
 ])("a repeated erasure of %s is incomplete while its log record stays", async (name, args) => {
   const resource = { attributes: { "service.name": "store" } };
@@ -69,6 +71,14 @@ test.each([
   expect(await eraseIn([...patterns, "otel/store"], args)).toMatchObject({ code: 0 });
   expect(await entriesWith(client, `${name}word`)).toBe(0);
   expect(await eraseIn(patterns, args)).toMatchObject({ code: 0 });
+});
+
+test("a tenant's erasure does not scan its neighbours for log records", async () => {
+  for (const tenant of ["acme", "acme-two"])
+    await client.append(`${tenant}/chat`, "message", { role: "user", content: "Hello", user_id: "tenant" });
+  using scans = spyOn(ServerErasurePort.prototype, "recordsOf");
+  expect(await eraseIn(["acme/*"], "--user tenant --prefix acme/")).toMatchObject({ code: 0 });
+  expect(scans.mock.calls.map(([, prefix]) => prefix)).not.toContain("acme");
 });
 
 test("the token learns nothing of another service's traces with the same ids", async () => {

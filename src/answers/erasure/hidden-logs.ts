@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { ConversationPort } from "../../readers/conversation.ts";
 import { onContext } from "../../record/access/scopes.ts";
 import type { Chat } from "./chats.ts";
 import { copiesOf } from "./copies.ts";
@@ -27,7 +28,8 @@ export async function reportHiddenLogs(
     if (copies.some(({ contextId }) => contextId === service)) port.gaps.add(hiddenText(id, service));
   }
   if (user === undefined) return;
-  for (const folder of prefix === undefined ? reads.callersPrefixes : [prefix]) {
+  const within = reads.callersPrefixes.filter((folder) => folder.startsWith(prefix ?? ""));
+  for (const folder of new Set([prefix ?? "", ...within])) {
     const service = hiddenServiceOf(port, folder);
     if (service !== undefined && (await hasRecordOf(reads.port, service, user)))
       port.gaps.add(hiddenText("the user", service));
@@ -42,8 +44,15 @@ function hiddenServiceOf(port: ErasurePort, folder: string): string | undefined 
 }
 
 async function hasRecordOf(port: ErasurePort, service: string, user: string): Promise<boolean> {
+  // The scan takes a prefix. For a folder that is no service's, it would only go through that folder and its neighbours.
+  if (!(await port.read((outlines) => exists(outlines, service)))) return false;
   for await (const found of port.recordsOf(user, service))
     if (found.contextId === service && (await recordNaming(port, user, found)) !== undefined) return true;
+  return false;
+}
+
+async function exists(port: ConversationPort, contextId: string): Promise<boolean> {
+  for await (const first of port.contexts(contextId)) return first === contextId;
   return false;
 }
 
