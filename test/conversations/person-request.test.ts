@@ -79,11 +79,11 @@ test("a copy has the further columns of the person's imported rows, and none of 
   using folder = temporaryDirectory();
   const file = join(folder.path, "tickets.csv");
   const rows = [
-    "Ticket ID,Customer ID,Sender,Body,Full Name,Phone,API Key,Cost",
-    "T-1,c7,Customer,Where is my parcel?,ownname,555 0101,secretword,0.4711",
-    "T-1,c7,Agent,On its way.,staffname,555 0900,,",
-    "T-1,c8,Customer,Mine is late too.,othername,555 0808,,",
-    "T-1,c7,Customer,Call my new number.,ownname,555 0102,,",
+    "Ticket ID,Customer ID,Sender,Body,Full Name,Phone,API Key,Cost,System Message",
+    "T-1,c7,Customer,Where is my parcel?,ownname,555 0101,secretword,0.4711,ruleword",
+    "T-1,c7,Agent,On its way.,staffname,555 0900,,,",
+    "T-1,c8,Customer,Mine is late too.,othername,555 0808,,,",
+    "T-1,c7,Customer,Call my new number.,ownname,555 0102,,,",
   ];
   await Bun.write(file, rows.join("\n"));
   expect((await cli(url, ["import", file])).code).toBe(0);
@@ -93,6 +93,6 @@ test("a copy has the further columns of the person's imported rows, and none of 
   expect(text.match(/ownname/g)).toHaveLength(1);
   expect(text).not.toContain("plain");
   expect(files.text(".json")).toContain("Phone: 555 0101");
-  expect(files.text()).not.toMatch(/staffname|555 0900|othername|555 0808|c8|secretword|0\.4711/);
+  expect(files.text()).not.toMatch(/staffname|555 0900|othername|555 0808|c8|secretword|ruleword|0\.4711/);
   expect(files.text("README.txt")).toContain("How to read a conversation");
 });

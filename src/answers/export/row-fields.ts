@@ -14,7 +14,7 @@ import { secretName } from "./records.ts";
 
 const shownNames: ReadonlySet<string> = new Set(["role", "content", "user_id", "userId", "user"]);
 /** A row with a question and its answer has the figures of the model's call too. */
-const applicationName = /cost|tokens|prompt|instruction|^system$|^model/i;
+const applicationName = /cost|tokens|prompt|instruction|^system(?:$|[-_.]?(?:message|msg))|^model/i;
 
 /** Adds the fields to each message that names the user as its writer. A value is repeated only if it has changed. */
 export async function withRowFields(
