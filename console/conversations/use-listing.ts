@@ -61,10 +61,12 @@ async function readListing(options: ConversationsOptions, sort: string): Promise
 
 /** After an upgrade or a large import, the order by time has to wait for the catalog. The order of changes does not. */
 async function readNewest(options: ConversationsOptions): Promise<ConversationPage> {
-  const brief = { ...options, pagesMax: 2 };
-  const byTime = await ledger.conversations({ ...brief, sort: "time" });
-  if (byTime.conversations.length > 0 || byTime.nextPageToken === "") return byTime;
-  const byChange = await ledger.conversations({ ...brief, sort: "changed" });
+  // A busy server has recent rows long before it has exact ones.
+  for (const allowStale of [options.allowStale, true]) {
+    const byTime = await ledger.conversations({ ...options, sort: "time", pagesMax: 1, allowStale });
+    if (byTime.conversations.length > 0 || byTime.nextPageToken === "") return byTime;
+  }
+  const byChange = await ledger.conversations({ ...options, sort: "changed", pagesMax: 2 });
   const gap = "the server is still sorting by time, so these are the ones that changed last";
   return { ...byChange, gaps: [gap, ...byChange.gaps] };
 }

@@ -2,6 +2,8 @@ import { afterAll, describe, expect, test } from "bun:test";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import type { Page } from "playwright-core";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
+import { revisionOf } from "../../src/core/filters/request.ts";
+import { listFilters } from "../../src/core/filters/tables.ts";
 import {
   CountConversationsResponseSchema,
   ListConversationsRequestSchema,
@@ -120,6 +122,29 @@ describe.skipIf(lacksChromium)("the list of conversations (needs Chromium)", () 
     await notice.waitFor();
     isBehind = false;
     await notice.waitFor({ state: "detached" });
+  });
+
+  test("opens with recent rows if the exact ones are not ready", async () => {
+    await client.append("recent", said("Is it ripe?"));
+    await client.conversations();
+    await using tab = await open(`${server.url}/console/usage`);
+    const { page } = tab;
+    await page.route(/ListConversations/, async (route) => {
+      const request = fromBinary(
+        ListConversationsRequestSchema,
+        route.request().postDataBuffer() ?? Buffer.of(),
+      );
+      if (request.allowStale) return await route.continue();
+      const backlog = create(ListConversationsResponseSchema, {
+        nextPageToken: "later",
+        revision: revisionOf(listFilters),
+      });
+      const body = Buffer.from(toBinary(ListConversationsResponseSchema, backlog));
+      await route.fulfill({ contentType: "application/proto", body });
+    });
+    await page.goto(`${server.url}/console/`);
+    await page.locator(".row-title a").or(page.getByText("None was found so far")).first().waitFor();
+    expect(await page.getByText("None was found so far").count()).toBe(0);
   });
 
   test("shows other times if the period has nothing, and keeps the period across tabs", async () => {
