@@ -12,7 +12,8 @@ import { within } from "../../test/support/until.ts";
 import { patienceMs } from "./applications.ts";
 import type { Journal } from "./journal.ts";
 
-export const memoryMib = 512;
+/** As docs/operations/scaling.md recommends. */
+export const memoryMib = 2048;
 
 export interface Launch {
   readonly executable: string;
