@@ -31,9 +31,13 @@ async function* attempts({ name, open, explain, isProgress, policy, restarts }, 
     for (;;) {
         let hasEvents = false;
         let gotFurther = false;
+        let answeredMs = performance.now();
         try {
             let hasOutcome = false;
             for await (const { event } of livelyStream(open, silenceMs, signal, failover)) {
+                const nowMs = performance.now();
+                failingSinceMs += nowMs - answeredMs;
+                answeredMs = nowMs;
                 if (event.case === undefined)
                     continue;
                 hasEvents = true;

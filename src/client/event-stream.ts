@@ -56,7 +56,10 @@ export async function* streamEvents<Event extends AnyEvent>(
   }
 }
 
-/** An erasure may take longer than `retryMs`, so that counts from the first failure since something was erased. */
+/**
+ * An erasure may take longer than `retryMs`, so that counts from the first failure since something was erased. It leaves out the time in
+ * which the server has answered, as while the erasure waits for its turn.
+ */
 async function* attempts<Event extends AnyEvent>(
   { name, open, explain, isProgress, policy, restarts }: EventStream<Event>,
   signal: AbortSignal,
@@ -67,9 +70,13 @@ async function* attempts<Event extends AnyEvent>(
   for (;;) {
     let hasEvents = false;
     let gotFurther = false;
+    let answeredMs = performance.now();
     try {
       let hasOutcome = false;
       for await (const { event } of livelyStream(open, silenceMs, signal, failover)) {
+        const nowMs = performance.now();
+        failingSinceMs += nowMs - answeredMs;
+        answeredMs = nowMs;
         if (event.case === undefined) continue;
         hasEvents = true;
         hasOutcome ||= event.case === "outcome";
