@@ -59,6 +59,12 @@ describe.each(ways)("with $name", ({ race, server }) => {
     expect(err).toContain("another user has written to chats/taken");
   });
 
+  test("a user's first trace that arrives after the plan makes the erasure incomplete", async () => {
+    const spans = turnOf({ trace: "first 1", conversation: "first", word: "firstword", user: "beginner" });
+    const { code, err } = await erase("--user beginner", (count) => count === 1 && send(url, spans));
+    expect([code, err]).toEqual([1, expect.stringContaining("still names this user")]);
+  });
+
   test("a chat that the user starts during the erasure makes it incomplete", async () => {
     await say("chats/first", "starter");
     const { code, err } = await erase(

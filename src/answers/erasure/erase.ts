@@ -82,7 +82,7 @@ export async function* eraseConversations(
       if (value.result !== undefined && value.result.pending.length > 0) isFinished = false;
       yield { case: "erasure", value };
     }
-    if (user !== undefined && chats.length > 0)
+    if (user !== undefined)
       for (const id of yield* leftChats(erasure, user))
         port.gaps.add(`${id} still names this user; repeat the erasure`);
     // No list has the chats of an earlier attempt, and a node that has missed it still has their contents.
