@@ -71,7 +71,13 @@ async function restore(stage: Stage): Promise<{ server: Server; store: Store }> 
   const { database } = stage.store;
   const store = database === undefined ? stage.store : await newDatabase(database.postgres, folder);
   const server = stack.use(
-    await Server.create({ name: "restored", folder, storeFlags: store.flags, journal }),
+    await Server.create({
+      name: "restored",
+      folder,
+      memoryMib: stage.memoryMib,
+      storeFlags: store.flags,
+      journal,
+    }),
   );
   await backups.verifyAndRestore(database === undefined ? ["--data", server.data] : store.flags);
   for (const running of servers) await running.stop("SIGTERM");

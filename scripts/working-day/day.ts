@@ -45,7 +45,7 @@ async function play(day: Day, journal: Journal, stack: AsyncDisposableStack): Pr
     async () => void (await Bun.write(`${day.folder}/truth.json`, JSON.stringify(stage.crowd.chats))),
   );
   journal.note("the applications are open");
-  const levels = (await workingHours(stage)).flatMap((samples) => levelLines(samples, day.chats));
+  const levels = (await workingHours(stage)).flatMap((samples) => levelLines(samples, day));
   journal.differ(
     ...levels.filter((line) => verdictOf(line) === "MISSED").map(({ what }) => `${what} is too high`),
   );

@@ -10,7 +10,7 @@ import { until } from "../../test/support/until.ts";
 import { patienceMs } from "./applications.ts";
 import type { Crowd } from "./crowd.ts";
 import type { Journal } from "./journal.ts";
-import { type Chat, isStored, type Person } from "./truth.ts";
+import { type Chat, isStored, isTraced, type Person } from "./truth.ts";
 
 /** An erasure that takes longer has failed. */
 const erasureMsMax = 600_000;
@@ -64,10 +64,15 @@ export class Forgetting {
     const running = this.#answeringChats(person);
     const answers = running.flatMap((chat) => crowd.answering.get(chat) ?? []);
     const meetsOldServer = Bun.peek.status(upgraded) === "pending";
+    // A chat's first trace may arrive between the erasure's plan and its end.
+    const isExporting = crowd.chats.some(
+      (chat) =>
+        chat.person === person && isTraced(chat) && Date.now() - (chat.turns[0]?.startedMs ?? 0) < patienceMs,
+    );
     journal.count("people forgotten");
     journal.count("  of them in mid-turn", Number(running.length > 0));
     journal.record(`forgetting ${person.id}; running: ${running.map(({ id }) => id).join(", ")}`);
-    const isComplete = await this.#erase(person, meetsOldServer || running.some(isStored));
+    const isComplete = await this.#erase(person, meetsOldServer || running.some(isStored) || isExporting);
     if (meetsOldServer) journal.count("  erased again after the upgrade");
     else if (running.some(({ application }) => application === "graph"))
       journal.count("  erased again after a running graph");

@@ -9,8 +9,9 @@ import type { Line } from "../bench/line.ts";
 import { catalogLag } from "../bench/measure/catalog-lag.ts";
 import { highestResidentBytes, residentBytes } from "../bench/measure/resident-bytes.ts";
 import { growthLine } from "../bench/rows/live/growth.ts";
+import type { Options } from "./options.ts";
 import { pause } from "./pause.ts";
-import { memoryMib, type Server } from "./servers.ts";
+import type { Server } from "./servers.ts";
 
 const sampleMs = 1000;
 
@@ -42,7 +43,10 @@ export async function sampleLevels({ name, url, pid, data }: Server, closing: Ab
   return { name, seconds: (Date.now() - startMs) / 1000, lags, megabytes, peakMegabytes };
 }
 
-export function levelLines({ name, seconds, lags, megabytes, peakMegabytes }: Levels, chats: number): Line[] {
+export function levelLines(
+  { name, seconds, lags, megabytes, peakMegabytes }: Levels,
+  { chats, memoryMib }: Pick<Options, "chats" | "memoryMib">,
+): Line[] {
   const growths = [
     growthLine({ what: `${name}: the catalog's lag`, unit: "", samples: lags, floor: chats, growthMax: 1.5 }),
     growthLine({ what: `${name}: memory`, unit: "MB", samples: megabytes, floor: 0, growthMax: 1.1 }),

@@ -12,9 +12,6 @@ import { within } from "../../test/support/until.ts";
 import { patienceMs } from "./applications.ts";
 import type { Journal } from "./journal.ts";
 
-/** As docs/operations/scaling.md recommends. */
-export const memoryMib = 2048;
-
 export interface Launch {
   readonly executable: string;
   readonly flags: readonly string[];
@@ -23,6 +20,7 @@ export interface Launch {
 export interface ServerSettings {
   readonly name: string;
   readonly folder: string;
+  readonly memoryMib: number;
   readonly storeFlags: readonly string[];
   readonly journal: Journal;
 }
@@ -37,6 +35,7 @@ export class Server implements AsyncDisposable {
   readonly #port: number;
   #starting: Promise<ServerProcess> | undefined;
   #process: ServerProcess | undefined;
+  #stopping: ServerProcess | undefined;
   #executable = "";
   #isDisposed = false;
 
@@ -62,7 +61,7 @@ export class Server implements AsyncDisposable {
 
   async start({ executable, flags }: Launch): Promise<void> {
     if (this.#isDisposed) throw new Error("The day has ended");
-    const all = ["--memory-mib", `${memoryMib}`, ...this.#settings.storeFlags, ...flags];
+    const all = ["--memory-mib", `${this.#settings.memoryMib}`, ...this.#settings.storeFlags, ...flags];
     this.#starting = startServerProcess({ executable, data: this.data, httpPort: this.#port, flags: all });
     const started = await this.#starting;
     this.#process = started;
@@ -78,6 +77,7 @@ export class Server implements AsyncDisposable {
     await using stopped = this.#process;
     if (stopped === undefined) return;
     this.#process = undefined;
+    this.#stopping = stopped;
     this.changes += 1;
     if (signal === "SIGTERM") stopped.signal(signal);
     else await stopped.kill();
@@ -91,6 +91,7 @@ export class Server implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isDisposed = true;
     await this.#starting?.catch(() => undefined);
+    await this.#stopping?.kill();
     await this.stop("SIGKILL");
   }
 }

@@ -56,7 +56,9 @@ export async function setStage(day: Day, journal: Journal, stack: AsyncDisposabl
     ? await newDatabase(await startDatabase(folder, from, stack), folder)
     : { flags: [] };
   const serverOf = async (name: string): Promise<Server> =>
-    stack.use(await Server.create({ name, folder, storeFlags: store.flags, journal }));
+    stack.use(
+      await Server.create({ name, folder, memoryMib: day.memoryMib, storeFlags: store.flags, journal }),
+    );
   const first = await serverOf("server-1");
   const servers: Stage["servers"] = day.onPostgres ? [first, await serverOf("server-2")] : [first];
   for (const server of servers) await server.start({ executable: from, flags: [] });

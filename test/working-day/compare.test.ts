@@ -183,6 +183,8 @@ describe("memory and lag", () => {
       ["-", "-", "MISSED"],
     ],
   ])("%s", (_, changes, verdicts) => {
-    expect<string[]>(levelLines({ ...levels, ...changes }, 100).map(verdictOf)).toEqual(verdicts);
+    expect<string[]>(
+      levelLines({ ...levels, ...changes }, { chats: 100, memoryMib: 512 }).map(verdictOf),
+    ).toEqual(verdicts);
   });
 });

@@ -17,6 +17,7 @@ test.each([
   [["--minutes", "0"], '--minutes is "0": give a whole number from 1 to 120'],
   [["--minutes", "30m"], '--minutes is "30m": give a whole number from 1 to 120'],
   [["--chats", "1001"], '--chats is "1001": give a whole number from 10 to 1000'],
+  [["--memory-mib", "255"], "give a whole number from 256"],
   [["--seed", ""], '--seed is "": give a whole number'],
   [["--from", import.meta.path], "give the path of an executable of the ledger"],
   [["--to", import.meta.dir], "give the path of an executable of the ledger"],
