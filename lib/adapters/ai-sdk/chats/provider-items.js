@@ -1,5 +1,5 @@
-import { asObject } from "../../../core/json-values.js";
 import { hasEndedInOrder } from "../../../core/ui-message/run.js";
+import { isObject } from "../../json.js";
 const metadataFields = ["providerMetadata", "callProviderMetadata", "resultProviderMetadata"];
 export function cutPartsOf({ parts }, run) {
     if (run === undefined || hasEndedInOrder(run) || run.hasUnseenStep === true)
@@ -16,11 +16,13 @@ export function withoutItems(part) {
     return [{ ...part, ...Object.fromEntries(fields.map((field) => [field, withoutItemIds(part[field])])) }];
 }
 function refersToItem(part) {
-    return metadataFields.some((field) => Object.values(asObject(part[field])).some((facts) => "itemId" in asObject(facts)));
+    return metadataFields.some((field) => factsByProvider(part[field]).some(([, facts]) => "itemId" in facts));
 }
 function withoutItemIds(metadata) {
-    return Object.fromEntries(Object.entries(asObject(metadata)).map(([provider, facts]) => {
-        const { itemId: _itemId, ...others } = asObject(facts);
-        return [provider, others];
-    }));
+    return Object.fromEntries(factsByProvider(metadata).map(([provider, { itemId: _itemId, ...others }]) => [provider, others]));
+}
+function factsByProvider(metadata) {
+    if (!isObject(metadata))
+        return [];
+    return Object.entries(metadata).map(([provider, facts]) => [provider, isObject(facts) ? facts : {}]);
 }

@@ -5,9 +5,9 @@
  * @module
  */
 
-import { asObject } from "../../../core/json-values.ts";
 import type { UiMessage, UiPart } from "../../../core/ui-message/message.ts";
 import { hasEndedInOrder, type Run } from "../../../core/ui-message/run.ts";
+import { isObject } from "../../json.ts";
 
 const metadataFields = ["providerMetadata", "callProviderMetadata", "resultProviderMetadata"];
 
@@ -28,16 +28,16 @@ export function withoutItems(part: UiPart): UiPart[] {
 }
 
 function refersToItem(part: UiPart): boolean {
-  return metadataFields.some((field) =>
-    Object.values(asObject(part[field])).some((facts) => "itemId" in asObject(facts)),
-  );
+  return metadataFields.some((field) => factsByProvider(part[field]).some(([, facts]) => "itemId" in facts));
 }
 
 function withoutItemIds(metadata: unknown): object {
   return Object.fromEntries(
-    Object.entries(asObject(metadata)).map(([provider, facts]) => {
-      const { itemId: _itemId, ...others } = asObject(facts);
-      return [provider, others];
-    }),
+    factsByProvider(metadata).map(([provider, { itemId: _itemId, ...others }]) => [provider, others]),
   );
+}
+
+function factsByProvider(metadata: unknown): [provider: string, facts: Record<string, unknown>][] {
+  if (!isObject(metadata)) return [];
+  return Object.entries(metadata).map(([provider, facts]) => [provider, isObject(facts) ? facts : {}]);
 }
