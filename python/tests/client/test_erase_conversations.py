@@ -6,6 +6,7 @@ import pickle
 import time
 import urllib.request
 import uuid
+from contextlib import suppress
 from typing import Any
 
 import pytest
@@ -75,6 +76,19 @@ def test_reports_all_connections_of_an_erasure_that_outlasts_retry_for() -> None
     with fake_peer(answer) as peer, Ledger(peer.url, retry_for=0.25) as ledger:
         report = ledger.erase_user(7, prefix="shop/")
     assert [each.id for each in report.conversations] == [each.context for each in report.erased] == ["a", "b"]
+
+
+@pytest.mark.parametrize(("breaks", "succeeds"), [(2, True), (11, False)])
+def test_an_erasure_that_waits_for_its_turn_outlasts_some_restarts(breaks: int, succeeds: bool) -> None:
+    answers = [*[stream({})] * breaks, stream({"outcome": {"complete": True}}, end={})]
+
+    def answer(_: Request) -> Response:
+        time.sleep(0.02)
+        return answers.pop(0)
+
+    with fake_peer(answer) as peer, Ledger(peer.url, retry_for=0.01) as ledger, suppress(LedgerError):
+        ledger.erase_user(7, prefix="shop/")
+    assert (answers == []) == succeeds
 
 
 def test_an_incomplete_erasure_raises() -> None:

@@ -17,6 +17,8 @@ from .._wire.transport import Transport, encode_request
 from .arguments import checked_flag, checked_text
 from .erasure_report import ErasureReport, ReportBuilder
 
+# An erasure that kills its server must not be repeated without end.
+_WAITS_MAX = 10
 _ERASE = "/converge.ledger.v1.ErasureService/EraseConversations"
 
 
@@ -59,12 +61,16 @@ async def erase_conversations(
 
 
 class _Call:
-    """An erasure may take longer than `retry_for`, so that begins again after a connection that got further."""
+    """An erasure may take longer than `retry_for`, so that begins again after a connection that got further.
+
+    Heartbeats count as well: the server sends them while the erasure waits for its turn, or plans.
+    """
 
     def __init__(self, transport: Transport, request: Message) -> None:
         self._transport = transport
         self._body = encode_request(_ERASE, request)
         self._builder = ReportBuilder(request["dryRun"])
+        self._waits = 0
 
     async def run(self) -> ErasureReport:
         policy = self._transport.policy
@@ -93,13 +99,16 @@ class _Call:
 
     async def _read(self, patience: Patience) -> ErasureReport:
         outcome = None
+        waits_before = self._waits
         async with aclosing(self._transport.stream(_ERASE, self._body, patience)) as events:
             async for event in events:
                 self._builder.add(event)
+                if not event:
+                    self._waits = min(waits_before + 1, _WAITS_MAX)
                 outcome = event.get("outcome", outcome)
         if outcome is None:
             raise client_error("UNAVAILABLE", "the answer ended before the erasure", "repeat it", transient=True)
         return self._builder.build(outcome)
 
     def _progress(self) -> int:
-        return len(self._builder.conversations) + len(self._builder.erasures)
+        return len(self._builder.conversations) + len(self._builder.erasures) + self._waits
