@@ -46,12 +46,14 @@ export async function watchConsole(
   await open(list, `${url}/console/`, "main", settings);
   await upgraded;
   await open(list, `${url}/console/`, ".row-title a", settings);
+  const loadedMs = Date.now();
   while (!closing.aborted) {
     const chat = [...crowd.continuing].findLast(({ expires, person }) => !expires && !person.isForgotten);
     if (chat === undefined) await pause(lookMs, closing);
     else await follow(conversation, chat, settings, closing);
   }
-  const newest = crowd.chats.filter(({ turns }) => (turns[0]?.startedMs ?? 0) > Date.now() - newChatMs);
+  const sinceMs = Math.max(loadedMs, Date.now() - newChatMs);
+  const newest = crowd.chats.filter(({ turns }) => (turns[0]?.startedMs ?? 0) > sinceMs);
   await shows(list, "a chat that began in the last minutes", settings, () => newest.map(({ word }) => word));
   await list.screenshot({ path: `${folder}/console-list.png` });
 }
