@@ -84,9 +84,9 @@ async function storeMarkedSamples({ url }: Target): Promise<string[]> {
 /** The AI SDK's chat store writes these. */
 async function playStoredChats({ url }: Target): Promise<string[]> {
   const ids: string[] = [];
-  for (const [id, { play }] of Object.entries(twelveChats)) {
+  for (const [id, script] of Object.entries(twelveChats)) {
     const chat = storedChat({ url, userId: "7", labels: { release: "1.5" } }, { id });
-    await play(chat);
+    await script.play(chat);
     ids.push(await chat.store.contextOf(id));
   }
   return ids;
