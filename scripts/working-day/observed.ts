@@ -61,8 +61,11 @@ export async function observe(ledger: LedgerClient, chats: readonly Chat[]): Pro
     gaps.push(...result.gaps);
   }
   const usageByUser = new Map<string, Usage>();
-  for (const user of new Set(chats.map(({ person }) => person.id)))
-    usageByUser.set(user, usageOf(await ledger.usage({ user })));
+  for (const user of new Set(chats.map(({ person }) => person.id))) {
+    const ofUser = await ledger.usage({ user });
+    usageByUser.set(user, usageOf(ofUser));
+    gaps.push(...ofUser.gaps);
+  }
   return {
     listed: new Map(list.conversations.map((row) => [row.id, summaryOf(row)])),
     shown,
