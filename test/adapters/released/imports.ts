@@ -86,7 +86,9 @@ export const importedFiles: Scenario = {
   since: "0.3.0",
   write: (setup) => importFiles(setup, { isGrown: false }),
   read: ({ client }) =>
-    Promise.all(["imported", "chats/", "claude/-garden/"].map((prefix) => storedEntries(client, prefix))),
+    Promise.all(
+      ["imported", "chats/imported", "claude/-garden/"].map((prefix) => storedEntries(client, prefix)),
+    ),
   retry: (setup) => importFiles(setup, { isGrown: false }),
   resume: (setup) => importFiles(setup, { isGrown: true }),
 };
