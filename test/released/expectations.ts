@@ -12,10 +12,10 @@ import { until } from "../support/until.ts";
 
 /** Repeats the calls. An answer may have fields that the release did not know, but no further items in a list. */
 export async function expectAnswers(server: Target, exchanges: readonly Exchange[]): Promise<void> {
-  for (const { call, answer } of exchanges) {
-    const given = call.path.endsWith("/ScanEntries")
-      ? await undelayedScan(server, call, answer)
-      : await completeAnswer(server, call);
+  for (const { call, answer: recorded } of exchanges) {
+    const isScan = call.path.endsWith("/ScanEntries");
+    const answer = isScan ? withoutHeartbeats(recorded) : recorded;
+    const given = isScan ? await undelayedScan(server, call, answer) : await completeAnswer(server, call);
     const asked = JSON.stringify(call).slice(0, 300);
     expect(given, asked).toMatchObject(answer);
     // Protobuf's JSON leaves out an empty list.
@@ -36,9 +36,15 @@ export async function completeAnswer(server: Target, call: Call): Promise<Answer
 async function undelayedScan(server: Target, call: Call, recorded: Answer): Promise<Answer> {
   const countOf = ({ body }: Answer): number => (Array.isArray(body) ? body.length : 0);
   return await until("a scan has no more messages than the release's", async () => {
-    const answer = await send(server, call);
+    const answer = withoutHeartbeats(await send(server, call));
     return countOf(answer) <= countOf(recorded) && answer;
   });
+}
+
+/** The release may have been recorded on a busy machine too. */
+function withoutHeartbeats(answer: Answer): Answer {
+  if (!Array.isArray(answer.body)) return answer;
+  return { ...answer, body: answer.body.filter((message) => !Bun.deepEquals(message, {})) };
 }
 
 function listsIn(body: unknown): string[] {
