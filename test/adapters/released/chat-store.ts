@@ -144,6 +144,5 @@ export const storedChats: Scenario = {
     await store.vote(branched, "Ivy", null);
     await answer(setup, { id: moved, message: said("second", "user", "And the ivy?") }, "Dry");
     await answer(setup, { id: waiting, message: approved((await store.load(waiting)).at(-1)) }, "Done");
-    await store.stop(interrupted);
   },
 };
