@@ -141,9 +141,9 @@ const help = `bun scripts/bench/main.ts [options] [row...]
 
 rows: ${[...rowNames].join(" ")}
 
-  --report           in place of rows: makes one run, and writes benchmarks.json, benchmarks.md and images/benchmarks.svg
+  --report           in place of rows: makes one run, and writes benchmarks.json, benchmarks.md, benchmarks-entries.md and images/benchmarks.svg
   --part NAME        --report: measures only this part, and keeps the other figures; may be repeated
-  --render           writes that page and chart again from benchmarks.json, without measuring
+  --render           writes the pages and the chart again from benchmarks.json, without measuring
   --out FOLDER       --report and --render: the folder of these files; default docs
   --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/internals/benchmarking.md
   --server COMMAND   starts the server; default dist/converge-ledger, from source: "bun src/main.ts"

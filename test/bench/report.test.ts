@@ -4,6 +4,7 @@ import { canSyncEveryMessage } from "../../scripts/bench/peers/nats.ts";
 import { metricUnits, type Report, type System } from "../../scripts/bench/report/data.ts";
 import { dataFile, readReport, renderReport } from "../../scripts/bench/report/files.ts";
 import { refusalOfReportOptions } from "../../scripts/bench/report/options.ts";
+import { renderEntriesPage } from "../../scripts/bench/report/page/entries-page.ts";
 import { headlines } from "../../scripts/bench/report/page/headlines.ts";
 import { renderPage } from "../../scripts/bench/report/page/page.ts";
 import { ranking } from "../../scripts/bench/report/page/ranking.ts";
@@ -81,27 +82,21 @@ test.each([
     missData: { ledger: [3000] },
     missMemory: { ledger: [1, memory] },
   };
-  expect(/at least 90% of the reads miss/.test(renderPage(reportOf(figures)))).toBe(isClaimed);
+  expect(/at least 90% of the reads miss/.test(renderEntriesPage(reportOf(figures)))).toBe(isClaimed);
 });
 
-test("a figure has its spread, a headline has the median, and a missing figure is marked", () => {
-  const rate = { ledger: [8123, 7504, 7904] };
-  const report = reportOf({ manyWritersRate: rate, indexedRate: rate, spanRate: rate });
-  expect(renderPage(report)).toMatch(/\| Converge Ledger \| 7,900\/s \(7,500–8,120\) \| not measured /);
-  expect(headlines(report)).toEqual([
-    "7,900 durable appends a second to 100,000 contexts with index and catalog keeping up",
-  ]);
+test("a figure has its spread, and a missing figure is marked", () => {
+  const page = renderEntriesPage(reportOf({ manyWritersRate: { ledger: [8123, 7504, 7904] } }));
+  expect(page).toMatch(/\| Converge Ledger \| 7,900\/s \(7,500–8,120\) \| not measured /);
 });
 
-test("a question's headline has the size of each side", () => {
+test("a headline has the medians, and is left out without its peer", () => {
   const report = reportOf({
-    monthConversations: { ledger: [100_000] },
-    userInMonth: { ledger: [8] },
-    tracedConversations: { ledger: [2000] },
-    userQuestion: { ledger: [5], phoenix: [200] },
+    tracedList: { ledger: [9, 5, 8], phoenix: [200] },
+    tracedPoll: { ledger: [3] },
   });
   expect(headlines(report)).toEqual([
-    "8 ms of CPU to list one user's conversations among 100,000 (Phoenix: 200 ms among 2,000)",
+    "8 ms of CPU for that sidebar's list of one user's conversations (Phoenix: 200 ms)",
   ]);
 });
 

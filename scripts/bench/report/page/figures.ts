@@ -13,6 +13,11 @@ export type Column = readonly [heading: string, metric: Metric];
 /** Paragraphs, tables and lists. One whose figures are missing is undefined. */
 export type Blocks = readonly (string | undefined)[];
 
+/** Returns the text of a page. */
+export function joinBlocks(blocks: Blocks): string {
+  return `${blocks.filter((block) => block !== undefined && block !== "").join("\n\n")}\n`;
+}
+
 export const notMeasured = "not measured";
 
 export function samplesOf({ figures }: Report, metric: Metric, system: System): Samples | undefined {

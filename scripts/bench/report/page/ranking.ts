@@ -55,3 +55,11 @@ export function standingAgainst(report: Report, metric: Metric, peer: System): S
 function overlap(a: Samples, b: Samples): boolean {
   return Math.min(...a) <= Math.max(...b) && Math.min(...b) <= Math.max(...a);
 }
+
+/** Returns a list with the ranking of each metric. */
+export function rankings(
+  report: Report,
+  items: readonly (readonly [label: string, metric: Metric])[],
+): string {
+  return items.flatMap(([label, metric]) => ranking(report, label, metric) ?? []).join("\n");
+}
