@@ -6,7 +6,7 @@ import { labelsOf } from "../../src/indexes/catalog/labels.ts";
 import { Application } from "../../src/answers/erasure/application.ts";
 import { ChatUsers } from "../../src/answers/erasure/chat-users.ts";
 import type { Chat } from "../../src/answers/erasure/chats.ts";
-import { reportHiddenRecords } from "../../src/answers/erasure/hidden-traces.ts";
+import { reportHiddenRecords } from "../../src/answers/erasure/hidden-records.ts";
 import { mentionInKey, mentionInNamespace } from "../../src/answers/erasure/item-owner.ts";
 import { claimOf } from "../../src/answers/erasure/late/claims.ts";
 import type { ErasedChat } from "../../src/answers/erasure/late/recent-marks.ts";

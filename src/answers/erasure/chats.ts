@@ -253,7 +253,7 @@ async function chatOf(
     const isKept =
       !isNamed && request.keepDeniedHalves === true && missingScopes(port, plan.parts).length > 0;
     if (isKept)
-      stays.push({ contextId: plan.id, why: "the other half of the chat, which this token may not erase" });
+      stays.push({ contextId: plan.id, why: "is part of the same chat, and this token may not erase it" });
     else plans.set(plan.id, plan);
   }
   const namesPlanned = (note: Note): boolean =>

@@ -16,7 +16,7 @@ import type { Chat } from "./chats.ts";
 import { ChosenStays } from "./chosen-stays.ts";
 import { noteChats, releaseNotes, reportHiddenHalves } from "./halves/keep-links.ts";
 import { groupChatNotices } from "./group-chats.ts";
-import { reportHiddenRecords } from "./hidden-traces.ts";
+import { reportHiddenRecords } from "./hidden-records.ts";
 import { leftChats, planChats } from "./named-chats.ts";
 import { isAboutRecords } from "./only-traces.ts";
 import type { Part } from "./parts.ts";

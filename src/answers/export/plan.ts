@@ -10,7 +10,7 @@ import { refused } from "../../core/reasons.ts";
 import { feedbackContextOf } from "../../readers/feedback/contexts.ts";
 import { withoutErasedStays } from "../erasure/chat-stays.ts";
 import type { Chat } from "../erasure/chats.ts";
-import { reportHiddenRecords } from "../erasure/hidden-traces.ts";
+import { reportHiddenRecords } from "../erasure/hidden-records.ts";
 import { planChats } from "../erasure/named-chats.ts";
 import type { Part, Stay } from "../erasure/parts.ts";
 import type { ErasurePort } from "../erasure/port.ts";
