@@ -53,7 +53,8 @@ function processesIn(folder: string): string[] {
 
 function expectGoodDay({ code, printed, left }: EndedDay): void {
   expect(printed).toEndWith("the ledger equals the truth\n");
-  for (const event of ["people forgotten", "kills", "backups", "running chats compared", "messages"])
+  const watched = ["running chats compared", "running conversations followed in the console"];
+  for (const event of ["people forgotten", "kills", "backups", ...watched, "messages"])
     expect(printed).toMatch(new RegExp(`^${event} +[1-9]`, "m"));
   expect({ code, left }).toEqual({ code: 0, left: [] });
 }
