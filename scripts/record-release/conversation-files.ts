@@ -15,7 +15,8 @@ import type { Target } from "./calls.ts";
 import { fillLabelledChat } from "./labelled-chats.ts";
 import { type Release, stop } from "./release.ts";
 
-const parallelProofs = 4;
+/** The server seals one extract at a time, which can take seconds, and each command has 30. */
+const parallelProofs = 2;
 
 /** With `pattern`, only the conversations whose ids contain it. */
 export async function recordConversationFiles(release: Release, path: string, pattern = ""): Promise<void> {

@@ -43,7 +43,7 @@ export async function withReading(
   const reading = resolveCitations(cited, disclosedOf(contexts));
   return formatConversationFile({
     ...file,
-    page: reading === undefined ? file.page : pageOf({ reading, contexts }),
+    page: reading === undefined ? file.page : pageOf({ reading, contexts }, file.version),
     reading: formatReading({ version: file.version, reading: cited }),
   });
 }

@@ -42,6 +42,7 @@ test("each file of the newest page has the page that its evidence gives", async 
       version: pageVersion,
     });
   expect(files.join()).toMatch(/Only a later input to a model[^]*An example that the application/);
+  expect(files.filter((file) => !file.includes("of a later version than 0.5.0"))).toEqual([]);
 });
 
 describe("a file of 0.5.0", () => {

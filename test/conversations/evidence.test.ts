@@ -205,7 +205,8 @@ describe("verify notices", () => {
   test("an added signature, which the page calls unconfirmed", async () => {
     const added = `— Notary ${new Uint8Array(68).toBase64()}\n`;
     const file = edited(chat, (all) => all.map((each) => ({ ...each, evidence: each.evidence + added })));
-    const page = pageOf(await verifyConversation(file, { keys: [key], hasher }));
+    const verified = await verifyConversation(file, { keys: [key], hasher });
+    const page = pageOf(verified, verified.version);
     expect(page).toMatch(/unless the check confirms it[^]*Notary/);
     const { out } = await check(formatConversationFile({ ...parseConversationFile(file), page }));
     expect(out).toContain("- the signature of Notary+00000000, whose key was not given");

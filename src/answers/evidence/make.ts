@@ -91,7 +91,7 @@ export async function proveConversation(
     ...warningsOf(cited),
     ...halfIds.filter((each) => !ids.includes(each)).map(leftOutHalfText),
   ];
-  const text = formatConversationFile({ ...file, page: pageOf({ reading, contexts }) });
+  const text = formatConversationFile({ ...file, page: pageOf({ reading, contexts }, file.version) });
   const beyondPage = await beyondPageOf({ whole, reading, cited, disclosed: disclosedOf(contexts) });
   return { text, reading, contexts, keys, beyondPage, warnings };
 }

@@ -81,7 +81,7 @@ const roleWords = new Map(
   }),
 );
 
-export function pageOf(proven: ProvenConversation): string {
+export function pageOf(proven: ProvenConversation, version: number): string {
   const { reading } = proven;
   const isExtract = reading.extract !== undefined;
   const heading = isExtract ? "Signed extract. " : "Signed and unchanged. ";
@@ -99,11 +99,12 @@ export function pageOf(proven: ProvenConversation): string {
       "anyone could have edited this page, so rely on it only after the check that is described at its end.",
     ),
   );
+  const lastUnableRelease = version < 3 ? "0.4.0" : "0.5.0";
   const check = [
     element("h2", "How to check this file"),
     element(
       "p",
-      "Get the “key for verifiers” from the operator of the ledger, separately from this file. With a copy of Converge Ledger that you trust, of a later version than 0.4.0, run:",
+      `Get the “key for verifiers” from the operator of the ledger, separately from this file. With a copy of Converge Ledger that you trust, of a later version than ${lastUnableRelease}, run:`,
     ),
     element("p", element("code", "converge-ledger verify FILE --key KEY")),
     element(

@@ -64,7 +64,7 @@ export async function verifyConversation(
   const file = parseConversationFile(text);
   if (file.seal !== undefined) {
     const { cited: _cited, ...opened } = await openExtract({ ...file, seal: file.seal }, options);
-    const page = file.page === pageOf(opened) ? "same" : "differs";
+    const page = file.page === pageOf(opened, file.version) ? "same" : "differs";
     return { ...opened, page, version: file.version, missing: opened.reading.missing };
   }
   const signed = await signedContextsOf(file, options);
@@ -269,7 +269,9 @@ function readingOfPage(
   contexts: readonly ProvenContext[],
 ): Reading | undefined {
   const reading = resolveCitations(cited, disclosedOf(contexts), file.page.length);
-  return reading !== undefined && file.page === pageOf({ reading, contexts }) ? reading : undefined;
+  return reading !== undefined && file.page === pageOf({ reading, contexts }, file.version)
+    ? reading
+    : undefined;
 }
 
 /** A text without a citation counts only if readers derive it too. */
