@@ -21,6 +21,7 @@ import {
   checkOut,
   evaluate,
   installForTests,
+  installPackagesOfRelease,
   replaceProducts,
   verifyTree,
 } from "./test-released/released-tree.ts";
@@ -100,6 +101,7 @@ async function testRelease(tree: string, { patterns, isListing, workers, commit 
   console.error(`running ${files.length} test files of ${commit.slice(0, 8)} against this checkout`);
   await buildUnlessCurrent();
   const standIns = await standInsFor(tree);
+  await installPackagesOfRelease(tree);
   await replaceProducts(tree, standIns);
   await installForTests(tree);
   await verifyTree(tree, standIns);

@@ -26,6 +26,11 @@ export async function checkOut(commit: string, tree: string): Promise<void> {
   await outputOf([...git, "clean", "--force", "-d"], { cwd: tree });
 }
 
+/** Tests also import the release's sources, which may need a package that this checkout has dropped. A later install leaves it. */
+export async function installPackagesOfRelease(tree: string): Promise<void> {
+  await outputOf([bun, "install", "--frozen-lockfile"], { cwd: tree });
+}
+
 /** Puts the stand-ins and this checkout's products in place. Throws if lib/ is not that of the sources. */
 export async function replaceProducts(tree: string, standIns: ReadonlyMap<string, string>): Promise<void> {
   await buildLib(`${tree}/lib`);
