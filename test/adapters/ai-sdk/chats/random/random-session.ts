@@ -134,8 +134,11 @@ export class RandomSession {
   /** A tab decides on calls that are settled or superseded by now. */
   async #staleDecision(): Promise<UIMessage[]> {
     const lastId = this.expected.at(-1)?.id;
+    // After a stop that came before any new part, the same decision is a retry, and continues the answer.
+    const hasContinued = (list: UIMessage[]): boolean =>
+      openCallsIn(this.expected).length === 0 && partCountOf(this.expected) > partCountOf(list);
     const isStale = (list: UIMessage[]): boolean =>
-      openCallsIn(list).length > 0 && (list.at(-1)?.id !== lastId || openCallsIn(this.expected).length === 0);
+      openCallsIn(list).length > 0 && (list.at(-1)?.id !== lastId || hasContinued(list));
     const lists = this.#earlier.filter(isStale);
     if (lists.length === 0) return await this.#plain();
     const requests = this.assistant.histories.length;
@@ -253,6 +256,11 @@ function expectSame(messages: readonly UIMessage[], expected: readonly UIMessage
   const differing = expected.findIndex((message, at) => !Bun.deepEquals(message, messages[at]));
   const from = differing === -1 ? expected.length : differing;
   expect(messages.slice(from)).toEqual(expected.slice(from));
+}
+
+/** Counts the parts of the last message, without the marks of steps. */
+function partCountOf(messages: readonly UIMessage[]): number {
+  return (messages.at(-1)?.parts ?? []).filter(({ type }) => type !== "step-start").length;
 }
 
 /** Returns the calls of the last message that wait for the page. */
