@@ -26,7 +26,7 @@ export async function checkOut(commit: string, tree: string): Promise<void> {
   await outputOf([...git, "clean", "--force", "-d"], { cwd: tree });
 }
 
-/** Tests also import the release's sources, which may need a package that this checkout has dropped. A later install leaves it. */
+/** Tests also import the release's sources, which may need a package that this checkout has dropped. A later install does not remove it. */
 export async function installPackagesOfRelease(tree: string): Promise<void> {
   await outputOf([bun, "install", "--frozen-lockfile"], { cwd: tree });
 }

@@ -96,7 +96,7 @@ test("a headline has the medians, and is left out without its peer", () => {
     tracedPoll: { ledger: [3] },
   });
   expect(headlines(report)).toEqual([
-    "8 ms of CPU for that sidebar's list of one user's conversations (Phoenix: 200 ms)",
+    "8 ms of CPU to list one user's conversations beside running chats (Phoenix: 200 ms)",
   ]);
 });
 
@@ -172,9 +172,8 @@ test("systems that fail or lose an entry are named, and the others keep their fi
       "- The run was interrupted",
     ].join("\n"),
   );
-  expect(page + (await Bun.file(`${folder.path}/images/benchmarks.svg`).text())).not.toMatch(
-    /undefined|NaN|Infinity/,
-  );
+  for (const name of ["benchmarks.md", "benchmarks-entries.md", "images/benchmarks.svg"])
+    expect(await Bun.file(`${folder.path}/${name}`).text()).not.toMatch(/undefined|NaN|Infinity/);
 });
 
 test("each metric belongs to one part", () => {

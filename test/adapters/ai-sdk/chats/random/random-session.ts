@@ -134,9 +134,9 @@ export class RandomSession {
   /** A tab decides on calls that are settled or superseded by now. */
   async #staleDecision(): Promise<UIMessage[]> {
     const lastId = this.expected.at(-1)?.id;
-    // After a stop that came before any new part, the same decision is a retry, and continues the answer.
+    // After a stop that came before any new part or result, the same decision is a retry, and continues the answer.
     const hasContinued = (list: UIMessage[]): boolean =>
-      openCallsIn(this.expected).length === 0 && partCountOf(this.expected) > partCountOf(list);
+      openCallsIn(this.expected).length === 0 && progressOf(this.expected) > progressOf(list);
     const isStale = (list: UIMessage[]): boolean =>
       openCallsIn(list).length > 0 && (list.at(-1)?.id !== lastId || hasContinued(list));
     const lists = this.#earlier.filter(isStale);
@@ -258,9 +258,11 @@ function expectSame(messages: readonly UIMessage[], expected: readonly UIMessage
   expect(messages.slice(from)).toEqual(expected.slice(from));
 }
 
-/** Counts the parts of the last message, without the marks of steps. */
-function partCountOf(messages: readonly UIMessage[]): number {
-  return (messages.at(-1)?.parts ?? []).filter(({ type }) => type !== "step-start").length;
+/** Counts the parts of the last message, without the marks of steps, and the results of its calls that need approval. */
+function progressOf(messages: readonly UIMessage[]): number {
+  const parts = (messages.at(-1)?.parts ?? []).filter(({ type }) => type !== "step-start");
+  const payments = parts.filter(isToolUIPart).filter(({ type }) => type === "tool-pay");
+  return parts.length + payments.filter(({ state }) => state.startsWith("output-")).length;
 }
 
 /** Returns the calls of the last message that wait for the page. */
