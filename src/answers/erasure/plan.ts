@@ -56,6 +56,8 @@ export interface Plan extends Start {
   readonly otherUsers?: readonly string[];
   /** True if `takes` has refused a trace. The contexts that list the traces then stay too. */
   readonly keepsTraces?: boolean;
+  /** The traces that `takes` has refused. */
+  readonly refusedTraces?: readonly Part[];
   readonly stayingDelegates?: readonly Stay[];
   /** The conversations to which a regrouping has moved its traces. */
   readonly successors?: readonly Stay[];
@@ -82,7 +84,7 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
   if (refused.length > 0) {
     const traces = members.filter((part) => part.role === "trace" && !refused.includes(part));
     const parts = [...(await feedbackOnTraces(port, id, traces)), ...traces];
-    return { ...start, source, parts, keepsTraces: true };
+    return { ...start, source, parts, keepsTraces: true, refusedTraces: refused };
   }
   const userTraces = members.filter(({ userAt }) => userAt !== undefined);
   const userTrace = userTraces.find(({ userAt }) => userAt?.includes(id)) ?? userTraces[0];

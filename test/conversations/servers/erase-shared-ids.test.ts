@@ -408,6 +408,24 @@ describe("a stored chat that is joined to a shared id", () => {
   });
 });
 
+test("a group chat's turns go, although the deletion of another chat with the id has noted them as its own", async () => {
+  const desk = new Desk();
+  const deleteChatOf = async (name: string): Promise<void> => {
+    const user = `${name}-${desk.service}`;
+    await desk.chat(`chats/${desk.session}`, user, name);
+    await client.erase(`chats/${desk.session}`, "all");
+  };
+  const gone = [await desk.turn(desk.leaver, own)];
+  await deleteChatOf("gecko");
+  gone.push(await desk.turn(desk.other, [...own, ...others]));
+  const kept = await desk.turn(desk.other, ["My snail is slow.", "That is usual for a snail."]);
+  await deleteChatOf("toad");
+  expect(await statesOf(...gone, kept)).toEqual(["whole", "whole", "whole"]);
+
+  expect(await desk.forget()).toMatchObject({ complete: true, otherUsers: [desk.other] });
+  expect(await statesOf(...gone, kept)).toEqual(["gone", "gone", "whole"]);
+});
+
 test("a group chat that goes whole loses the turns that repeat the user's words first", async () => {
   const desk = new Desk();
   const later = ["The ferret fell today.", "Keep the ferret warm."];
