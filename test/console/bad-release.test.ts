@@ -2,6 +2,7 @@
 
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { type DemoProcess, startDemoProcess } from "../support/demo-process.ts";
+import { until } from "../support/until.ts";
 import { expectAccessible, lacksChromium, useChromium } from "./browser.ts";
 import { Keyboard, Mouse } from "./hands.ts";
 
@@ -33,12 +34,14 @@ describe.skipIf(lacksChromium)("the demo's bad release (needs Chromium)", () => 
     await page.getByRole("link", { name: "Remove release: 1.5" }).waitFor();
     await hands.press(page.locator(".row-title a").first());
 
-    // The page opens at the bad answer, so its button needs no scrolling.
+    // The page moves to the bad answer by itself, so its button needs no scrolling.
     const input = page
       .locator(".message", { hasText: "order 12345" })
       .getByRole("button", { name: /^Input/ });
-    const box = await input.first().boundingBox();
-    expect(box?.y).toBeWithin(0, page.viewportSize()?.height ?? 0);
+    await until("the button is on the screen", async () => {
+      const top = (await input.first().boundingBox())?.y ?? -1;
+      return top >= 0 && top < (page.viewportSize()?.height ?? 0);
+    });
     await hands.press(input.first());
 
     const instructions = page.getByRole("region", { name: "Instructions" });

@@ -28,7 +28,10 @@ export function startModel(): StandInModel {
       request.signal.addEventListener("abort", () => resolve());
       const start = (body: ReadableStreamDefaultController<string>): void =>
         callOf(new URL(request.url).pathname.slice(1)).resolve({
-          say: (text) => body.enqueue(text),
+          say: (text) => {
+            // The caller may have been stopped already.
+            if (!request.signal.aborted) body.enqueue(text);
+          },
           end: () => body.close(),
           cancelled,
         });
