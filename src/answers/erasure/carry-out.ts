@@ -79,9 +79,9 @@ function newUserGap(id: string): string {
 
 async function plannedAgain(
   erasure: Erasure,
-  { id, source, trace, lastTrace, takes, person }: Plan,
+  { id, source, trace, lastTrace, takes, refusedTraces, person }: Plan,
 ): Promise<Plan> {
-  let plan = await planOf(erasure, { id, source, trace, lastTrace, takes });
+  let plan = await planOf(erasure, { id, source, trace, lastTrace, takes, refusedTraces });
   // Otherwise the person's words may be erased unread, and a new user stops the erasure.
   if (person?.isCompared === true) plan = await withoutOthersTurns(erasure, plan, person);
   return erasure.request.onlyTraces === true ? await withOnlyTraces(erasure.port, plan) : plan;

@@ -48,6 +48,8 @@ export interface Start {
   readonly lastTrace?: string | undefined;
   /** Selects the traces to erase, besides those that name the request's user. */
   readonly takes?: TraceFilter | undefined;
+  /** Set once `takes` has refused traces. Later plans then keep the contexts that list them, even if those traces are gone. */
+  readonly refusedTraces?: readonly Part[] | undefined;
 }
 
 export interface Plan extends Start {
@@ -56,8 +58,6 @@ export interface Plan extends Start {
   readonly otherUsers?: readonly string[];
   /** True if `takes` has refused a trace. The contexts that list the traces then stay too. */
   readonly keepsTraces?: boolean;
-  /** The traces that `takes` has refused. */
-  readonly refusedTraces?: readonly Part[];
   readonly stayingDelegates?: readonly Stay[];
   /** The conversations to which a regrouping has moved its traces. */
   readonly successors?: readonly Stay[];
@@ -81,7 +81,7 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
   const source = start.source ?? (await port.read((outlines) => identify(outlines, id)))?.source;
   const { members, successors } = await membersOf(erasure, { ...start, source });
   const refused = await refusedTraces(port, start, members);
-  if (refused.length > 0) {
+  if (refused.length > 0 || start.refusedTraces !== undefined) {
     const traces = members.filter((part) => part.role === "trace" && !refused.includes(part));
     const parts = [...(await feedbackOnTraces(port, id, traces)), ...traces];
     return { ...start, source, parts, keepsTraces: true, refusedTraces: refused };

@@ -426,6 +426,24 @@ test("a group chat's turns go, although the deletion of another chat with the id
   expect(await statesOf(...gone, kept)).toEqual(["gone", "gone", "whole"]);
 });
 
+test("the log records of another use of the id stay, although all its traces had the user's words", async () => {
+  const desk = new Desk();
+  const contextId = `chats/${desk.session}`;
+  const gone = [await desk.turn(desk.leaver, own)];
+  const spans = await desk.chat(contextId, `first-${desk.service}`, "gecko");
+  await client.erase(contextId, "all");
+  gone.push(await desk.turn(desk.other, [...own, ...others]));
+  spans.push(...(await desk.chat(contextId, `second-${desk.service}`, "toad")));
+  await client.erase(contextId, "all");
+  for (const trace of new Set(spans.map(traceContextOf))) await client.erase(trace, "all");
+  await desk.log(undefined, `The cage of ${desk.service} is clean.`);
+  expect(await entriesWith(client, `The cage of ${desk.service}`)).toBe(1);
+
+  expect(await desk.forget()).toMatchObject({ complete: true });
+  expect(await statesOf(...gone)).toEqual(["gone", "gone"]);
+  expect(await entriesWith(client, `The cage of ${desk.service}`)).toBe(1);
+});
+
 test("a group chat that goes whole loses the turns that repeat the user's words first", async () => {
   const desk = new Desk();
   const later = ["The ferret fell today.", "Keep the ferret warm."];

@@ -11,6 +11,7 @@ import type { Stay } from "../parts.ts";
 import { type Plan, usersIn } from "../plan.ts";
 import type { Erasure } from "../request.ts";
 import { Person } from "./person.ts";
+import { withRefusedQuotes } from "./refused-traces.ts";
 import { withoutOthersTurns } from "./sparing.ts";
 
 export interface SparedHalves {
@@ -88,7 +89,15 @@ export async function withoutOtherPeople(
       stays.push({ contextId: half.plan.id, why: doubtfulStored });
   }
   const isOwn = (note: Note): boolean => !isShared || !areOtherUsers(storedUsersOf(note), ownDigests);
-  return { halves, stays, keepsStored: halves.length < planned.length, notes: notes.filter(isOwn) };
+  return {
+    halves: await Array.fromAsync(halves, async (half) => ({
+      ...half,
+      plan: await withRefusedQuotes(erasure, half.plan, person),
+    })),
+    stays,
+    keepsStored: halves.length < planned.length,
+    notes: notes.filter(isOwn),
+  };
 }
 
 function notesOn({ id }: Plan, notes: readonly Note[]): Note[] {

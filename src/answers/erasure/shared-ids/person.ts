@@ -26,6 +26,8 @@ export interface Judgement {
 export class Person {
   /** The request's user, and the users of a stored chat that is erased whole. */
   readonly users: ReadonlySet<string>;
+  readonly #storedHalves: readonly Plan[];
+  readonly #isStrict: boolean;
   readonly #unreadChats: Plan[];
   readonly #words: PersonsWords;
   #isCompared = false;
@@ -34,7 +36,14 @@ export class Person {
   constructor(users: Iterable<string>, storedHalves: readonly Plan[], { isStrict = false } = {}) {
     this.#words = new PersonsWords(isStrict);
     this.users = new Set(users);
+    this.#storedHalves = storedHalves;
+    this.#isStrict = isStrict;
     this.#unreadChats = [...storedHalves];
+  }
+
+  /** Returns the same person before any comparison, for turns that must not change the verdicts on others. */
+  afresh(): Person {
+    return new Person(this.users, this.#storedHalves, { isStrict: this.#isStrict });
   }
 
   /** True once the words have been read. */

@@ -15,23 +15,14 @@ import type { Erasure } from "../request.ts";
 import type { Judgement, Person, TurnsByPart } from "./person.ts";
 import { type Turn, turnsOf } from "./turns.ts";
 
-type JudgedTurn = Turn & Judgement;
+export type JudgedTurn = Turn & Judgement;
 
-interface JudgedPart {
+export interface JudgedPart {
   readonly part: Part;
   readonly erased: readonly JudgedTurn[];
   readonly kept: readonly JudgedTurn[];
 }
 
-interface JudgedParts {
-  /** Those of the plan. */
-  readonly judged: readonly JudgedPart[];
-  /** The refused traces in which another user's turn has the person's words. */
-  readonly quoting: readonly JudgedPart[];
-}
-
-const nothingJudged: JudgedParts = { judged: [], quoting: [] };
-const uncompared: Judgement = { verdict: "spared", isPersons: false, hasTexts: true };
 const namedDoubtsMax = 100;
 
 /** The plan keeps its parts unless a turn of another user stays. With `needsWords`, the person's words are read even without one. */
@@ -44,29 +35,22 @@ export async function withoutOthersTurns(
   const { port } = erasure;
   // A plan with a withheld part is refused.
   if (plan.parts.some(({ isWithheld }) => isWithheld === true)) return plan;
-  const { judged, quoting } = await port.read((outlines) => judgeParts(outlines, plan, person, needsWords), {
+  const judged = await port.read((outlines) => judgeParts(outlines, plan, person, needsWords), {
     apart: conversationSegmentOf(plan.id),
   });
   const othersOf = (turns: readonly Turn[]): string[] => [
     ...new Set(turns.flatMap(({ user }) => (person.isOther(user) ? [user] : []))),
   ];
   const sparedTurns = judged.reduce((sum, { kept }) => sum + othersOf(kept).length, 0);
-  const speakers = othersOf(
-    [...judged, ...quoting].flatMap(({ erased }) => erased.filter(({ hasTexts }) => hasTexts)),
-  );
+  const speakers = othersOf(judged.flatMap(({ erased }) => erased.filter(({ hasTexts }) => hasTexts)));
   const named = (plan.otherUsers ?? []).filter((user) => sparedTurns === 0 || !person.isOther(user));
   const otherUsers = [...new Set([...named, ...speakers])];
-  const withFeedback = async (parts: readonly Part[]): Promise<Part[]> => [
-    ...(await feedbackOnTurns(erasure, plan.id, parts)),
-    ...parts,
-  ];
-  if (sparedTurns === 0) {
-    const quotes = quoting.length === 0 ? [] : await withFeedback(erasedParts(quoting));
-    return { ...plan, parts: [...quotes, ...withOthersFirst(plan, judged)], otherUsers };
-  }
+  if (sparedTurns === 0) return { ...plan, parts: withOthersFirst(plan, judged), otherUsers };
+
+  const parts = erasedParts(judged);
   return {
     ...plan,
-    parts: await withFeedback(erasedParts([...quoting, ...judged])),
+    parts: [...(await feedbackOnTurns(erasure, plan.id, parts)), ...parts],
     otherUsers,
     keepsTraces: true,
     sparedTurns,
@@ -80,11 +64,7 @@ async function judgeParts(
   plan: Plan,
   person: Person,
   needsWords: boolean,
-): Promise<JudgedParts> {
-  const refused = await refusedTurnsOf(outlines, plan, person);
-  const isComparable = ({ user, hasRequestUser }: Turn): boolean => person.isOther(user) && !hasRequestUser;
-  const compared = Array.from(refused, ([part, ofPart]) => [part, ofPart.filter(isComparable)] as const);
-  const mustRead = needsWords || compared.some(([, ofPart]) => ofPart.length > 0);
+): Promise<JudgedPart[]> {
   const parts = partsWithRecords(plan);
   const turns = new Map<Part, Turn[]>();
   const readTurns = async (part: Part): Promise<void> => {
@@ -95,22 +75,14 @@ async function judgeParts(
   const users = parts.flatMap(
     (part) => part.users ?? turns.get(part)?.flatMap(({ user }) => user ?? []) ?? [],
   );
-  if (!mustRead && !users.some((user) => person.isOther(user))) return nothingJudged;
+  if (!needsWords && !users.some((user) => person.isOther(user))) return [];
   for (const part of parts) await readTurns(part);
   const ordered = withoutRequestUsers(new Map(parts.map((part) => [part, turns.get(part) ?? []])), person);
   const namesOther = (turnsByPart: TurnsByPart): boolean =>
     turnsByPart.values().some((ofPart) => ofPart.some(({ user }) => person.isOther(user)));
-  if (!mustRead && namesOther(turns) && !namesOther(ordered)) return nothingJudged;
-  const judgements = await person.judgeTurns(outlines, new Map([...ordered, ...compared]));
-  const quoting = [...refused]
-    .filter(([, ofPart]) => ofPart.some((turn) => judgements.get(turn)?.verdict === "erased"))
-    .map(([part, ofPart]) =>
-      judgedPart(
-        part,
-        ofPart.map((turn) => ({ ...turn, ...(judgements.get(turn) ?? uncompared) })),
-      ),
-    );
-  const judged = Array.from(ordered, ([part, ofPart]) =>
+  if (!needsWords && namesOther(turns) && !namesOther(ordered)) return [];
+  const judgements = await person.judgeTurns(outlines, ordered);
+  return Array.from(ordered, ([part, ofPart]) =>
     judgedPart(
       part,
       ofPart.flatMap((turn) => {
@@ -119,14 +91,6 @@ async function judgeParts(
       }),
     ),
   );
-  return { judged, quoting };
-}
-
-/** A trace from another use of the id may still be a later turn of the person's group chat. */
-async function refusedTurnsOf(outlines: ConversationPort, plan: Plan, person: Person): Promise<TurnsByPart> {
-  const turns = new Map<Part, Turn[]>();
-  for (const part of plan.refusedTraces ?? []) turns.set(part, await turnsOf(outlines, part, person.users));
-  return turns;
 }
 
 /** The user of a request may be a hash of the person. It is another person only where requests alone name users. */
@@ -140,7 +104,7 @@ function withoutRequestUsers(turns: TurnsByPart, person: Person): TurnsByPart {
 }
 
 /** The log records of a context that is planned whole are also planned as copies. */
-function partsWithRecords({ parts }: Plan): Part[] {
+export function partsWithRecords({ parts }: Plan): Part[] {
   const whole = wholeContextsOf(parts);
   return parts.filter(
     ({ contextId, role, ranges, isErased }) =>
@@ -149,7 +113,7 @@ function partsWithRecords({ parts }: Plan): Part[] {
 }
 
 /** Spans without a text, above nothing but erased turns, are the frame of these. */
-function judgedPart(part: Part, turns: readonly JudgedTurn[]): JudgedPart {
+export function judgedPart(part: Part, turns: readonly JudgedTurn[]): JudgedPart {
   const kept = turns.filter(({ verdict }) => verdict !== "erased");
   const isFrame = kept.every(({ isCommon, hasTexts }) => isCommon && !hasTexts);
   if (isFrame) return { part, erased: turns, kept: [] };
@@ -175,7 +139,7 @@ function withOthersFirst({ parts }: Plan, judged: readonly JudgedPart[]): readon
 }
 
 /** A repetition needs the person's turns to judge the others, so they come last. */
-function erasedParts(judged: readonly JudgedPart[]): Part[] {
+export function erasedParts(judged: readonly JudgedPart[]): Part[] {
   const byOwner = (a: JudgedTurn, b: JudgedTurn): number => Number(a.isPersons) - Number(b.isPersons);
   const [others, own, mixed]: [Part[], Part[], Part[]] = [[], [], []];
   for (const { part, erased, kept } of judged) {
