@@ -13,6 +13,7 @@ import type { Trace } from "../../readers/formats/otel/trace.ts";
 import { readTrace } from "../../readers/read-context.ts";
 import type { Chat } from "./chats.ts";
 import { reportHiddenLogs } from "./hidden-logs.ts";
+import { hasWithheldPart } from "./parts.ts";
 import { layoutsOf, type Plan, tracesNaming } from "./plan.ts";
 import type { ErasurePort, UnrestrictedReads } from "./port.ts";
 import { type Erasure, reportDeniedHalf } from "./request.ts";
@@ -46,18 +47,12 @@ export async function reportHiddenRecords(erasure: Erasure, chats: readonly Chat
   }
 }
 
-/** A plan with a withheld part is refused anyway. */
 async function hiddenTraceOf(
   port: ErasurePort,
   reads: UnrestrictedReads,
   { id, source, parts, keepsTraces }: Plan,
 ): Promise<string | undefined> {
-  if (
-    !layoutsOf(source).includes("otel") ||
-    keepsTraces === true ||
-    parts.some(({ isWithheld }) => isWithheld === true)
-  )
-    return undefined;
+  if (!layoutsOf(source).includes("otel") || keepsTraces === true || hasWithheldPart(parts)) return undefined;
   for (const traceId of await tracesNaming(reads.port, id))
     if ((await hiddenTrace(port, reads, traceId))?.conversations.includes(id) === true) return traceId;
   return undefined;

@@ -81,3 +81,8 @@ export function hasEntry({ ranges }: Part, sequence: bigint): boolean {
 export function wholeContextsOf(parts: readonly Part[]): Set<string> {
   return new Set(parts.filter(({ ranges }) => ranges === undefined).map(({ contextId }) => contextId));
 }
+
+/** A plan with such a part is refused. */
+export function hasWithheldPart(parts: readonly Part[]): boolean {
+  return parts.some(({ isWithheld }) => isWithheld === true);
+}

@@ -12,7 +12,7 @@ import { withoutErasedStays } from "../erasure/chat-stays.ts";
 import type { Chat } from "../erasure/chats.ts";
 import { reportHiddenRecords } from "../erasure/hidden-records.ts";
 import { planChats } from "../erasure/named-chats.ts";
-import type { Part, Stay } from "../erasure/parts.ts";
+import { hasWithheldPart, type Part, type Stay } from "../erasure/parts.ts";
 import type { ErasurePort } from "../erasure/port.ts";
 import { findRelated } from "../erasure/related.ts";
 import { checkRequest, type Erasure, type ErasureRequest, withListedPrefix } from "../erasure/request.ts";
@@ -64,8 +64,7 @@ function isSeparated({ port, request }: Erasure, chat: Chat): boolean {
     ...chat.plans.flatMap(({ otherUsers = [] }) => otherUsers),
     ...parts.flatMap(({ users = [] }) => users),
   ];
-  if (!parts.some(({ isWithheld }) => isWithheld) || users.every((user) => user === request.user))
-    return true;
+  if (!hasWithheldPart(parts) || users.every((user) => user === request.user)) return true;
   port.gaps.add(
     `${chat.id} is left out, because it names other users too, and this token may not read all of it`,
   );

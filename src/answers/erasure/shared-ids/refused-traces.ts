@@ -7,7 +7,7 @@
 import type { ConversationPort } from "../../../readers/conversation.ts";
 import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
 import { feedbackOnTurns } from "../feedback-parts.ts";
-import type { Part } from "../parts.ts";
+import { hasWithheldPart, type Part } from "../parts.ts";
 import type { Plan } from "../plan.ts";
 import type { Erasure } from "../request.ts";
 import type { Judgement, Person } from "./person.ts";
@@ -18,9 +18,7 @@ const uncompared: Judgement = { verdict: "spared", isPersons: false, hasTexts: t
 
 /** Adds the turns of other users in the refused traces that have the person's words. They go first, while those words are stored. */
 export async function withRefusedQuotes(erasure: Erasure, plan: Plan, person: Person): Promise<Plan> {
-  // A plan with a withheld part is refused.
-  if (plan.refusedTraces === undefined || plan.parts.some(({ isWithheld }) => isWithheld === true))
-    return plan;
+  if (plan.refusedTraces === undefined || hasWithheldPart(plan.parts)) return plan;
   const quoting = await erasure.port.read((outlines) => quotingTracesOf(outlines, plan, person.afresh()), {
     apart: conversationSegmentOf(plan.id),
   });

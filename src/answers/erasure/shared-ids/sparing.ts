@@ -8,14 +8,14 @@ import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import type { ConversationPort } from "../../../readers/conversation.ts";
 import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
 import { feedbackOnTurns } from "../feedback-parts.ts";
-import { type Part, type Stay, wholeContextsOf } from "../parts.ts";
+import { hasWithheldPart, type Part, type Stay, wholeContextsOf } from "../parts.ts";
 import type { Plan } from "../plan.ts";
 import { rangesOf } from "../ranges.ts";
 import type { Erasure } from "../request.ts";
 import type { Judgement, Person, TurnsByPart } from "./person.ts";
 import { type Turn, turnsOf } from "./turns.ts";
 
-export type JudgedTurn = Turn & Judgement;
+type JudgedTurn = Turn & Judgement;
 
 export interface JudgedPart {
   readonly part: Part;
@@ -33,8 +33,7 @@ export async function withoutOthersTurns(
   { needsWords = false } = {},
 ): Promise<Plan> {
   const { port } = erasure;
-  // A plan with a withheld part is refused.
-  if (plan.parts.some(({ isWithheld }) => isWithheld === true)) return plan;
+  if (hasWithheldPart(plan.parts)) return plan;
   const judged = await port.read((outlines) => judgeParts(outlines, plan, person, needsWords), {
     apart: conversationSegmentOf(plan.id),
   });
