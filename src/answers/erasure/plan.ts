@@ -63,6 +63,8 @@ export interface Plan extends Start {
   readonly successors?: readonly Stay[];
   /** Set if other people's turns are to be spared. */
   readonly person?: Person;
+  /** The same person, as compared with `refusedTraces`. */
+  readonly personInRefused?: Person;
   /** The number of traces, and parts of traces, that stay because they are other people's. Missing if there are none. */
   readonly sparedTurns?: number;
   readonly doubtfulTurns?: readonly Stay[];

@@ -408,22 +408,111 @@ describe("a stored chat that is joined to a shared id", () => {
   });
 });
 
-test("a group chat's turns go, although the deletion of another chat with the id has noted them as its own", async () => {
-  const desk = new Desk();
-  const deleteChatOf = async (name: string): Promise<void> => {
-    const user = `${name}-${desk.service}`;
-    await desk.chat(`chats/${desk.session}`, user, name);
-    await client.erase(`chats/${desk.session}`, "all");
-  };
-  const gone = [await desk.turn(desk.leaver, own)];
-  await deleteChatOf("gecko");
-  gone.push(await desk.turn(desk.other, [...own, ...others]));
-  const kept = await desk.turn(desk.other, ["My snail is slow.", "That is usual for a snail."]);
-  await deleteChatOf("toad");
-  expect(await statesOf(...gone, kept)).toEqual(["whole", "whole", "whole"]);
+describe("the deletion of another chat with the id has noted a group chat's turns as its own", () => {
+  /** Returns the user's turn, and the turns that `later` sends between two deletions. */
+  async function turnsAroundDeletions(
+    desk: Desk,
+    later: () => Promise<JsonObject[][]>,
+  ): Promise<JsonObject[][]> {
+    const deleteChatOf = async (name: string): Promise<void> => {
+      await desk.chat(`chats/${desk.session}`, `${name}-${desk.service}`, name);
+      await client.erase(`chats/${desk.session}`, "all");
+    };
+    const first = await desk.turn(desk.leaver, own);
+    await deleteChatOf("gecko");
+    const turns = [first, ...(await later())];
+    await deleteChatOf("toad");
+    expect(await statesOf(turns.flat())).toEqual(["whole"]);
+    return turns;
+  }
 
-  expect(await desk.forget()).toMatchObject({ complete: true, otherUsers: [desk.other] });
-  expect(await statesOf(...gone, kept)).toEqual(["gone", "gone", "whole"]);
+  const quoteAndChatter = (desk: Desk) => async (): Promise<JsonObject[][]> => [
+    await desk.turn(desk.other, [...own, ...others]),
+    await desk.turn(desk.other, ["My snail is slow.", "That is usual for a snail."]),
+  ];
+
+  test.each([false, true])("those with the user's words go; wholeTraces: %p", async (wholeTraces) => {
+    const desk = new Desk();
+    const turns = await turnsAroundDeletions(desk, quoteAndChatter(desk));
+    expect(await desk.forget({ wholeTraces })).toMatchObject({ complete: true, otherUsers: [desk.other] });
+    expect(await statesOf(...turns)).toEqual(["gone", "gone", "whole"]);
+  });
+
+  test("a gateway's trace of the user's turn, which has only a hash of the user, is named", async () => {
+    const desk = new Desk();
+    const turns = await turnsAroundDeletions(desk, quoteAndChatter(desk));
+    const [{ attributes }] = turnSpans({ service: desk.service, texts: own });
+    const hashed = { ...(attributes as JsonObject), "session.id": desk.session, "llm.user": "5f4dcc" };
+    const span = spanOf(desk.service, hashed);
+    await send(url, [span]);
+    const { stays } = await desk.forget();
+    expect(await statesOf(...turns)).toEqual(["gone", "gone", "whole"]);
+    expect(stays.map(({ context }) => context)).toContain(traceContextOf(span));
+  });
+
+  test("one that gets a span during the erasure goes in a later round", async () => {
+    const desk = new Desk();
+    const turns = await turnsAroundDeletions(desk, quoteAndChatter(desk));
+    const late = [spanOf(desk.service, {}, turns[1]?.[1])];
+    const { prototype } = ServerErasurePort;
+    const erase = Reflect.get(prototype, "erase");
+    // The feedback on a turn is erased in a step before the turn.
+    const { messages } = await client.conversation(desk.id);
+    const message = messages.findLast(({ parts }) => JSON.stringify(parts).includes(others[1] ?? ""));
+    await client.addFeedback(desk.id, { message, note: "helpful" });
+    let sent: Promise<unknown> | undefined;
+    using _ = spyOn(prototype, "erase").mockImplementation(async function (this: ServerErasurePort, ...args) {
+      await (sent ??= send(url, late));
+      return await erase.apply(this, args);
+    });
+    expect(await desk.forget()).toMatchObject({ complete: true });
+    expect(await statesOf(...turns, late)).toEqual(["gone", "gone", "whole", "gone"]);
+  });
+
+  test("those without a user, or with the words inside a longer question, are named", async () => {
+    const desk = new Desk();
+    const turns = await turnsAroundDeletions(desk, async () => [
+      await desk.turn(undefined, [...own, ...others]),
+      await desk.turn(desk.other, [`A friend says: ${own[0]} Is that bad?`, "It may be."]),
+      await desk.turn(undefined, others),
+    ]);
+    const { stays } = await desk.forget();
+    expect(await statesOf(...turns)).toEqual(["gone", "whole", "whole", "whole"]);
+    const named = stays.map(({ context }) => context);
+    expect(turns.map(([span = {}]) => named.includes(traceContextOf(span)))).toEqual([
+      false,
+      true,
+      true,
+      false,
+    ]);
+  });
+});
+
+describe.each(["shared", "reused"])("a fixed text of the application, with a %s id", (kind) => {
+  const fixed = "Welcome to the vet, how can we help?";
+
+  test.each([
+    ["before the first question", true],
+    ["among the answers", false],
+  ])("%s costs a stranger nothing", async (_name, isWelcome) => {
+    const desk = new Desk();
+    const contextId = `chats/${desk.session}`;
+    const kept = await desk.turn(desk.other, ["…", fixed, "I live in Elmroad.", "Noted."]);
+    if (kind === "reused") {
+      await desk.chat(contextId, desk.other, "parrot");
+      await client.erase(contextId, "all");
+    }
+    const say = (): Promise<unknown> =>
+      client.append(contextId, "message", { role: "assistant", content: fixed });
+    if (isWelcome) await say();
+    const gone = await desk.chat(contextId, desk.leaver, "ferret");
+    if (!isWelcome) await say();
+
+    expect(await copyOf(desk.leaver)).not.toContain("Elmroad");
+    const { otherUsers, stays } = await desk.forget();
+    expect([otherUsers, await statesOf(gone, kept)]).toEqual([[], ["gone", "whole"]]);
+    expect(stays.some(({ context }) => context === traceContextOf(kept[0]))).toBe(!isWelcome);
+  });
 });
 
 test("the log records of another use of the id stay, although all its traces had the user's words", async () => {

@@ -39,7 +39,7 @@ export async function withoutOtherPeople(
   );
   const hasPerson =
     request.user !== undefined || stored.some(({ standsForUsers }) => standsForUsers === true);
-  if (!hasPerson || request.wholeTraces === true || traced.length === 0) return unchanged;
+  if (!hasPerson || traced.length === 0) return unchanged;
   const users = new Map<PlannedHalf, string[]>();
   for (const half of stored) users.set(half, half.users ?? (await usersIn(port, half.plan)));
   const own = stored.filter((half) =>
@@ -58,6 +58,12 @@ export async function withoutOtherPeople(
     own.map(({ plan }) => plan),
     { isStrict: erasure.discloses === true },
   );
+  const withQuotes = (halves: readonly PlannedHalf[]): Promise<PlannedHalf[]> =>
+    Array.fromAsync(halves, async (half) => ({
+      ...half,
+      plan: await withRefusedQuotes(erasure, half.plan, person.afresh()),
+    }));
+  if (request.wholeTraces === true) return { ...unchanged, halves: await withQuotes(planned) };
   const ownDigests = noted.union(new Set(ownUsers.map(digestOf)));
   // The other users' traces may be gone already, as after an erasure of only those.
   const strangersOf = (half: PlannedHalf): Set<string> =>
@@ -90,10 +96,7 @@ export async function withoutOtherPeople(
   }
   const isOwn = (note: Note): boolean => !isShared || !areOtherUsers(storedUsersOf(note), ownDigests);
   return {
-    halves: await Array.fromAsync(halves, async (half) => ({
-      ...half,
-      plan: await withRefusedQuotes(erasure, half.plan, person),
-    })),
+    halves: await withQuotes(halves),
     stays,
     keepsStored: halves.length < planned.length,
     notes: notes.filter(isOwn),

@@ -149,12 +149,14 @@ export class PersonsWords {
   }
 
   #verdictOfMatch({ phrase, isWhole }: Match): Verdict {
-    const { wording, isQuestion, isCommon, isEchoed, isSupplied, isOlder } = phrase;
+    const { wording, isQuestion, first, isCommon, isEchoed, isSupplied, isOlder } = phrase;
     const isLong = isQuestion && wording.split(" ", longQuestionWords).length === longQuestionWords;
     if (isCommon) return isLong && !isSupplied && !isOlder ? "doubtful" : "spared";
     if (isSupplied) return isWhole ? "doubtful" : "spared";
     // The senders' clocks may be wrong.
     if (isOlder) return isWhole || isLong ? "doubtful" : "spared";
+    // An answer that no turn has produced may be a fixed text of the application.
+    if (!isQuestion && first === undefined) return "doubtful";
     if (isWhole) return isDistinctive(wording) ? "erased" : this.#ofQuote;
     return isEchoed ? "doubtful" : this.#ofQuote;
   }

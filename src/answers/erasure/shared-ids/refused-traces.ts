@@ -7,54 +7,77 @@
 import type { ConversationPort } from "../../../readers/conversation.ts";
 import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
 import { feedbackOnTurns } from "../feedback-parts.ts";
-import { hasWithheldPart, type Part } from "../parts.ts";
+import { hasWithheldPart, type Part, type Stay } from "../parts.ts";
 import type { Plan } from "../plan.ts";
 import type { Erasure } from "../request.ts";
-import type { Judgement, Person } from "./person.ts";
-import { erasedParts, type JudgedPart, judgedPart, partsWithRecords } from "./sparing.ts";
+import type { Judgement, Person, TurnsByPart } from "./person.ts";
+import {
+  erasedParts,
+  type JudgedPart,
+  judgedPart,
+  namedDoubts,
+  partsWithRecords,
+  withoutRequestUsers,
+} from "./sparing.ts";
 import { type Turn, turnsOf } from "./turns.ts";
 
-const uncompared: Judgement = { verdict: "spared", isPersons: false, hasTexts: true };
+const spared: Judgement = { verdict: "spared", isPersons: false, hasTexts: true };
 
-/** Adds the turns of other users in the refused traces that have the person's words. They go first, while those words are stored. */
+const doubtfulTrace = "seems to be from another use of the id, but has words that the user has written too";
+
+/**
+ * Adds the turns of other users in the refused traces that have the person's words. They go first, while those words are stored.
+ * `person` must not judge other turns, whose verdicts these would change.
+ */
 export async function withRefusedQuotes(erasure: Erasure, plan: Plan, person: Person): Promise<Plan> {
   if (plan.refusedTraces === undefined || hasWithheldPart(plan.parts)) return plan;
-  const quoting = await erasure.port.read((outlines) => quotingTracesOf(outlines, plan, person.afresh()), {
+  const judged = await erasure.port.read((outlines) => judgeRefused(outlines, plan, person), {
     apart: conversationSegmentOf(plan.id),
   });
-  if (quoting.length === 0) return plan;
+  const doubts = judged
+    .filter(({ kept }) => kept.some(({ verdict }) => verdict === "doubtful"))
+    .map(({ part: { contextId } }): Stay => ({ contextId, why: doubtfulTrace }));
+  const withDoubts: Plan = {
+    ...plan,
+    personInRefused: person,
+    doubtfulTurns: [...(plan.doubtfulTurns ?? []), ...namedDoubts(erasure, plan, doubts)],
+  };
+  const quoting = judged.filter(({ erased }) => erased.length > 0);
+  if (quoting.length === 0) return withDoubts;
   const parts = erasedParts(quoting);
   // The plan has its notices on feedback. Unless it spares turns, it also has all feedback without an anchor.
   const rated = plan.sparedTurns === undefined ? parts.map((part) => ({ ...part, responseIds: [] })) : parts;
   const feedback = await feedbackOnTurns({ ...erasure, notices: new Set() }, plan.id, rated);
   const speakers = quoting.flatMap(({ erased }) => erased.flatMap(({ user }) => user ?? []));
   return {
-    ...plan,
+    ...withDoubts,
     parts: [...feedback, ...parts, ...plan.parts],
     otherUsers: [...new Set([...(plan.otherUsers ?? []), ...speakers])],
   };
 }
 
-async function quotingTracesOf(
-  outlines: ConversationPort,
-  plan: Plan,
-  person: Person,
-): Promise<JudgedPart[]> {
-  const turnsIn = async (parts: readonly Part[]): Promise<[Part, Turn[]][]> =>
-    await Array.fromAsync(parts, async (part) => [part, await turnsOf(outlines, part, person.users)]);
-  // The user of a request may be a hash of the person.
-  const namesOther = ({ user, hasRequestUser }: Turn): boolean => person.isOther(user) && !hasRequestUser;
-  const refused = await turnsIn(plan.refusedTraces ?? []);
-  const candidates = refused.map(([part, turns]): [Part, Turn[]] => [part, turns.filter(namesOther)]);
-  if (candidates.every(([, turns]) => turns.length === 0)) return [];
-  const planned = await turnsIn(partsWithRecords(plan));
-  const judgements = await person.judgeTurns(outlines, new Map([...planned, ...candidates]));
-  return refused
-    .filter(([, turns]) => turns.some((turn) => judgements.get(turn)?.verdict === "erased"))
-    .map(([part, turns]) =>
-      judgedPart(
-        part,
-        turns.map((turn) => ({ ...turn, ...(judgements.get(turn) ?? uncompared) })),
-      ),
-    );
+/** Returns the traces with a turn that is not spared. */
+async function judgeRefused(outlines: ConversationPort, plan: Plan, person: Person): Promise<JudgedPart[]> {
+  const refused = new Set(plan.refusedTraces);
+  if (refused.size === 0) return [];
+  const read = await Array.fromAsync(
+    [...partsWithRecords(plan), ...refused],
+    async (part) => [part, await turnsOf(outlines, part, person.users)] as const,
+  );
+  const turns = withoutRequestUsers(new Map(read), person);
+  const withRefused = (isWanted: (turn: Turn) => boolean): TurnsByPart =>
+    new Map(Array.from(turns, ([part, all]) => [part, refused.has(part) ? all.filter(isWanted) : all]));
+  const namesOther = ({ user }: Turn): boolean => person.isOther(user);
+  const ofOthers = await person.judgeTurns(outlines, withRefused(namesOther));
+  // The other use may name its user only in its stored chat, so a turn without a user is at most doubtful.
+  const hasNameless = refused.values().some((part) => turns.get(part)?.every(namesOther) === false);
+  const ofAll = hasNameless ? await person.afresh().judgeTurns(outlines, turns) : undefined;
+  const judgementOf = (turn: Turn): Judgement =>
+    ofOthers.get(turn) ??
+    (ofAll?.get(turn)?.verdict === "erased" ? { ...spared, verdict: "doubtful" } : spared);
+  return [...turns]
+    .filter(([part]) => refused.has(part))
+    .map(([part, all]) => [part, all.map((turn) => ({ ...turn, ...judgementOf(turn) }))] as const)
+    .filter(([, all]) => all.some(({ verdict }) => verdict !== "spared"))
+    .map(([part, all]) => judgedPart(part, all));
 }

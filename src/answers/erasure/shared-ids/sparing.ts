@@ -93,7 +93,7 @@ async function judgeParts(
 }
 
 /** The user of a request may be a hash of the person. It is another person only where requests alone name users. */
-function withoutRequestUsers(turns: TurnsByPart, person: Person): TurnsByPart {
+export function withoutRequestUsers(turns: TurnsByPart, person: Person): TurnsByPart {
   const all = [...turns.values()].flat();
   const named = new Set(all.flatMap(({ user, hasRequestUser }) => (hasRequestUser ? [] : (user ?? []))));
   if (named.size === 0) return turns;
@@ -168,28 +168,35 @@ export function erasedParts(judged: readonly JudgedPart[]): Part[] {
   return [...others, ...persons.map((part, at) => ({ ...part, leadsToRest: isBoundary(at) }))];
 }
 
-function doubtsOf({ notices }: Erasure, { id }: Plan, judged: readonly JudgedPart[], person: Person): Stay[] {
+function doubtsOf(erasure: Erasure, plan: Plan, judged: readonly JudgedPart[], person: Person): Stay[] {
+  const { id } = plan;
   const stays = judged.flatMap(({ part: { contextId }, erased, kept }): Stay[] => {
     const doubtful = kept.filter(({ verdict }) => verdict === "doubtful");
     const isTrace = tracePrefixOf(contextId) !== undefined;
-    const named = doubtful.some(({ user }) => user !== undefined);
+    const hasUser = doubtful.some(({ user }) => user !== undefined);
     // The part counts the spans without a user in a trace that loses turns.
-    if (doubtful.length === 0 || (isTrace && erased.length > 0 && !named)) return [];
-    const why = named
+    if (doubtful.length === 0 || (isTrace && erased.length > 0 && !hasUser)) return [];
+    const why = hasUser
       ? `has another user's turn with words that the user has written too, perhaps by chance`
       : `has records that name no user, and other users have the id ${id} too`;
     const sequences = new Set(doubtful.flatMap((turn) => turn.sequences));
     return [{ contextId, why, ...(!isTrace && { usersEntries: { keys: new Set<string>(), sequences } }) }];
   });
-  if (stays.length > namedDoubtsMax)
-    notices.add(`only ${namedDoubtsMax} of ${stays.length} doubtful traces of ${id} are named; more stay`);
+  const named = namedDoubts(erasure, plan, stays);
   if (
     !person.hasWords &&
     judged.some(({ kept }) => kept.some(({ hasTexts }) => hasTexts)) &&
     judged.some(({ erased }) => erased.length > 0)
   )
-    notices.add(
+    erasure.notices.add(
       `the other users' turns in ${id} stay unchecked, because the user's own have no recorded messages`,
     );
+  return named;
+}
+
+/** Returns the first of the doubtful traces, and counts the rest in a notice. */
+export function namedDoubts({ notices }: Erasure, { id }: Plan, stays: readonly Stay[]): Stay[] {
+  if (stays.length > namedDoubtsMax)
+    notices.add(`only ${namedDoubtsMax} of ${stays.length} doubtful traces of ${id} are named; more stay`);
   return stays.slice(0, namedDoubtsMax);
 }

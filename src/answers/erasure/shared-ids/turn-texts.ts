@@ -104,7 +104,9 @@ class TextCollector {
 
   addStored(message: Message): void {
     if (isQuestion(message)) this.#questions.set(this.#questions.size, proseOf(message));
-    if (message.role === "assistant") for (const text of proseOf(message)) this.#answers.add(text);
+    // A welcome before the first question answers nobody.
+    if (message.role === "assistant" && this.#questions.size > 0)
+      for (const text of proseOf(message)) this.#answers.add(text);
     this.#add(message);
   }
 
