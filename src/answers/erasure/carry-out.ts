@@ -17,7 +17,7 @@ import { type Plan, planOf, usersIn } from "./plan.ts";
 import type { Range } from "./port.ts";
 import type { Erasure } from "./request.ts";
 import { mayErase, requireScopes } from "./scopes.ts";
-import { withRefusedQuotes } from "./shared-ids/refused-traces.ts";
+import { withRemainingQuotes } from "./shared-ids/refused-traces.ts";
 import { withoutOthersTurns } from "./shared-ids/sparing.ts";
 import { hasUnplannedEntries } from "./unplanned-entries.ts";
 
@@ -80,12 +80,12 @@ function newUserGap(id: string): string {
 
 async function plannedAgain(
   erasure: Erasure,
-  { id, source, trace, lastTrace, takes, refusedTraces, person, personInRefused }: Plan,
+  { id, source, trace, lastTrace, takes, refusedTraces, person, quotingTraces }: Plan,
 ): Promise<Plan> {
   let plan = await planOf(erasure, { id, source, trace, lastTrace, takes, refusedTraces });
   // Otherwise the person's words may be erased unread, and a new user stops the erasure.
   if (person?.isCompared === true) plan = await withoutOthersTurns(erasure, plan, person);
-  if (personInRefused !== undefined) plan = await withRefusedQuotes(erasure, plan, personInRefused);
+  if (quotingTraces !== undefined) plan = await withRemainingQuotes(erasure, plan, quotingTraces);
   return erasure.request.onlyTraces === true ? await withOnlyTraces(erasure.port, plan) : plan;
 }
 

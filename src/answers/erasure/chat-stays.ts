@@ -19,6 +19,7 @@ export function staysOfPlan(plan: Plan): Stay[] {
     keepsTraces,
     sparedTurns,
     doubtfulTurns = [],
+    doubtfulRefused = [],
     stayingDelegates = [],
     successors = [],
   } = plan;
@@ -30,7 +31,7 @@ export function staysOfPlan(plan: Plan): Stay[] {
     }));
   if (keepsTraces === true && sparedTurns === undefined)
     stays.push({ contextId: id, why: "keeps its log records, and the traces of another use of this id" });
-  return [...stays, ...doubtfulTurns, ...stayingDelegates, ...successors];
+  return [...stays, ...doubtfulTurns, ...doubtfulRefused, ...stayingDelegates, ...successors];
 }
 
 /** Names the namesakes that may be halves. It is a gap if damage or size has prevented the comparison. */

@@ -63,11 +63,13 @@ export interface Plan extends Start {
   readonly successors?: readonly Stay[];
   /** Set if other people's turns are to be spared. */
   readonly person?: Person;
-  /** The same person, as compared with `refusedTraces`. */
-  readonly personInRefused?: Person;
   /** The number of traces, and parts of traces, that stay because they are other people's. Missing if there are none. */
   readonly sparedTurns?: number;
   readonly doubtfulTurns?: readonly Stay[];
+  /** Those of `refusedTraces` that lose turns, and the person as compared with them. */
+  readonly quotingTraces?: { readonly contextIds: ReadonlySet<string>; readonly person: Person };
+  /** Those of `refusedTraces` that stay, and may have the person's words. */
+  readonly doubtfulRefused?: readonly Stay[];
 }
 
 const successorsMax = 100;

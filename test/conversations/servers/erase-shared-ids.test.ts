@@ -441,7 +441,7 @@ describe("the deletion of another chat with the id has noted a group chat's turn
   test("a gateway's trace of the user's turn, which has only a hash of the user, is named", async () => {
     const desk = new Desk();
     const turns = await turnsAroundDeletions(desk, quoteAndChatter(desk));
-    const [{ attributes }] = turnSpans({ service: desk.service, texts: own });
+    const [{ attributes }] = turnSpans({ service: desk.service, texts: [...own, "And the cat?", "At ten."] });
     const hashed = { ...(attributes as JsonObject), "session.id": desk.session, "llm.user": "5f4dcc" };
     const span = spanOf(desk.service, hashed);
     await send(url, [span]);
@@ -486,6 +486,16 @@ describe("the deletion of another chat with the id has noted a group chat's turn
       false,
     ]);
   });
+});
+
+test("a stranger's stored chat stays although only its opening differs from the user's words", async () => {
+  const desk = new Desk();
+  const contextId = `chats/${desk.session}`;
+  await client.append(contextId, "message", { role: "assistant", content: "Bob, is the third of May fine?" });
+  await desk.chat(contextId, desk.other, "parrot", { stored: false, traced: true });
+  await desk.chat(`chats/own-${desk.service}`, desk.leaver, "parrot");
+  expect((await desk.forget()).stays).toMatchObject([{ context: contextId }]);
+  expect(await messagesIn(contextId)).toBe(5);
 });
 
 describe.each(["shared", "reused"])("a fixed text of the application, with a %s id", (kind) => {

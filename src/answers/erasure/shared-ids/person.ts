@@ -20,6 +20,8 @@ export interface Judgement {
   /** True for a turn of the person. The others' verdicts depend on it, so it is erased after them. */
   readonly isPersons: boolean;
   readonly hasTexts: boolean;
+  /** False if it is spared, or doubtful only because it names no user. */
+  readonly mayQuote: boolean;
 }
 
 /** Keeps the person's words from one plan of a chat to the next, when their entries are erased. */
@@ -68,6 +70,7 @@ export class Person {
         verdict: verdict === "spared" && turn.user === undefined ? "doubtful" : verdict,
         isPersons: false,
         hasTexts: finding.hasTexts,
+        mayQuote: verdict !== "spared",
       });
     }
     return judgements;
@@ -75,7 +78,7 @@ export class Person {
 
   /** Takes a stored half that does not name the person, after the turns of the traced halves. */
   async judgeStored(outlines: ConversationPort, plan: Plan, namesUsers: boolean): Promise<Verdict> {
-    const texts = await textsOfStoredChat(outlines, plan);
+    const texts = await textsOfStoredChat(outlines, plan, { withWelcome: true });
     const verdict = this.#words.verdictOfStored(texts);
     if (namesUsers || verdict === "erased") return verdict;
     return this.#words.repeats(texts) ? "erased" : "doubtful";
@@ -87,9 +90,15 @@ export class Person {
     const judgements = new Map<Turn, Judgement>();
     const take = (turn: Turn, texts: Texts): void => {
       words.add(texts, turn);
-      judgements.set(turn, { verdict: "erased", isPersons: true, hasTexts: texts.all.size > 0 });
+      judgements.set(turn, {
+        verdict: "erased",
+        isPersons: true,
+        hasTexts: texts.all.size > 0,
+        mayQuote: true,
+      });
     };
-    for (const plan of this.#unreadChats.splice(0)) words.add(await textsOfStoredChat(outlines, plan));
+    for (const plan of this.#unreadChats.splice(0))
+      words.add(await textsOfStoredChat(outlines, plan, { withWelcome: false }));
     const namesPerson = ({ user }: Turn): boolean => user !== undefined && this.users.has(user);
     for await (const [turn, texts] of textsOf(outlines, turns, namesPerson)) take(turn, texts);
     for await (const [turn, texts] of textsOf(outlines, turns, ({ user }) => user === undefined))

@@ -21,7 +21,7 @@ import {
 } from "./sparing.ts";
 import { type Turn, turnsOf } from "./turns.ts";
 
-const spared: Judgement = { verdict: "spared", isPersons: false, hasTexts: true };
+const spared: Judgement = { verdict: "spared", isPersons: false, hasTexts: true, mayQuote: false };
 
 const doubtfulTrace = "seems to be from another use of the id, but has words that the user has written too";
 
@@ -37,11 +37,7 @@ export async function withRefusedQuotes(erasure: Erasure, plan: Plan, person: Pe
   const doubts = judged
     .filter(({ kept }) => kept.some(({ verdict }) => verdict === "doubtful"))
     .map(({ part: { contextId } }): Stay => ({ contextId, why: doubtfulTrace }));
-  const withDoubts: Plan = {
-    ...plan,
-    personInRefused: person,
-    doubtfulTurns: [...(plan.doubtfulTurns ?? []), ...namedDoubts(erasure, plan, doubts)],
-  };
+  const withDoubts: Plan = { ...plan, doubtfulRefused: namedDoubts(erasure, plan, doubts) };
   const quoting = judged.filter(({ erased }) => erased.length > 0);
   if (quoting.length === 0) return withDoubts;
   const parts = erasedParts(quoting);
@@ -53,7 +49,18 @@ export async function withRefusedQuotes(erasure: Erasure, plan: Plan, person: Pe
     ...withDoubts,
     parts: [...feedback, ...parts, ...plan.parts],
     otherUsers: [...new Set([...(plan.otherUsers ?? []), ...speakers])],
+    quotingTraces: { contextIds: new Set(quoting.map(({ part }) => part.contextId)), person },
   };
+}
+
+/** Takes a later plan. Only the traces that the first one has chosen are compared again. */
+export function withRemainingQuotes(
+  erasure: Erasure,
+  plan: Plan,
+  { contextIds, person }: NonNullable<Plan["quotingTraces"]>,
+): Promise<Plan> {
+  const refusedTraces = plan.refusedTraces?.filter(({ contextId }) => contextIds.has(contextId));
+  return withRefusedQuotes(erasure, { ...plan, refusedTraces }, person);
 }
 
 /** Returns the traces with a turn that is not spared. */
@@ -73,8 +80,7 @@ async function judgeRefused(outlines: ConversationPort, plan: Plan, person: Pers
   const hasNameless = refused.values().some((part) => turns.get(part)?.every(namesOther) === false);
   const ofAll = hasNameless ? await person.afresh().judgeTurns(outlines, turns) : undefined;
   const judgementOf = (turn: Turn): Judgement =>
-    ofOthers.get(turn) ??
-    (ofAll?.get(turn)?.verdict === "erased" ? { ...spared, verdict: "doubtful" } : spared);
+    ofOthers.get(turn) ?? (ofAll?.get(turn)?.mayQuote === true ? { ...spared, verdict: "doubtful" } : spared);
   return [...turns]
     .filter(([part]) => refused.has(part))
     .map(([part, all]) => [part, all.map((turn) => ({ ...turn, ...judgementOf(turn) }))] as const)

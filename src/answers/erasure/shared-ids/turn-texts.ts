@@ -65,13 +65,18 @@ export async function visitTurns(
   });
 }
 
-export async function textsOfStoredChat(outlines: ConversationPort, { source, parts }: Plan): Promise<Texts> {
+/** With `withWelcome`, the assistant's messages before the first question count as answers. */
+export async function textsOfStoredChat(
+  outlines: ConversationPort,
+  { source, parts }: Plan,
+  { withWelcome }: { readonly withWelcome: boolean },
+): Promise<Texts> {
   const collector = new TextCollector();
   if (source === undefined || source === "otel") return collector.texts();
   for (const { contextId, role, isWithheld } of parts)
     if ((role === "main" || role === "history") && isWithheld !== true)
       for await (const { messages } of stretchesOf(outlines, contextId, source))
-        for (const message of messages) collector.addStored(message);
+        for (const message of messages) collector.addStored(message, withWelcome);
   return collector.texts();
 }
 
@@ -102,10 +107,9 @@ class TextCollector {
     for (const message of [...asked, ...answered, ...history]) this.#add(message);
   }
 
-  addStored(message: Message): void {
+  addStored(message: Message, withWelcome: boolean): void {
     if (isQuestion(message)) this.#questions.set(this.#questions.size, proseOf(message));
-    // A welcome before the first question answers nobody.
-    if (message.role === "assistant" && this.#questions.size > 0)
+    if (message.role === "assistant" && (withWelcome || this.#questions.size > 0))
       for (const text of proseOf(message)) this.#answers.add(text);
     this.#add(message);
   }
