@@ -7,7 +7,7 @@
 import type { ConversationPort } from "../../../readers/conversation.ts";
 import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
 import { feedbackOnTurns } from "../feedback-parts.ts";
-import { hasWithheldPart, type Part, type Stay } from "../parts.ts";
+import { hasWithheldPart, type Stay } from "../parts.ts";
 import type { Plan } from "../plan.ts";
 import type { Erasure } from "../request.ts";
 import type { Judgement, Person, TurnsByPart } from "./person.ts";
