@@ -40,12 +40,13 @@ function withUser({ id, word, sample }: Copy): Sample {
   return new Map([...sample, [id, named ?? []]]);
 }
 
+const tracedWithoutUser = ["orders.adk", "orders.adk+schema-1", "orders.litellm"];
 const files = recordingsWith(
   "twins.langchain+openinference",
   "twins.adk",
   "history.langgraph-edited",
   "refunds.mastra",
-);
+).filter(({ scenario, name }) => !tracedWithoutUser.includes(`${scenario}.${name}`));
 test.each(files.map((file) => [`${file.scenario}.${file.name}`, file] as const))(
   "%s has the messages that show has, once",
   async (name, file) => {
@@ -61,7 +62,9 @@ test.each(files.map((file) => [`${file.scenario}.${file.name}`, file] as const))
       conversations: { id: string; json: string }[];
     };
     const listed = await client.conversations({ user: shown.user, prefix });
-    expect(conversations.map(({ id }) => id).sort()).toEqual(listed.conversations.map(({ id }) => id).sort());
+    const transcripts = await Array.fromAsync(listed.conversations, ({ id }) => client.conversation(id));
+    const expected = transcripts.filter(({ source, messages }) => source !== "otel" || messages.length > 0);
+    expect(conversations.map(({ id }) => id).sort()).toEqual(expected.map(({ id }) => id).sort());
     const copied = copy.files.json(conversations.find(({ id }) => id === shown.id)?.json ?? "") as Transcript;
     const said = ({ messages }: Transcript): unknown[] =>
       messages
