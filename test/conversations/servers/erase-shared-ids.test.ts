@@ -498,6 +498,43 @@ test("a stranger's stored chat stays although only its opening differs from the 
   expect(await messagesIn(contextId)).toBe(5);
 });
 
+describe("the earlier use of a reused id names its user only in the stored chat", () => {
+  const storedOnly = { stored: true, traced: false };
+
+  async function deleteEarlierChat(desk: Desk): Promise<void> {
+    await desk.chat(`chats/${desk.session}`, desk.other, "parrot", storedOnly);
+    await client.erase(`chats/${desk.session}`, "all");
+  }
+
+  test("its turn with an answer that only the user's stored chat has is named", async () => {
+    const desk = new Desk();
+    const [contextId, fixed] = [`chats/${desk.session}`, "You are now connected to a nurse."];
+    const kept = await desk.turn(undefined, ["…", fixed, ...others]);
+    await deleteEarlierChat(desk);
+    await desk.chat(contextId, desk.leaver, "ferret");
+    await client.append(contextId, "message", { role: "assistant", content: fixed });
+    const { stays } = await desk.forget();
+    expect(await statesOf(kept)).toEqual(["whole"]);
+    expect(stays.map(({ context }) => context)).toContain(traceContextOf(kept[0]));
+  });
+
+  test("a doubt about its turn lets no late turn of the user in", async () => {
+    const desk = new Desk();
+    const doubtful = await desk.turn(undefined, own);
+    await deleteEarlierChat(desk);
+    await desk.chat(`chats/${desk.session}`, desk.leaver, "ferret", storedOnly);
+    const late = turnSpans({
+      service: desk.service,
+      session: desk.session,
+      texts: ["It is worse.", "Come."],
+    });
+    const { stays } = await desk.forget();
+    expect(stays.map(({ context }) => context)).toContain(traceContextOf(doubtful[0]));
+    await send(url, late);
+    expect(await statesOf(doubtful, late)).toEqual(["whole", "gone"]);
+  });
+});
+
 describe.each(["shared", "reused"])("a fixed text of the application, with a %s id", (kind) => {
   const fixed = "Welcome to the vet, how can we help?";
 
