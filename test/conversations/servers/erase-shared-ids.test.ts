@@ -431,6 +431,14 @@ describe("the deletion of another chat with the id has noted a group chat's turn
     await desk.turn(desk.other, ["My snail is slow.", "That is usual for a snail."]),
   ];
 
+  async function sendGatewaySpan(desk: Desk): Promise<JsonObject> {
+    const [{ attributes }] = turnSpans({ service: desk.service, texts: [...own, "And the cat?", "At ten."] });
+    const hashed = { ...(attributes as JsonObject), "session.id": desk.session, "llm.user": "5f4dcc" };
+    const span = spanOf(desk.service, hashed);
+    await send(url, [span]);
+    return span;
+  }
+
   test.each([false, true])("those with the user's words go; wholeTraces: %p", async (wholeTraces) => {
     const desk = new Desk();
     const turns = await turnsAroundDeletions(desk, quoteAndChatter(desk));
@@ -441,14 +449,48 @@ describe("the deletion of another chat with the id has noted a group chat's turn
   test("a gateway's trace of the user's turn, which has only a hash of the user, is named", async () => {
     const desk = new Desk();
     const turns = await turnsAroundDeletions(desk, quoteAndChatter(desk));
-    const [{ attributes }] = turnSpans({ service: desk.service, texts: [...own, "And the cat?", "At ten."] });
-    const hashed = { ...(attributes as JsonObject), "session.id": desk.session, "llm.user": "5f4dcc" };
-    const span = spanOf(desk.service, hashed);
-    await send(url, [span]);
+    const span = await sendGatewaySpan(desk);
     const { stays } = await desk.forget();
     expect(await statesOf(...turns)).toEqual(["gone", "gone", "whole"]);
     expect(stays.map(({ context }) => context)).toContain(traceContextOf(span));
   });
+
+  test("a gateway's trace stays although the traces that name users are gone in a later round", async () => {
+    const desk = new Desk();
+    const contextId = `chats/${desk.session}`;
+    const gone = [await desk.turn(desk.leaver, own)];
+    const spans = await desk.chat(contextId, `first-${desk.service}`, "gecko");
+    await client.erase(contextId, "all");
+    gone.push(await desk.turn(desk.other, [...own, ...others]));
+    spans.push(...(await desk.chat(contextId, `second-${desk.service}`, "toad")));
+    await client.erase(contextId, "all");
+    for (const trace of new Set(spans.map(traceContextOf))) await client.erase(trace, "all");
+    const span = await sendGatewaySpan(desk);
+    const { complete, stays } = await desk.forget();
+    expect([complete, await statesOf(...gone, [span])]).toEqual([true, ["gone", "gone", "whole"]]);
+    expect(stays.map(({ context }) => context)).toContain(traceContextOf(span));
+  });
+
+  test.each([false, true])(
+    "a batch's other turn stays when only it is left under a root with the words; its user quotes elsewhere: %p",
+    async (quotesElsewhere) => {
+      const desk = new Desk();
+      const third = `third-${desk.service}`;
+      const parent = spanOf(desk.service, { questions: own[0] });
+      const turns = await turnsAroundDeletions(desk, async () => {
+        if (quotesElsewhere) await desk.turn(third, [...own, "And mine?", "At ten."]);
+        const quote = await desk.turn(desk.other, [...own, ...others], { parent });
+        const chatter = await desk.turn(third, ["My snail is slow.", "That is usual for a snail."], {
+          parent,
+        });
+        await send(url, [parent]);
+        return [quote, chatter, [parent]];
+      });
+      const { complete, stays } = await desk.forget();
+      expect([complete, await statesOf(...turns)]).toEqual([true, ["gone", "gone", "whole", "whole"]]);
+      expect(stays.map(({ context }) => context)).toContain(traceContextOf(parent));
+    },
+  );
 
   test("one that gets a span during the erasure goes in a later round", async () => {
     const desk = new Desk();

@@ -4,13 +4,14 @@
  * @module
  */
 
+import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { decodeUtf8 } from "../../../core/utf8.ts";
 import type { ConversationPort } from "../../../readers/conversation.ts";
 import type { Part } from "../parts.ts";
 import type { Plan } from "../plan.ts";
 import { type Finding, PersonsWords, type Verdict } from "./persons-words.ts";
 import { type Texts, textsOfStoredChat, textsOfTurns, visitTurns } from "./turn-texts.ts";
-import type { Turn } from "./turns.ts";
+import { dividedAsBefore, type Turn, turnsOf } from "./turns.ts";
 
 /** The turns of each part of a conversation. */
 export type TurnsByPart = ReadonlyMap<Part, readonly Turn[]>;
@@ -32,6 +33,8 @@ export class Person {
   readonly #isStrict: boolean;
   readonly #unreadChats: Plan[];
   readonly #words: PersonsWords;
+  /** By trace and sequence: the turns of traces that have several, as last read. */
+  readonly #batchTurns = new Map<string, Map<bigint, Turn>>();
   #isCompared = false;
 
   /** With `isStrict`, only a shared history ties another turn to the person. */
@@ -59,6 +62,17 @@ export class Person {
 
   isOther(user: string | undefined): user is string {
     return user !== undefined && !this.users.has(user);
+  }
+
+  /** A batch that has lost a user's turn looks as if its spans without a user were a remaining user's. They stay apart. */
+  async readTurns(outlines: ConversationPort, part: Part): Promise<Turn[]> {
+    const read = await turnsOf(outlines, part, this.users);
+    if (tracePrefixOf(part.contextId) === undefined) return read;
+    const earlier = this.#batchTurns.getOrInsert(part.contextId, new Map());
+    const turns = read.flatMap((turn) => (this.isOther(turn.user) ? dividedAsBefore(turn, earlier) : [turn]));
+    if (turns.length > 1)
+      for (const turn of turns) for (const sequence of turn.sequences) earlier.set(sequence, turn);
+    return turns;
   }
 
   async judgeTurns(outlines: ConversationPort, turns: TurnsByPart): Promise<Map<Turn, Judgement>> {

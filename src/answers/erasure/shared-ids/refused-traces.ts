@@ -19,7 +19,7 @@ import {
   partsWithRecords,
   withoutRequestUsers,
 } from "./sparing.ts";
-import { type Turn, turnsOf } from "./turns.ts";
+import type { Turn } from "./turns.ts";
 
 const spared: Judgement = { verdict: "spared", isPersons: false, hasTexts: true, mayQuote: false };
 
@@ -69,7 +69,7 @@ async function judgeRefused(outlines: ConversationPort, plan: Plan, person: Pers
   if (refused.size === 0) return [];
   const read = await Array.fromAsync(
     [...partsWithRecords(plan), ...refused],
-    async (part) => [part, await turnsOf(outlines, part, person.users)] as const,
+    async (part) => [part, await person.readTurns(outlines, part)] as const,
   );
   const turns = withoutRequestUsers(new Map(read), person);
   const withRefused = (isWanted: (turn: Turn) => boolean): TurnsByPart =>

@@ -13,7 +13,7 @@ import type { Plan } from "../plan.ts";
 import { rangesOf } from "../ranges.ts";
 import type { Erasure } from "../request.ts";
 import type { Judgement, Person, TurnsByPart } from "./person.ts";
-import { type Turn, turnsOf } from "./turns.ts";
+import type { Turn } from "./turns.ts";
 
 type JudgedTurn = Turn & Judgement;
 
@@ -67,7 +67,7 @@ async function judgeParts(
   const parts = partsWithRecords(plan);
   const turns = new Map<Part, Turn[]>();
   const readTurns = async (part: Part): Promise<void> => {
-    if (!turns.has(part)) turns.set(part, await turnsOf(outlines, part, person.users));
+    if (!turns.has(part)) turns.set(part, await person.readTurns(outlines, part));
   };
   // The plan has read the users of its traces already.
   for (const part of parts) if (part.users === undefined) await readTurns(part);

@@ -65,6 +65,13 @@ export async function turnsOf(
   return turns;
 }
 
+/** Splits a turn that joins several `earlier` ones, which are given by sequence. New records then form a turn of their own. */
+export function dividedAsBefore(turn: Turn, earlier: ReadonlyMap<bigint, Turn>): Turn[] {
+  const groups = Map.groupBy(turn.sequences, (sequence) => earlier.get(sequence));
+  if (groups.size - Number(groups.has(undefined)) < 2) return [turn];
+  return Array.from(groups, ([source = turn, sequences]) => ({ ...source, sequences }));
+}
+
 function turnsOfTrace(trace: Trace, part: Part, erasedUsers: ReadonlySet<string>): Turn[] {
   const isPlanned = ({ sequence }: PlacedRecord): boolean => hasEntry(part, sequence);
   const spans = trace.spans.filter(isPlanned);
