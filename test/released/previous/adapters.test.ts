@@ -1,4 +1,4 @@
-// The previous release serves what this checkout's adapters have stored, and its own adapters read and continue that.
+// A recent release serves what this checkout's adapters have stored, and its own adapters read and continue that.
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import { bodyOf, rpc, type Target } from "../../../scripts/record-release/calls.ts";
 import { type Release, stop } from "../../../scripts/record-release/release.ts";
@@ -9,20 +9,26 @@ import { latestSequences, type Results } from "../../adapters/released/observe.t
 import type { ServerProcess } from "../../support/server-process.ts";
 import { until } from "../../support/until.ts";
 import { readJson } from "../releases.ts";
-import { current, previous } from "./releases.ts";
+import { current } from "./releases.ts";
 import { describeWaysBack } from "./ways-back.ts";
 
 // The scenarios store and index values of several megabytes.
 const patienceMs = 300_000;
 setDefaultTimeout(patienceMs);
 
-/** Runs a step of the scenarios that the previous release has. */
-async function runStep(release: Release, step: string, { url }: Target, folder: string): Promise<Results> {
+/** Runs a step of the scenarios that `version` has. */
+async function runStep(
+  release: Release,
+  step: string,
+  version: string,
+  { url }: Target,
+  folder: string,
+): Promise<Results> {
   const [script, output] = [
     `${projectRoot}/scripts/record-release/adapters/run-step.ts`,
     `${folder}/results.json`,
   ];
-  await outputOf([bun, script, release.checkout, release.executable, step, previous.version, url, output]);
+  await outputOf([bun, script, release.checkout, release.executable, step, version, url, output]);
   return readJson(output) as Results;
 }
 
@@ -53,9 +59,9 @@ async function conversations({ url }: Target): Promise<unknown[]> {
 }
 
 describeWaysBack("the adapters' data", {
-  async write({ data, storeFlags }, folder, backUp) {
+  async write({ data, storeFlags }, folder, backUp, previous) {
     await using server = await current.serve(data, storeFlags);
-    const results = await runStep(current, "write", server, folder);
+    const results = await runStep(current, "write", previous.version, server, folder);
     await current.run(["append", "facts", "host", "The database runs on alder."], server);
     await current.run(["append", "facts", "host", "It has moved to birch.", "--cause", "facts@1"], server);
     await untilSearchable(server);
@@ -65,7 +71,7 @@ describeWaysBack("the adapters' data", {
     return written;
   },
 
-  tests(ledger) {
+  tests(ledger, { previous }) {
     const stack = new AsyncDisposableStack();
     let server: ServerProcess;
 
@@ -85,7 +91,7 @@ describeWaysBack("the adapters' data", {
 
     test("its adapters read what this checkout's adapters read", async () => {
       const { folder, written } = ledger();
-      expect(await runStep(previous, "read", server, folder)).toEqual(written.results);
+      expect(await runStep(previous, "read", previous.version, server, folder)).toEqual(written.results);
     });
 
     test("another upgrade brings back the conversations and corrections", async () => {
@@ -101,7 +107,7 @@ describeWaysBack("the adapters' data", {
     test("its adapters continue what this checkout's adapters began", async () => {
       await serve(previous);
       const { folder, written, storage } = ledger();
-      expect(Object.keys(await runStep(previous, "resume", server, folder))).toEqual(
+      expect(Object.keys(await runStep(previous, "resume", previous.version, server, folder))).toEqual(
         Object.keys(written.results),
       );
       await stop(server);

@@ -1,18 +1,23 @@
-// Today's chat store with a server of the previous release.
+// Today's chat store with a server of a recent release.
 import { describe, expect, test } from "bun:test";
 import { expectChatAcross } from "../../adapters/ai-sdk/chats/across-servers.ts";
 import { storedChat } from "../../adapters/ai-sdk/chats/stored-chat.ts";
 import { verify } from "../../conversations/evidence-data.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { startServerProcess } from "../../support/server-process.ts";
-import { current, lacksPrevious, needsPrevious, previous } from "./releases.ts";
+import { beforeLabels } from "./before-labels.ts";
+import { recentReleases } from "./recent-releases.ts";
+import { current } from "./releases.ts";
 
-describe.skipIf(lacksPrevious)(`the previous release ${needsPrevious}`, () => {
-  test("answers, loads, resumes, stops and deletes a chat", async () => {
-    await using server = await startServerProcess({ executable: previous.executable });
-    await expectChatAcross([server.url, server.url, server.url]);
+for (const { release: previous, isLacking, needs } of recentReleases)
+  describe.skipIf(isLacking)(`${previous.version} ${needs}`, () => {
+    test("answers, loads, resumes, stops and deletes a chat", async () => {
+      await using server = await startServerProcess({ executable: previous.executable });
+      await expectChatAcross([server.url, server.url, server.url]);
+    });
   });
 
+describe.skipIf(beforeLabels.isLacking)(`0.5.0 ${beforeLabels.needs}`, () => {
   test("asks for a newer version to check the evidence of a chat", async () => {
     using folder = temporaryDirectory();
     await using server = await startServerProcess();
@@ -22,7 +27,7 @@ describe.skipIf(lacksPrevious)(`the previous release ${needsPrevious}`, () => {
     expect((await verify(file, "--key", key)).code).toBe(0);
     const path = `${folder.path}/chat.html`;
     await Bun.write(path, file);
-    expect(await previous.run(["verify", path, "--key", key], server).catch(String)).toMatch(
+    expect(await beforeLabels.release.run(["verify", path, "--key", key], server).catch(String)).toMatch(
       /newer version|later version/,
     );
   });

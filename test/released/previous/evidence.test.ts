@@ -8,14 +8,11 @@ import { handlerSamples, sampleOf, storeSample } from "../../recordings/samples.
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import type { ServerProcess } from "../../support/server-process.ts";
 import { patienceMs } from "../../support/until.ts";
-import { builtRelease } from "./built-release.ts";
+import { beforeLabels } from "./before-labels.ts";
 
 // The recordings of `layouts` have many contexts to store.
 setDefaultTimeout(12 * patienceMs);
-const { release, isLacking, needs } = await builtRelease({
-  version: "0.5.0",
-  commit: "b750ec26f0529db93c3686efe5f3e9dba5fe42dd",
-});
+const { release, isLacking, needs } = beforeLabels;
 
 describe.skipIf(isLacking)(`the evidence of 0.5.0 ${needs}`, () => {
   const data = temporaryDirectory();

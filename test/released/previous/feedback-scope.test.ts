@@ -1,4 +1,4 @@
-// The previous release meets a token with the scope `feedback`, titles, and feedback by the id of a message.
+// Release 0.5.0 meets a token with the scope `feedback`, titles, and feedback by the id of a message.
 import { describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { stop } from "../../../scripts/record-release/release.ts";
@@ -7,9 +7,12 @@ import { clientOf, outcome } from "../../access/guarded-server.ts";
 import { entriesWith } from "../../conversations/erasing.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { until } from "../../support/until.ts";
-import { current, lacksPrevious, needsPrevious, previous } from "./releases.ts";
+import { beforeLabels } from "./before-labels.ts";
+import { current } from "./releases.ts";
 
-describe.skipIf(lacksPrevious)(`${previous.version} on a ledger of this checkout ${needsPrevious}`, () => {
+const { release: previous, isLacking, needs } = beforeLabels;
+
+describe.skipIf(isLacking)(`${previous.version} on a ledger of this checkout ${needs}`, () => {
   test("lets a reviewer's token read and write nothing, and the next upgrade gives it feedback again", async () => {
     using folder = temporaryDirectory();
     const [data, flags] = [`${folder.path}/data`, ["--auth", "always"]];

@@ -1,4 +1,4 @@
-// A ledger of the previous release is upgraded, gets the new kinds of data, goes back, and is upgraded again.
+// A ledger of 0.5.0 is upgraded, gets the new kinds of data, goes back, and is upgraded again.
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { bodyOf, type Target } from "../../../scripts/record-release/calls.ts";
 import {
@@ -13,12 +13,14 @@ import { describePostgres } from "../../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import type { ServerProcess } from "../../support/server-process.ts";
 import { patienceMs } from "../../support/until.ts";
+import { beforeLabels } from "./before-labels.ts";
 import { addNewData, expectNewData, expectStoredChat, untilFound } from "./new-data.ts";
-import { current, lacksPrevious, needsPrevious, previous } from "./releases.ts";
+import { current } from "./releases.ts";
 import { describeWaysBack, type Storage } from "./ways-back.ts";
 
 setDefaultTimeout(10 * patienceMs);
 
+const { release: previous, isLacking, needs } = beforeLabels;
 const [kept, erasedByOld, erasedByNew] = ["customer-1", "customer-2", "customer-3"];
 const customers = [kept, erasedByOld, erasedByNew];
 
@@ -43,7 +45,7 @@ async function sendFirstTurns(server: Target): Promise<void> {
   await expectOldList(server, [], customers.length);
 }
 
-/** The previous release lists a stored chat with its user, and each trace with own attribute names alone. */
+/** Release 0.5.0 lists a stored chat with its user, and each trace with own attribute names alone. */
 async function expectOldList({ url }: Target, users: readonly string[], traces: number): Promise<void> {
   const { conversations, gaps } = await createLedgerClient({ url }).conversations({ byId: true });
   expect([...conversations.map(({ id, user }) => [id, user]), ...gaps]).toEqual([
@@ -69,6 +71,8 @@ async function eraseWithCurrent(server: Target, customer: string): Promise<void>
 }
 
 describeWaysBack("the new kinds of data", {
+  backTo: beforeLabels,
+
   async write(storage, _folder, backUp) {
     await whileServing(previous, storage, sendFirstTurns);
     await whileServing(current, storage, async (server) => {
@@ -106,7 +110,7 @@ describeWaysBack("the new kinds of data", {
   },
 });
 
-describe.skipIf(lacksPrevious)(`${previous.version} beside this checkout ${needsPrevious}`, () => {
+describe.skipIf(isLacking)(`${previous.version} beside this checkout ${needs}`, () => {
   describePostgres("on one database", (postgres) => {
     test("each serves and erases the new kinds of data", async () => {
       using folder = temporaryDirectory();

@@ -1,5 +1,5 @@
 /**
- * Each customer's data of the kinds that the previous release lacks: a chat of the chat store with a title and a vote, and a traced
+ * Each customer's data of the kinds that 0.5.0 lacks: a chat of the chat store with a title and a vote, and a traced
  * chat with own attribute names, labels, a title and loaded prices.
  *
  * @module

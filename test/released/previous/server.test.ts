@@ -1,4 +1,4 @@
-// The previous release serves a ledger that this checkout has written and indexed, and this checkout then takes it over again.
+// A recent release serves a ledger that this checkout has written and indexed, and this checkout then takes it over again.
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { bodyOf, rpc, type Target } from "../../../scripts/record-release/calls.ts";
 import { contexts, entry, longSizes } from "../../../scripts/record-release/content.ts";
@@ -12,10 +12,11 @@ import type { ServerProcess } from "../../support/server-process.ts";
 import { expectAnswers } from "../expectations.ts";
 import { readJson } from "../releases.ts";
 import { lostInRestore } from "../served-ledger.ts";
-import { current, previous } from "./releases.ts";
+import { beforeLabels } from "./before-labels.ts";
+import { current } from "./releases.ts";
 import { describeWaysBack } from "./ways-back.ts";
 
-/** The previous release keeps their data, and lacks some of their calls and fields. */
+/** Release 0.5.0 keeps their data, and lacks some of their calls and fields. */
 const newTopics: readonly Topic[] = ["conversations", "labelled chats"];
 
 describeWaysBack("a ledger", {
@@ -24,7 +25,7 @@ describeWaysBack("a ledger", {
     return readJson(`${folder}/answers.json`) as LedgerAnswers;
   },
 
-  tests(ledger, { isRestored }) {
+  tests(ledger, { previous, isRestored }) {
     const stack = new AsyncDisposableStack();
     let endpoint: MockEndpoint;
     let server: ServerProcess;
@@ -50,7 +51,10 @@ describeWaysBack("a ledger", {
     });
     afterAll(() => stack.disposeAsync());
 
-    const unanswered = [...newTopics, ...(isRestored ? lostInRestore : [])];
+    const unanswered = [
+      ...(previous === beforeLabels.release ? newTopics : []),
+      ...(isRestored ? lostInRestore : []),
+    ];
     for (const topic of topics.filter((each) => !unanswered.includes(each)))
       test(`it answers as this checkout did: ${topic}`, async () => {
         const exchanges = ledger().written.exchanges[topic] ?? [];

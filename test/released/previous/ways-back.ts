@@ -1,5 +1,5 @@
 /**
- * The two ways back to the previous release, from a data directory and from PostgreSQL.
+ * The two ways back to an earlier release, from a data directory and from PostgreSQL.
  *
  * @module
  */
@@ -7,11 +7,13 @@
 import { Database } from "bun:sqlite";
 import { afterAll, beforeAll, describe } from "bun:test";
 import type { Target } from "../../../scripts/record-release/calls.ts";
+import type { Release } from "../../../scripts/record-release/release.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { filesWith } from "../../support/file-contents.ts";
 import type { BuiltRelease } from "./built-release.ts";
-import { current, lacksPrevious, needsPrevious, previous } from "./releases.ts";
+import { recentReleases } from "./recent-releases.ts";
+import { current } from "./releases.ts";
 
 export interface Storage {
   readonly data: string;
@@ -26,12 +28,20 @@ export interface Storage {
 }
 
 export interface Suite<Written> {
-  /** The previous release by default. */
+  /** Each recent release by default. */
   readonly backTo?: BuiltRelease;
   /** Fills the storage with this checkout, and calls `backUp` before the last stop. */
-  write(storage: Storage, folder: string, backUp: (server: Target) => Promise<void>): Promise<Written>;
+  write(
+    storage: Storage,
+    folder: string,
+    backUp: (server: Target) => Promise<void>,
+    previous: Release,
+  ): Promise<Written>;
   /** Declares the tests of one way back. */
-  tests(ledger: () => Ledger<Written>, way: { readonly isRestored: boolean }): void;
+  tests(
+    ledger: () => Ledger<Written>,
+    way: { readonly previous: Release; readonly isRestored: boolean },
+  ): void;
 }
 
 export interface Ledger<Written> {
@@ -41,10 +51,18 @@ export interface Ledger<Written> {
 }
 
 export function describeWaysBack<Written>(name: string, suite: Suite<Written>): void {
-  const { release, isLacking, needs } = olderOf(suite);
+  for (const older of suite.backTo === undefined ? recentReleases : [suite.backTo])
+    describeBothStores(name, suite, older);
+}
+
+function describeBothStores<Written>(
+  name: string,
+  suite: Suite<Written>,
+  { release, isLacking, needs }: BuiltRelease,
+): void {
   describe.skipIf(isLacking)(`${release.version} with ${name} of this checkout ${needs}`, () => {
     describe("in a data directory", () => {
-      describeBothWays(suite, async (data) => ({
+      describeBothWays(suite, release, async (data) => ({
         data,
         keyFile: `${data}/node.key`,
         storeFlags: [],
@@ -57,7 +75,7 @@ export function describeWaysBack<Written>(name: string, suite: Suite<Written>): 
       }));
     });
     describePostgres("in a database", (server) => {
-      describeBothWays(suite, async (data, folder) => {
+      describeBothWays(suite, release, async (data, folder) => {
         const [url, keyFile] = [await server().newDatabase(), `${folder}/node.key`];
         if (!(await Bun.file(keyFile).exists())) await current.run(["keygen", "--key-file", keyFile]);
         const verifyFlags = ["--store", url];
@@ -84,12 +102,9 @@ export function describeWaysBack<Written>(name: string, suite: Suite<Written>): 
   });
 }
 
-function olderOf<Written>({ backTo }: Suite<Written>): BuiltRelease {
-  return backTo ?? { release: previous, isLacking: lacksPrevious, needs: needsPrevious };
-}
-
 function describeBothWays<Written>(
   suite: Suite<Written>,
+  previous: Release,
   emptyStorage: (data: string, folder: string) => Promise<Storage>,
 ): void {
   const stack = new DisposableStack();
@@ -97,27 +112,27 @@ function describeBothWays<Written>(
   beforeAll(async () => {
     const folder = stack.use(temporaryDirectory()).path;
     const storage = await emptyStorage(`${folder}/data`, folder);
-    const written = await suite.write(storage, folder, async (server) => {
+    const backUp = async (server: Target): Promise<void> => {
       await current.run(["backup", `${folder}/backup`, "--key-file", storage.keyFile], server);
       await Bun.write(`${folder}/removals.jsonl`, await current.run(["removals"], server));
       await Bun.write(`${folder}/backup.vkey`, await current.run(["key"], server));
-    });
-    original = { storage, folder, written };
+    };
+    original = { storage, folder, written: await suite.write(storage, folder, backUp, previous) };
   });
   afterAll(() => stack.dispose());
 
-  describe("as it is", () => suite.tests(() => original, { isRestored: false }));
+  describe("as it is", () => suite.tests(() => original, { previous, isRestored: false }));
 
   describe("restored from a backup", () => {
     let storage: Storage;
     beforeAll(async () => {
       const { folder } = original;
       storage = await emptyStorage(`${folder}/restored`, folder);
-      await olderOf(suite).release.runIn(folder, [
+      await previous.runIn(folder, [
         ...["restore", "backup", "--data", storage.data, ...storage.storeFlags],
         ...["--key", "backup.vkey", "--removals-from", "removals.jsonl"],
       ]);
     });
-    suite.tests(() => ({ ...original, storage }), { isRestored: true });
+    suite.tests(() => ({ ...original, storage }), { previous, isRestored: true });
   });
 }
