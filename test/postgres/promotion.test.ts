@@ -11,38 +11,14 @@ import { caughtUp } from "../derived/stored-words.ts";
 import { completeHits } from "../search/meaning/meaning-checks.ts";
 import { startMockEndpoint } from "../search/meaning/mock-endpoint.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
-import { lacksPostgres, type PostgresServer, startPostgres } from "../support/postgres-server.ts";
+import { lacksPostgres, startPostgres } from "../support/postgres-server.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { until } from "../support/until.ts";
+import { startPair, untilReplicated } from "./standby-pair.ts";
 import { openAt } from "./with-postgres.ts";
-
-interface Pair extends AsyncDisposable {
-  readonly primary: PostgresServer;
-  readonly standby: PostgresServer;
-  /** Names both hosts. */
-  readonly url: string;
-}
 
 const keptRowsSql = `SELECT 'catalog', xmin::text FROM ledger.catalog_row WHERE id = 'chats/quiet'::bytea
   UNION ALL SELECT 'index', min(xmin::text::bigint)::text FROM ledger.index_row`;
-
-async function startPair(): Promise<Pair> {
-  await using stack = new AsyncDisposableStack();
-  const primary = stack.use(await startPostgres());
-  const database = await primary.newDatabase();
-  const standby = stack.use(await startPostgres({ standbyOf: primary.port }));
-  const held = stack.move();
-  const url = database.replace("@", `@127.0.0.1:${standby.port},`);
-  return { primary, standby, url, [Symbol.asyncDispose]: () => held.disposeAsync() };
-}
-
-async function untilReplicated({ primary, standby }: Pair): Promise<void> {
-  // A commit that waits for the disk takes the earlier ones along.
-  await primary.sql("CREATE TABLE flushed (); DROP TABLE flushed");
-  const [[written] = []] = await primary.sql("SELECT pg_current_wal_flush_lsn()::text");
-  const hasAllSql = `SELECT 1 WHERE pg_last_wal_replay_lsn() >= '${String(written)}'`;
-  await until("the standby has all", async () => (await standby.sql(hasAllSql)).length > 0);
-}
 
 async function say(client: LedgerClient, name: string, content: string): Promise<void> {
   await client.append(`chats/${name}`, "message", JSON.stringify({ role: "user", content }));

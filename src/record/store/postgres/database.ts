@@ -71,6 +71,7 @@ export class Database {
   /** When the primary was last seen to have all the statements whose answers are due. */
   #seenBusyMs = 0;
   #isClosed = false;
+  #closedBy: DatabaseError | undefined;
 
   /** Throws StoreOpenError. */
   constructor(options: DatabaseOptions) {
@@ -138,7 +139,9 @@ export class Database {
     this.#watch();
   }
 
-  close(): void {
+  /** Statements that wait, and later ones, reject with `reason` if one is given. */
+  close(reason?: DatabaseError): void {
+    this.#closedBy ??= reason;
     this.#isClosed = true;
     clearTimeout(this.#watchdog);
     this.drop("it is closed");
@@ -194,6 +197,7 @@ export class Database {
         }
       }
     }
+    if (this.#closedBy !== undefined) throw this.#closedBy;
     const why = this.#session === undefined ? "does not answer" : "waits for a lock or a synchronous standby";
     throw new DatabaseError(mayBeWritten ? "unknown" : "closed", `the database ${why}`, { cause });
   }

@@ -54,6 +54,7 @@ const goodByeMs = 500;
 const slowCommitMs = 100;
 /** A server that was killed counts for 5 seconds. */
 const goneMs = 5500;
+const copyCutOff = "the database has failed over, and may have lost what was written; run the command again";
 
 export interface PostgresOptions {
   readonly address: PostgresAddress;
@@ -195,12 +196,15 @@ export class Postgres implements OtherWriters {
   /** Connects, and makes or migrates the schema. Rejects with StoreOpenError. */
   async open(): Promise<PostgresStore> {
     const presence = this.#presence;
-    const database = new Database({
+    const { isCopy } = this.#options;
+    const database: Database = new Database({
       ...this.#options,
       processId: this.processId,
       arrive: async (connection, primary) => {
         await migrate(connection.query, this.#options.mayCreate && presence.ledgerId === undefined);
         this.#hints.listen(connection, await presence.arrive(connection.query, primary));
+        // What a copy has verified or erased may be gone, so it must not finish.
+        if (isCopy && presence.mayHaveLostCommits) database.close(new DatabaseError("closed", copyCutOff));
         // Another primary may count erasures differently.
         this.#erased(undefined);
       },
@@ -246,7 +250,8 @@ export class Postgres implements OtherWriters {
       commit: (commit) => this.#commit(database, commit),
       discard: (log, after) => this.#discard(database, log, after),
       erase: async (steps) => {
-        await erase(database.commit, steps, presence.generation);
+        // A copy changes the generation itself, and sends nothing after a failover that would change it.
+        await erase(database.commit, steps, isCopy ? undefined : presence.generation);
         this.#hints.erased();
         await this.#lookForErasures();
       },

@@ -35,6 +35,8 @@ export class Presence {
   servers = 0;
   /** The number of the last commit that the database has promised to keep. */
   acknowledged = 0;
+  /** Set once it has come to a primary that lacks some of its commits, or may lack them. */
+  mayHaveLostCommits = false;
   /** Differs whenever other entries are marked as damaged. */
   damage = "";
   /** Set once this process is a server. */
@@ -85,6 +87,7 @@ export class Presence {
     const doubts = isPromoted && this.durability.copies === 1;
     const known = [processId, this.acknowledged, this.#generation, primary.timeline, doubts];
     const [hasLost] = theRow(await query<[boolean]>("SELECT ledger.arrive($1, $2, $3, $4, $5)", ...known));
+    this.mayHaveLostCommits ||= hasLost || doubts;
     if (hasLost) {
       log.error("the database has lost commits that it had acknowledged", { host: primary.endpoint.name });
       this.acknowledged = 0;
