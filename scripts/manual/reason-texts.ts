@@ -468,7 +468,7 @@ export const otherReasonTexts: Partial<Record<ErrorCode, Readonly<Record<string,
       "give `--gossip` an address of this machine and a permitted port",
     ],
     GOSSIP_KEYS_EXPOSED: [
-      "at startup: other users can access the gossip key file",
+      "at startup: every user can access the gossip key file",
       "run `chmod 600` on it; replace the keys if they may have been read",
     ],
     GOSSIP_KEYS_INVALID: [
@@ -485,7 +485,7 @@ export const otherReasonTexts: Partial<Record<ErrorCode, Readonly<Record<string,
     ],
     NODE_KEY_DAMAGED: ["the file of the node's signing keys is damaged", "restore it from a backup"],
     NODE_KEY_EXPOSED: [
-      "other users can access the file of the node's signing keys",
+      "every user can access the file of the node's signing keys",
       "run `chmod 600` on it; rotate the key if it may have been read",
     ],
     NODE_KEY_MISSING: [

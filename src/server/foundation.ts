@@ -87,7 +87,17 @@ export async function createFoundation(options: FoundationOptions, links: Server
   const { hasher, nodesHashed } = await chooseHasher();
   const { data: directory, keyFile, logName, nodeName } = config;
   const isShared = postgres !== undefined;
-  const signer = new NodeSigner({ directory, keyFile, isShared, logName, nodeName, clock, hasher, notices });
+  const signer = new NodeSigner({
+    directory,
+    keyFile,
+    isShared,
+    logName,
+    nodeName,
+    clock,
+    hasher,
+    notices,
+    log,
+  });
   const base = { ...options, ...links, renewals, overdue, storage, hasher, signer };
   const witnessing: Witnessing | undefined =
     (config.witnessPolicy ?? config.witnessLogs ?? config.timestampUrl) === undefined

@@ -26,21 +26,24 @@ import { limits } from "../../core/limits.ts";
 import { refused } from "../../core/reasons.ts";
 import { asWritten } from "../../core/text-file.ts";
 import { readingFailure } from "../../system/file-access.ts";
+import { checkKeyFileMode, type KeyFileLog } from "../../system/key-file-mode.ts";
 import { keyFileText, removeLeftovers, replaceFile, withFile } from "../../system/replace-file.ts";
 
 /** The gossip keys of this node: in use, and in their file. */
 export class KeyHolder {
   #ring: Keyring;
   readonly #file: string | undefined;
+  readonly #log: KeyFileLog | undefined;
 
   /** Reads the keys of `file`; without one there are none, and none can be added. Throws LedgerError. */
-  static open(file: string | undefined): KeyHolder {
-    return new KeyHolder(file === undefined ? emptyKeyring : keyringOf(readGossipKeys(file)), file);
+  static open(file: string | undefined, log?: KeyFileLog): KeyHolder {
+    return new KeyHolder(file === undefined ? emptyKeyring : keyringOf(readGossipKeys(file, log)), file, log);
   }
 
-  private constructor(ring: Keyring, file: string | undefined) {
+  private constructor(ring: Keyring, file: string | undefined, log: KeyFileLog | undefined) {
     this.#ring = ring;
     this.#file = file;
+    this.#log = log;
   }
 
   get isEmpty(): boolean {
@@ -70,7 +73,7 @@ export class KeyHolder {
 
   /** Reads the file again; returns whether it has other keys. Throws LedgerError with nothing changed. */
   renew(): boolean {
-    const { ring, state } = KeyHolder.open(this.#file);
+    const { ring, state } = KeyHolder.open(this.#file, this.#log);
     if (state.ids.join() === this.state.ids.join()) return false;
     this.#ring = ring;
     return true;
@@ -108,9 +111,9 @@ export function gossipKeyId(key: Uint8Array): string {
 const heading = "# Gossip keys: one in base64 a line. The first seals, all open.";
 
 /** Returns the keys of a file, each once, the one that seals first. Throws LedgerError naming the file, never a key. */
-export function readGossipKeys(path: string): readonly Uint8Array[] {
+export function readGossipKeys(path: string, serverLog?: KeyFileLog): readonly Uint8Array[] {
   const keys = new Map<string, Uint8Array>();
-  for (const [index, line] of readText(path).split("\n").entries()) {
+  for (const [index, line] of readText(path, serverLog).split("\n").entries()) {
     const text = line.trim();
     if (text === "" || text.startsWith("#")) continue;
     const key = unbase64(text);
@@ -146,13 +149,13 @@ export function writeGossipKeys(path: string, keys: readonly Uint8Array[]): void
   }
 }
 
-function readText(path: string): string {
+function readText(path: string, serverLog: KeyFileLog | undefined): string {
   try {
     // Without waiting for somebody to write, if it is a pipe.
     return withFile(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0), (descriptor) => {
       const stat = fstatSync(descriptor);
       if (!stat.isFile()) throw invalid(path, "it is no file");
-      requireSecret(path, stat);
+      checkKeyFileMode({ path, descriptor, serverLog, exposed: (mode) => exposed(path, mode) });
       if (stat.size > limits.gossipKeyFileBytesMax)
         throw invalid(path, `it has ${stat.size} bytes, more than ${limits.gossipKeyFileBytesMax}`);
       return asWritten(keyFileText(readFileSync(descriptor)));
@@ -166,13 +169,10 @@ function readText(path: string): string {
   }
 }
 
-/** As ssh does: a secret of ours that others can read is no secret. https://man.openbsd.org/ssh#FILES */
-function requireSecret(path: string, { uid, mode }: Stats): void {
-  if (process.getuid?.() !== uid || (mode & 0o077) === 0) return;
-  const shown = (mode & 0o777).toString(8).padStart(4, "0");
-  const text = `${path} has mode ${shown}: its keys can be used by others than their owner, so they are not used`;
+function exposed(path: string, mode: string): LedgerError {
+  const text = `${path} has mode ${mode}: its keys can be used by others than their owner, so they are not used`;
   const remedy = `run chmod 600 ${path}, and replace the keys if anybody may have read them`;
-  throw keysError(text, { reason: "GOSSIP_KEYS_EXPOSED", value: path, remedy });
+  return keysError(text, { reason: "GOSSIP_KEYS_EXPOSED", value: path, remedy });
 }
 
 /** Throws if a file seems to be somebody else's to change. */

@@ -5,6 +5,7 @@ import { asError } from "../../core/errors.ts";
 import { rethrowForClient } from "../../record/ledger/store-failure.ts";
 import type { JoinOutcome, Member, MemberTags } from "./member.ts";
 import { peerProtocol } from "../peers/hello.ts";
+import type { KeyFileLog } from "../../system/key-file-mode.ts";
 import { KeyHolder } from "./key-holder.ts";
 import { RunFile } from "../peers/run-file.ts";
 import type { Cluster } from "./cluster.ts";
@@ -58,7 +59,7 @@ export function createMembership(
       cluster.keysRenewed();
     },
   });
-  const keys = openKeys(config.gossipKeyFile);
+  const keys = openKeys(config.gossipKeyFile, log);
   const { replicas, writeCopies } = config;
   const cluster = new GossipCluster({
     runs,
@@ -111,9 +112,9 @@ function reachable({ host, port }: HostPort, gossipHost: string): string {
   return formatHostPort({ host: isWildcard && gossipHost !== "" ? gossipHost : host, port });
 }
 
-function openKeys(file: string | undefined): KeyHolder {
+function openKeys(file: string | undefined, log: KeyFileLog): KeyHolder {
   try {
-    return KeyHolder.open(file);
+    return KeyHolder.open(file, log);
   } catch (error) {
     const { message } = asError(error);
     const remedy = 'make one with "converge-ledger keygen --gossip -o FILE"';

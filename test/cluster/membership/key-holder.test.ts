@@ -100,7 +100,7 @@ describe("readGossipKeys()", () => {
       expect(shown).not.toContain(line);
   });
 
-  test.each([0o640, 0o604, 0o620, 0o601])("refuses a file of mode %o, like ssh", (mode) => {
+  test.each([0o644, 0o604, 0o622, 0o601])("refuses a file of mode %o, like ssh", (mode) => {
     write(secret);
     chmodSync(path, mode);
     expect(() => readGossipKeys(path)).toThrow(failure("GOSSIP_KEYS_EXPOSED", /has mode 0\d\d\d/));

@@ -122,7 +122,7 @@ describe("openNodeKeys()", () => {
     expect(readdirSync(directory)).toEqual([]);
   });
 
-  test.each([0o640, 0o604, 0o660, 0o601])("refuses a file of mode %o, like ssh", async (mode) => {
+  test.each([0o644, 0o604, 0o666, 0o601])("refuses a file of mode %o, like ssh", async (mode) => {
     await open();
     chmodSync(path, mode);
     const text = readFileSync(path, "latin1");

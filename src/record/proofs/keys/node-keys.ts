@@ -15,6 +15,7 @@ import type { Clock } from "../../../core/ports.ts";
 import { formatKeyText, KeyTextError, newSigningKey, type NodeKeySet, parseKeyText } from "./ed25519.ts";
 import { withLockFile } from "./node-keys-lock.ts";
 import { readingFailure } from "../../../system/file-access.ts";
+import { checkKeyFileMode, type KeyFileLog } from "../../../system/key-file-mode.ts";
 import { keyFileText, linkTarget, removeLeftovers, replaceFile } from "../../../system/replace-file.ts";
 
 /** Name of the key file in a data directory. */
@@ -28,6 +29,8 @@ export interface NodeKeysOptions {
   /** False if this node has signed before: then a missing file is a loss to be told, not a first start. */
   readonly mayCreate: boolean;
   readonly clock: Pick<Clock, "monotonicMs" | "after">;
+  /** Undefined in a command. */
+  readonly serverLog?: KeyFileLog | undefined;
 }
 
 /** Every method throws LedgerError naming the file. Several processes may use one file. */
@@ -54,14 +57,14 @@ export function readNodeKeys(path: string): NodeKeySet {
 
 /** Opens a key file, and makes it with one new key if there is none. */
 export async function openNodeKeys(options: NodeKeysOptions): Promise<NodeKeys> {
-  const { mayCreate, clock } = options;
+  const { mayCreate, clock, serverLog } = options;
   const path = keyPath(options);
   if (mayCreate && identityOf(path) === undefined) {
     await change(path, clock, () =>
       identityOf(path) === undefined ? newestAdded(undefined, path) : undefined,
     );
   }
-  let loaded = load(path);
+  let loaded = load(path, serverLog);
   let checkedMs = clock.monotonicMs();
   return {
     path,
@@ -73,14 +76,14 @@ export async function openNodeKeys(options: NodeKeysOptions): Promise<NodeKeys> 
   function current(): NodeKeySet {
     const nowMs = clock.monotonicMs();
     if (nowMs - checkedMs < checkEveryMs) return loaded.keys;
-    if (identityOf(path) !== loaded.identity) loaded = load(path);
+    if (identityOf(path) !== loaded.identity) loaded = load(path, serverLog);
     checkedMs = nowMs;
     return loaded.keys;
   }
 
   async function update(next: (keys: NodeKeySet) => NodeKeySet | undefined): Promise<NodeKeySet> {
     await change(path, clock, () => next(load(path).keys));
-    loaded = load(path);
+    loaded = load(path, serverLog);
     checkedMs = clock.monotonicMs();
     return loaded.keys;
   }
@@ -109,8 +112,8 @@ interface Loaded {
   readonly identity: string;
 }
 
-function load(path: string): Loaded {
-  const { text, identity } = readKeyFile(path);
+function load(path: string, serverLog?: KeyFileLog): Loaded {
+  const { text, identity } = readKeyFile(path, serverLog);
   try {
     return { keys: parseKeyText(text), identity };
   } catch (error) {
@@ -122,18 +125,12 @@ function load(path: string): Loaded {
   }
 }
 
-function readKeyFile(path: string): { text: string; identity: string } {
+function readKeyFile(path: string, serverLog: KeyFileLog | undefined): { text: string; identity: string } {
   let descriptor: number | undefined;
   try {
     descriptor = openSync(path, constants.O_RDONLY);
+    checkKeyFileMode({ path, descriptor, serverLog, exposed: (mode) => exposed(path, mode) });
     const stat = fstatSync(descriptor, { bigint: true });
-    // As ssh does: a secret of ours that others can read is no secret. https://man.openbsd.org/ssh#FILES
-    if (process.getuid?.() === Number(stat.uid) && (stat.mode & 0o077n) !== 0n) {
-      const mode = `mode ${(stat.mode & 0o777n).toString(8).padStart(4, "0")}`;
-      const text = `${path} has ${mode}: its private keys can be used by others than their owner, so they are not used`;
-      const remedy = `run chmod 600 ${path}, and rotate the key if anybody may have read it`;
-      throw keyError(text, { reason: "NODE_KEY_EXPOSED", remedy });
-    }
     if (stat.size > limits.nodeKeyFileBytesMax) {
       const text = `${path} is damaged: it has ${stat.size} bytes, more than ${limits.nodeKeyFileBytesMax}`;
       throw keyError(text, { reason: "NODE_KEY_DAMAGED", remedy: "restore it from a backup" });
@@ -192,6 +189,12 @@ async function change(
     const remedy = "make its directory writable, see that its disk has space, and try again";
     throw keyError(text, { reason: "NODE_KEY_UNWRITABLE", remedy }, error);
   }
+}
+
+function exposed(path: string, mode: string): LedgerError {
+  const text = `${path} has mode ${mode}: its private keys can be used by others than their owner, so they are not used`;
+  const remedy = `run chmod 600 ${path}, and rotate the key if anybody may have read it`;
+  return keyError(text, { reason: "NODE_KEY_EXPOSED", remedy });
 }
 
 function unreadable(path: string, error: unknown): LedgerError {

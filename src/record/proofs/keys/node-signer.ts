@@ -10,6 +10,7 @@ import { nodeLogId, type Store, StoreError } from "../../ledger/store-port.ts";
 import { signedHistoryRemedy } from "../checkpoints.ts";
 import type { CheckpointSigner } from "../integrity.ts";
 import { createCheckpointSigner, type KeySigner, type NodeKeySet, publicKeysOf } from "./ed25519.ts";
+import type { KeyFileLog } from "../../../system/key-file-mode.ts";
 import { askedGeneration, generationBegun } from "./new-generation.ts";
 import { keyPath, type NodeKeys, openNodeKeys } from "./node-keys.ts";
 import { emptyRoot } from "../../../core/merkle/tree-profile.ts";
@@ -26,6 +27,7 @@ interface NodeSignerOptions {
   readonly clock: Clock;
   readonly hasher: SingleHasher;
   readonly notices: Notices;
+  readonly log?: KeyFileLog;
 }
 
 /** Who a node is, whatever its addresses. */
@@ -53,15 +55,16 @@ export class NodeSigner implements CheckpointSigner {
 
   /** Reads the keys, or makes the first one. Rejects with LedgerError if there were keys and they cannot be read. */
   async begin(store: Pick<Store, "nodeId" | "signedHead" | "commit">): Promise<void> {
-    const { directory, keyFile, isShared = false, clock, hasher, logName, notices } = this.#options;
+    const { directory, keyFile, isShared = false, clock, hasher, logName, notices, log } = this.#options;
     const before = await store.signedHead(nodeLogId);
     const mayCreate = before === undefined;
     if (isShared && mayCreate && keyFile === undefined)
       mkdirSync(directory, { recursive: true, mode: 0o700 });
     // Later starts of the storage change nothing that parts of this process may know already.
     const asked = this.#signer === undefined && !isShared ? askedGeneration(directory) : undefined;
+    const opening = openNodeKeys({ directory, keyFile, mayCreate, clock, serverLog: log });
     const keys = watchedKeys({
-      keys: await openNodeKeys({ directory, keyFile, mayCreate, clock }).catch((error: unknown) => {
+      keys: await opening.catch((error: unknown) => {
         const isMissing = error instanceof LedgerError && error.facts.reason === "NODE_KEY_MISSING";
         throw isMissing && isShared ? sharedKeyMissing(keyPath(this.#options)) : error;
       }),
