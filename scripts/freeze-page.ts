@@ -1,5 +1,5 @@
 /**
- * Generates the frozen copies that check the evidence of versions 0.4.0 and 0.5.0, from their commits.
+ * Generates the copies in frozen/, which check the evidence of earlier releases, from their commits.
  *
  * @module
  */

@@ -16,7 +16,7 @@ import { repositoryUrl } from "./repository.ts";
 import { withShippedLinks } from "./shipped-links.ts";
 
 /** A release has the server as an executable or a bundle. */
-const serverSources = ["src", "console"];
+const serverSources = ["src", "console", "frozen"];
 
 /** Returns README.md, CHANGELOG.md, LICENSE, the manual, and the examples, deployment files and schemas that it links to. */
 export async function manualFiles(): Promise<ArchiveMember[]> {

@@ -11,7 +11,9 @@ export const packedBundleOptions = {
 } as const;
 
 /** These keep the sources out of the package. */
-export const sourcesIgnored = ["src", "console"].map((folder) => `${projectRoot}/${folder}/.npmignore`);
+export const sourcesIgnored = ["src", "console", "frozen"].map(
+  (folder) => `${projectRoot}/${folder}/.npmignore`,
+);
 
 /** Makes the checkout what it was before it was packed. */
 export async function removePackedServer(): Promise<void> {

@@ -7,9 +7,13 @@
 import { verifyContexts } from "../../src/client/chain.ts";
 import type { ProvenEvidence } from "../../src/client/evidence.ts";
 import { type Citation, resolveCitations } from "../../src/answers/evidence/citation.ts";
-import { formatConversationFile, parseConversationFile } from "../../src/answers/evidence/file.ts";
-import { disclosedOf, openContexts } from "../../src/answers/evidence/open.ts";
-import { pageOf } from "../../src/answers/evidence/page.ts";
+import {
+  type ConversationFile,
+  formatConversationFile,
+  parseConversationFile,
+} from "../../src/answers/evidence/file.ts";
+import { disclosedOf, openContexts, type ProvenContext } from "../../src/answers/evidence/open.ts";
+import { pageOf, type ProvenConversation } from "../../src/answers/evidence/page.ts";
 import { formatReading, parseReading } from "../../src/answers/evidence/reading-lines.ts";
 import type { Reading, ReadingMessage } from "../../src/answers/evidence/reading.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
@@ -27,18 +31,34 @@ export function citedReadingIn(text: string): Reading<Citation> {
   return parsed.reading;
 }
 
+/** Returns a file with its own reading, which no reader has checked. */
+export async function listedIn(
+  text: string,
+  key: string,
+): Promise<{ file: ConversationFile; proven: ProvenConversation }> {
+  const file = parseConversationFile(text);
+  const contexts = await contextsIn(file, key);
+  const reading = resolveCitations(citedReadingIn(text), disclosedOf(contexts));
+  if (reading === undefined) throw new Error("a citation of the file leads nowhere");
+  return { file, proven: { reading, contexts } };
+}
+
+async function contextsIn(file: ConversationFile, key: string): Promise<ProvenContext[]> {
+  const hasher = await loadHasher();
+  const texts = file.contexts.map(({ evidence }) => evidence);
+  const evidence = await verifyContexts(texts, { keys: [key], hasher });
+  const signed = file.contexts.map((context, at) => ({ ...context, proven: evidence[at] as ProvenEvidence }));
+  return openContexts(signed, hasher);
+}
+
 /** The page stays as it is if a citation of the edited reading leads nowhere. */
 export async function withReading(
   text: string,
   key: string,
   edit: (reading: Reading<Citation>) => Reading<Citation>,
 ): Promise<string> {
-  const hasher = await loadHasher();
   const file = parseConversationFile(text);
-  const texts = file.contexts.map(({ evidence }) => evidence);
-  const evidence = await verifyContexts(texts, { keys: [key], hasher });
-  const signed = file.contexts.map((context, at) => ({ ...context, proven: evidence[at] as ProvenEvidence }));
-  const contexts = openContexts(signed, hasher);
+  const contexts = await contextsIn(file, key);
   const cited = edit(citedReadingIn(text));
   const reading = resolveCitations(cited, disclosedOf(contexts));
   return formatConversationFile({

@@ -3,11 +3,11 @@
 import { describe, expect, test } from "bun:test";
 import { dataFolder } from "../../scripts/record-release/recording.ts";
 import { pageVersion } from "../../src/answers/evidence/page.ts";
-import { refusalOf, verifyConversation } from "../../src/answers/evidence/verify.ts";
+import { isDisputed, refusalOf, verifyConversation } from "../../src/answers/evidence/verify.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { versionsSince } from "../released/releases.ts";
 import { verify } from "./evidence-data.ts";
-import { readPinnedFiles } from "./evidence-samples.ts";
+import { filesIn, type PinnedFiles, readPinnedFiles } from "./evidence-samples.ts";
 
 const hasher = await loadHasher();
 const pins = [
@@ -17,30 +17,34 @@ const pins = [
   ["page 2", `${import.meta.dir}/evidence-page-2.json.zst`] as const,
 ];
 
-test.each(pins)("each file of %s has the page that its evidence gives", async (_, path) => {
-  const { key, complete, extracts = {} } = readPinnedFiles(path);
+/**
+ * The files that exit with 3, by the name of their pin. Add one only if its release has misread it, and say so in docs/upgrade.md.
+ */
+const corrected: Readonly<Record<string, readonly string[]>> = {};
+
+async function expectVerified(pin: string, pinned: PinnedFiles): Promise<void> {
   const refused: string[] = [];
-  for (const [id, file] of [...Object.entries(complete), ...Object.entries(extracts)]) {
-    const verified = await verifyConversation(file, { keys: [key], hasher });
+  const disputed: string[] = [];
+  for (const { id, name, text } of filesIn(pinned)) {
+    const verified = await verifyConversation(text, { keys: [pinned.key], hasher });
     // One recording lacks its subagent.
-    if (refusalOf(verified, { acceptIncomplete: id === "stores/claude-python" })) refused.push(id);
+    if (refusalOf(verified, { acceptIncomplete: id === "stores/claude-python" })) refused.push(name);
+    else if (isDisputed(verified)) disputed.push(name);
   }
-  expect(refused).toEqual([]);
-  expect(Object.keys(complete).length).toBeGreaterThan(70);
+  expect({ refused, disputed }).toEqual({ refused: [], disputed: [...(corrected[pin] ?? [])] });
+}
+
+test.each(pins)("each file of %s is verified", async (pin, path) => {
+  const pinned = readPinnedFiles(path);
+  await expectVerified(pin, pinned);
+  expect(Object.keys(pinned.complete).length).toBeGreaterThan(70);
 });
 
-test("each file of the newest page has the page that its evidence gives", async () => {
-  const {
-    key,
-    complete,
-    extracts = {},
-  } = readPinnedFiles(`${import.meta.dir}/evidence-page-${pageVersion}.json.zst`);
-  const files = [...Object.values(complete), ...Object.values(extracts)];
-  for (const file of files)
-    expect(await verifyConversation(file, { keys: [key], hasher })).toMatchObject({
-      page: "same",
-      version: pageVersion,
-    });
+test("each file of the newest page is verified", async () => {
+  const pinned = readPinnedFiles(`${import.meta.dir}/evidence-page-${pageVersion}.json.zst`);
+  await expectVerified(`page ${pageVersion}`, pinned);
+  const files = filesIn(pinned).map(({ text }) => text);
+  for (const file of files) expect(file).toContain(`\npage ${pageVersion}\n`);
   expect(files.join()).toMatch(/Only a later input to a model[^]*An example that the application/);
   expect(files.filter((file) => !file.includes("of a later version than 0.5.0"))).toEqual([]);
 });

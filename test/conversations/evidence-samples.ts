@@ -17,3 +17,11 @@ export interface PinnedFiles {
 export function readPinnedFiles(path: string): PinnedFiles {
   return JSON.parse(new TextDecoder().decode(Bun.zstdDecompressSync(readFileSync(path)))) as PinnedFiles;
 }
+
+/** Returns the complete files and the extracts. */
+export function filesIn({ complete, extracts = {} }: PinnedFiles): Record<"id" | "name" | "text", string>[] {
+  return [
+    ...Object.entries(complete).map(([id, text]) => ({ id, name: id, text })),
+    ...Object.entries(extracts).map(([id, text]) => ({ id, name: `${id} (extract)`, text })),
+  ];
+}

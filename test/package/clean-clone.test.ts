@@ -50,8 +50,8 @@ describe.skipIf(!hasNpm)("a clone stays clean (needs node, npm and git)", () => 
     using clone = await openClone();
     const packed = await outputOf(["tar", "-tzf", await packProject(clone.path, "packed")]);
     expect(packed).toContain("package/bin/server/main.ts");
-    expect(packed).not.toContain("package/src/");
-    const temporary = ["bin/server", "src/.npmignore", "console/.npmignore"];
+    expect(packed).not.toMatch(/package\/(?:src|frozen)\//);
+    const temporary = ["bin/server", "src/.npmignore", "console/.npmignore", "frozen/.npmignore"];
     expect(temporary.filter((path) => existsSync(`${clone.path}/${path}`))).toEqual([]);
     expect(await clone.changes()).toEqual([]);
   });

@@ -15,6 +15,7 @@ import { readStamp } from "../../scripts/steps/stamp.ts";
 import { openLoopbackNetwork } from "../../scripts/trials/world/loopback-network.ts";
 import { connectAsPrinted } from "../adapters/mcp/hosts.ts";
 import { runInChromium, runtimes } from "../client/verified-runtimes.ts";
+import { expectFrozenVerdicts } from "../released/frozen-verdicts.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { toolMessage } from "../support/mcp-call.ts";
 import { builtExecutable } from "../support/built-executable.ts";
@@ -44,6 +45,10 @@ const url = `http://${host}:${httpPort}`;
 
 function serve(installed: Installed, ...flags: readonly string[]): Promise<Program> {
   return serveThrough(["npx", "--no-install", "converge-ledger"], installed, flags);
+}
+
+function expectFrozenReaders({ folder, env }: Installed): Promise<void> {
+  return expectFrozenVerdicts(["npx", "--no-install", "converge-ledger"], { cwd: folder, env });
 }
 
 async function serveThrough(
@@ -104,6 +109,8 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
       await installed.run("npx", "--no-install", "converge-ledger", "memory", "get", "memory"),
     ).toContain("packed");
   });
+
+  test("has the frozen readers", () => expectFrozenReaders(installed));
 
   test("a host starts it from the setting that it prints", async () => {
     const printed = await installed.run("npx", "--no-install", "converge-ledger", "mcp", "--print-config");
@@ -314,6 +321,7 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     using other = await install(await packProject(`${copy}-${kind}`, kind));
     const sources = Bun.file(`${other.folder}/node_modules/converge-ledger/src/main.ts`);
     expect(await sources.exists()).toBe(kind === "git");
+    await expectFrozenReaders(other);
     await cp(`${projectRoot}/examples`, other.folder, { recursive: true });
     await using _ = await serve(other);
     expect(await (await fetch(`${url}/console/verify`)).text()).toContain("Verify evidence");

@@ -36,7 +36,7 @@ describe("source files", () => {
   test("name the extension of the modules they import", () => {
     expect(
       paths(({ text }) =>
-        /\bfrom "\.[^"]*(?<!\.tsx?|frozen\.js|\.mjs|\.json|\.sql|\.proto|\.go|\.sh|\.txt|\.wasm|\.html|\.css)"/.test(
+        /\bfrom "\.[^"]*(?<!\.tsx?|frozen\/[\d.]+\.js|\.mjs|\.json|\.sql|\.proto|\.go|\.sh|\.txt|\.wasm|\.html|\.css)"/.test(
           text,
         ),
       ),

@@ -54,6 +54,8 @@ const packageUsers: Readonly<Record<string, string>> = {
   postgres: "record/store",
   // The project's own folder: the executable carries the text of its files.
   proto: "cli",
+  // Likewise: the code of earlier releases.
+  frozen: "answers/evidence/{page-1,releases}.ts",
 };
 
 /** Folders that may use less than all layers below them, with all that they may use. Both are paths from src/. */

@@ -1,8 +1,10 @@
 import { expect, test } from "bun:test";
 import type { Exchange } from "../../scripts/record-release/calls.ts";
 import type { Verification } from "../../scripts/record-release/recording.ts";
+import { builtExecutable } from "../support/built-executable.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAnswers, expectSuccess } from "./expectations.ts";
+import { expectFrozenVerdicts } from "./frozen-verdicts.ts";
 import { filesOf, readJson, versions, versionsSince } from "./releases.ts";
 
 async function expectVerified(folder: string): Promise<void> {
@@ -35,3 +37,7 @@ test.each(versionsSince("0.2.0"))(
     await expectAnswers(witness, readJson(`${folder}/answers.json`) as Exchange[]);
   },
 );
+
+test("the executable has the frozen readers", async () => {
+  await expectFrozenVerdicts([await builtExecutable()]);
+});

@@ -84,8 +84,8 @@ function comparisonOf(verified: VerifiedConversation): Child {
 }
 
 function disagreementOf(verified: VerifiedConversation): string {
-  if (verified.isOnlyExtended)
-    return "The page that the file shows in a browser is what version 0.5.0 reads in the records, and nothing on it is disputed. This version adds to it:";
+  if (verified.extendedRelease !== undefined)
+    return `The page that the file shows in a browser is what version ${verified.extendedRelease} reads in the records, and nothing on it is disputed. This version adds to it:`;
   if (!isDisputed(verified))
     return "The page that the file shows in a browser is unchanged since version 0.4.0 drew it. This version reads the same records differently, and shows its own reading below:";
   if (verified.reading.extract !== undefined)

@@ -23,6 +23,7 @@ import { pageOf, pageVersion, pageVersionOf, type ProvenConversation } from "./p
 import { readDisclosed } from "./read-disclosed.ts";
 import { parseReading } from "./reading-lines.ts";
 import { isGap, placeText, type Reading, textsOf, withheldMessagesOf } from "./reading.ts";
+import { isReleasedPage, releaseThatReads } from "./releases.ts";
 
 /** Its `reading` is today's; of an extract, the sealed one. */
 export interface VerifiedConversation extends ProvenConversation {
@@ -34,8 +35,8 @@ export interface VerifiedConversation extends ProvenConversation {
   readonly missing: readonly string[];
   /** If the page is the same: a sentence for each way in which today's readers disagree with it. */
   readonly differences: readonly string[];
-  /** True if the reading is that of version 0.5.0, and today's readers only add to it. */
-  readonly isOnlyExtended: boolean;
+  /** The release whose readers give the file's reading, if today's readers only add to it. */
+  readonly extendedRelease: string | undefined;
   /** Of an extract: the given keys that have sealed it. */
   readonly sealers: readonly VerifierKey[];
 }
@@ -48,7 +49,7 @@ export interface Acceptance {
 
 interface OpenedExtract extends Pick<
   VerifiedConversation,
-  "reading" | "contexts" | "differences" | "isOnlyExtended" | "sealers"
+  "reading" | "contexts" | "differences" | "extendedRelease" | "sealers"
 > {
   readonly cited: Reading<Citation>;
 }
@@ -64,7 +65,7 @@ export async function verifyConversation(
   const file = parseConversationFile(text);
   if (file.seal !== undefined) {
     const { cited: _cited, ...opened } = await openExtract({ ...file, seal: file.seal }, options);
-    const page = file.page === pageOf(opened, file.version) ? "same" : "differs";
+    const page = (await hasPageOf(file, opened)) ? "same" : "differs";
     return { ...opened, page, version: file.version, missing: opened.reading.missing };
   }
   const signed = await signedContextsOf(file, options);
@@ -77,8 +78,8 @@ export async function verifyConversation(
   const listed =
     file.version === 1
       ? await readingOfPage1(file, signed, options)
-      : cited && cited.extract === undefined && readingOfPage(file, cited, contexts);
-  const facts = { contexts, version: file.version, sealers: [], isOnlyExtended: false };
+      : cited && cited.extract === undefined && (await readingOfPage(file, cited, contexts));
+  const facts = { contexts, version: file.version, sealers: [], extendedRelease: undefined };
   if (listed) {
     const differences = today === undefined ? [noConversationToday] : differencesOf(listed, today);
     const same = {
@@ -89,8 +90,14 @@ export async function verifyConversation(
       differences,
     };
     if (cited === undefined) return same;
-    if (differences.length > 0 && (await isReleasedReading(file, listed, contexts)))
-      return { ...same, isOnlyExtended: today !== undefined && isExtendedBy(listed, today) };
+    const release =
+      differences.length > 0
+        ? await releaseThatReads({ reading: listed, contexts }, file.version)
+        : undefined;
+    if (release !== undefined)
+      return today !== undefined && isExtendedBy(listed, today)
+        ? { ...same, extendedRelease: release }
+        : same;
     // Anybody can leave a context out of a reading.
     if (hasOnlyDerivedTexts(cited, today))
       return { ...same, missing: [...new Set([...listed.missing, ...(today?.missing ?? [])])] };
@@ -136,8 +143,8 @@ export function refusalOf(
  * Tells if the file quotes its entries truly, but today's readers tell another story. Anybody can rearrange a reading, so it may be
  * honest or not. A page of version 1 is not disputed: it is exactly what a released program has drawn.
  */
-export function isDisputed({ differences, version, isOnlyExtended }: VerifiedConversation): boolean {
-  return differences.length > 0 && version > 1 && !isOnlyExtended;
+export function isDisputed({ differences, version, extendedRelease }: VerifiedConversation): boolean {
+  return differences.length > 0 && version > 1 && extendedRelease === undefined;
 }
 
 /** With other names, anybody could turn an answer into a question, or give the conversation another user. */
@@ -205,34 +212,11 @@ export async function openExtract(
   const today = (await readDisclosed(disclosed, { withEarlierWordings, attributeNames, isExtract: true }))
     ?.reading;
   const differences = today === undefined ? [noConversationToday] : extractDifferencesOf(reading, today);
-  const isOnlyExtended =
-    differences.length > 0 &&
-    today !== undefined &&
-    isExtractExtendedBy(reading, today) &&
-    (await isReleasedReading(file, reading, contexts));
-  return { reading, cited, contexts, differences, isOnlyExtended, sealers };
-}
-
-/** Tells an honest file of version 0.5.0 from one of which somebody has removed what today's readers would add. */
-async function isReleasedReading(
-  { version }: WithoutPage,
-  listed: Reading,
-  contexts: readonly ProvenContext[],
-): Promise<boolean> {
-  if (version !== 2) return false;
-  const { readDisclosed: readAsReleased } = await import("./page-2/frozen.js");
-  const { withEarlierWordings, extract } = listed;
-  const isExtract = extract !== undefined;
-  const read = await readAsReleased(disclosedOf(contexts), { withEarlierWordings, isExtract }).catch(
-    (error: unknown) => {
-      if (error instanceof Error && error.name === "LedgerError") return undefined;
-      throw error;
-    },
-  );
-  return (
-    read !== undefined &&
-    (isExtract ? extractDifferencesOf : differencesOf)(listed, read.reading).length === 0
-  );
+  const extendedRelease =
+    differences.length > 0 && today !== undefined && isExtractExtendedBy(reading, today)
+      ? await releaseThatReads({ reading, contexts }, file.version)
+      : undefined;
+  return { reading, cited, contexts, differences, extendedRelease, sealers };
 }
 
 /** Returns undefined unless the file has a reading of its own version, and of exactly its contexts. */
@@ -263,15 +247,17 @@ function hasTrueGaps({ messages }: Reading<unknown>, contexts: readonly ProvenCo
 }
 
 /** Returns the reading of a complete file if it quotes the entries, and gives the file's page. */
-function readingOfPage(
+async function readingOfPage(
   file: ConversationFile,
   cited: Reading<Citation>,
   contexts: readonly ProvenContext[],
-): Reading | undefined {
+): Promise<Reading | undefined> {
   const reading = resolveCitations(cited, disclosedOf(contexts), file.page.length);
-  return reading !== undefined && file.page === pageOf({ reading, contexts }, file.version)
-    ? reading
-    : undefined;
+  return reading !== undefined && (await hasPageOf(file, { reading, contexts })) ? reading : undefined;
+}
+
+async function hasPageOf(file: ConversationFile, proven: ProvenConversation): Promise<boolean> {
+  return file.page === pageOf(proven, file.version) || (await isReleasedPage(file, proven));
 }
 
 /** A text without a citation counts only if readers derive it too. */
@@ -285,7 +271,7 @@ async function readingOfPage1(
   signed: readonly SignedContext[],
   { hasher }: VerifyOptions,
 ): Promise<Reading | undefined> {
-  const { drawPage1 } = await import("./page-1/draw.ts");
+  const { drawPage1 } = await import("./page-1.ts");
   const drawn = file.reading === undefined ? await drawPage1(signed, hasher) : undefined;
   return drawn?.page === file.page ? drawn.reading : undefined;
 }

@@ -4,10 +4,10 @@
  * @module
  */
 
-import type { Hasher } from "../../../core/hasher.ts";
-import type { SignedContext } from "../open.ts";
-import { type Reading, readingMessageOf, readingOf } from "../reading.ts";
-import { openConversation, pageOf } from "./frozen.js";
+import type { Hasher } from "../../core/hasher.ts";
+import type { SignedContext } from "./open.ts";
+import { type Reading, readingMessageOf, readingOf } from "./reading.ts";
+import { openConversation, pageOf } from "../../../frozen/0.4.0.js";
 
 /** Returns undefined if version 0.4.0 refuses the entries, and so has drawn no page of them. */
 export async function drawPage1(

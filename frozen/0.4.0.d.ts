@@ -1,9 +1,9 @@
-/** The types of frozen.js, which has the readers and the page of version 0.4.0. */
+/** The readers and the page of version 0.4.0. */
 
-import type { Hasher } from "../../../core/hasher.ts";
-import type { ConversationMessage } from "../../../gen/converge/ledger/v1/conversations_pb.ts";
-import type { Conversation } from "../../../readers/conversation.ts";
-import type { SignedContext } from "../open.ts";
+import type { Hasher } from "../src/core/hasher.ts";
+import type { ConversationMessage } from "../src/gen/converge/ledger/v1/conversations_pb.ts";
+import type { Conversation } from "../src/readers/conversation.ts";
+import type { SignedContext } from "../src/answers/evidence/open.ts";
 
 export interface FrozenConversation {
   readonly conversation: Pick<Conversation, "user" | "lacksBeginning" | "members">;

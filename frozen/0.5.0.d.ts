@@ -1,7 +1,7 @@
-/** The types of frozen.js, which has the readers of version 0.5.0. */
+/** The readers of version 0.5.0. */
 
-import type { Disclosed } from "../open.ts";
-import type { Reading } from "../reading.ts";
+import type { Disclosed } from "../src/answers/evidence/open.ts";
+import type { Reading } from "../src/answers/evidence/reading.ts";
 
 /** Rejects with its own copy of LedgerError. */
 export function readDisclosed(
