@@ -7,26 +7,15 @@
 
 import { mkdir } from "node:fs/promises";
 import { parseArgs } from "node:util";
-import { buildUnlessCurrent } from "./steps/current-build.ts";
-import { exclusively } from "./steps/exclusively.ts";
 import { installDependencies } from "./steps/install.ts";
 import type { TestResult } from "./steps/junit.ts";
-import { readModules } from "./steps/module-graph.ts";
 import { projectRoot } from "./steps/project.ts";
 import { testEnvironment } from "./steps/test-environment.ts";
-import { bundleTestWorkers } from "./steps/test-workers.ts";
-import { blackBoxFiles, matches } from "./test-released/chosen-files.ts";
+import { matches } from "./test-released/chosen-files.ts";
 import { findCommit, lastRelease } from "./test-released/last-release.ts";
-import {
-  checkOut,
-  evaluate,
-  installForTests,
-  installPackagesOfRelease,
-  replaceProducts,
-  verifyTree,
-} from "./test-released/released-tree.ts";
 import { logOf, runFile } from "./test-released/run-file.ts";
-import { standInsFor } from "./test-released/stand-ins.ts";
+import { filesOfShard, parseShard, type Shard } from "./test-released/shards.ts";
+import { filesOf, type UsedTree, useTree } from "./test-released/shared-tree.ts";
 import {
   type Difference,
   isAccepted,
@@ -35,16 +24,18 @@ import {
   verdictOf,
 } from "./test-released/verdict.ts";
 
-const usage = `usage: npm run test:released -- [PATTERN...] [--list] [--workers N] [--commit COMMIT]
+const usage = `usage: npm run test:released -- [PATTERN...] [--list] [--shard I/N] [--workers N] [--commit COMMIT]
 
   PATTERN          only the files with that in their paths
   --list           print the files, and run nothing
+  --shard I/N      only part I of N; several parts can run at once
   --workers N      files that run at once [default: 4]
   --commit COMMIT  the tests of another release, with no difference allowed [default: ${lastRelease.version}]`;
 
 interface Options {
   readonly patterns: readonly string[];
   readonly isListing: boolean;
+  readonly shard: Shard;
   readonly workers: number;
   readonly commit: string;
 }
@@ -55,7 +46,7 @@ try {
   await mkdir(`${projectRoot}/dist`, { recursive: true });
   // A short path, because messages cut long ones, and tests expect theirs whole.
   const tree = `${projectRoot}/dist/.${options.commit.slice(0, 7)}`;
-  process.exitCode = await exclusively(`${tree}.lock`, () => testRelease(tree, options));
+  process.exitCode = await testRelease(tree, options);
 } catch (error) {
   console.error(`test:released: ${(error as Error).message}`);
   process.exitCode = 2;
@@ -68,6 +59,7 @@ async function readOptions(): Promise<Options> {
     options: {
       help: { type: "boolean", default: false },
       list: { type: "boolean", default: false },
+      shard: { type: "string", default: "1/1" },
       workers: { type: "string", default: "4" },
       commit: { type: "string", default: lastRelease.commit },
     },
@@ -83,50 +75,45 @@ async function readOptions(): Promise<Options> {
     throw new Error(
       `needs git, and ${values.commit} in the history; in a shallow clone, run \`git fetch --unshallow\``,
     );
-  return { patterns: positionals, isListing: values.list, workers: Number(values.workers), commit };
+  return {
+    patterns: positionals,
+    isListing: values.list,
+    shard: parseShard(values.shard),
+    workers: Number(values.workers),
+    commit,
+  };
 }
 
 /** Returns the exit code. */
-async function testRelease(tree: string, { patterns, isListing, workers, commit }: Options): Promise<number> {
-  await checkOut(commit, tree);
-  const files = (await filesOf(tree)).filter((file) => matches(patterns, file));
+async function testRelease(
+  tree: string,
+  { patterns, isListing, shard, workers, commit }: Options,
+): Promise<number> {
+  const matching = (await filesOf(commit, tree)).filter((file) => matches(patterns, file));
   for (const pattern of patterns)
-    if (!files.some((file) => matches([pattern], file)))
+    if (!matching.some((file) => matches([pattern], file)))
       throw new Error(`no file has ${JSON.stringify(pattern)} in its path; --list prints the files`);
+  const files = filesOfShard(matching, shard);
   if (isListing) {
     console.log(files.join("\n"));
     return 0;
   }
 
   console.error(`running ${files.length} test files of ${commit.slice(0, 8)} against this checkout`);
-  await buildUnlessCurrent();
-  const standIns = await standInsFor(tree);
-  await installPackagesOfRelease(tree);
-  await replaceProducts(tree, standIns);
-  await installForTests(tree);
-  await verifyTree(tree, standIns);
+  using used = await useTree(commit, tree);
   const listed = commit === lastRelease.commit ? await readDifferences() : [];
-  const differences = listed.filter(({ file }) => matches(patterns, file));
-  const verdict = verdictOf(await runFiles(tree, files, differences, workers), differences);
-  await verifyTree(tree, standIns);
+  // A difference whose file is in no shard is outdated in each.
+  const elsewhere = new Set(matching).difference(new Set(files));
+  const differences = listed.filter(({ file }) => matches(patterns, file) && !elsewhere.has(file));
+  const verdict = verdictOf(await runFiles(used, files, differences, workers), differences);
+  await used.verify();
   console.error(`\n${reportOf(verdict)}`);
   return isAccepted(verdict) ? 0 : 1;
 }
 
-/** Returns the chosen files of the release's quick and long tier, the slowest first. */
-async function filesOf(tree: string): Promise<string[]> {
-  const printTiers = `const { runsIn, testFiles } = await import("./scripts/steps/test-tiers.ts");
-console.log(testFiles().filter((file) => runsIn("long", file)).join("\\n"));`;
-  const inTiers = new Set((await evaluate(tree, printTiers)).split("\n"));
-  const timings = (await Bun.file(`${tree}/test/timings.json`).json()) as { files: Record<string, number> };
-  return blackBoxFiles(readModules(tree))
-    .filter((file) => inTiers.has(file))
-    .toSorted((a, b) => (timings.files[b] ?? 0) - (timings.files[a] ?? 0));
-}
-
 /** A released test that fails now and then cannot be mended, so a file with an unlisted failure gets a second run. */
 async function runFiles(
-  tree: string,
+  { tree, workerBundles }: UsedTree,
   files: readonly string[],
   differences: readonly Difference[],
   workers: number,
@@ -136,7 +123,7 @@ async function runFiles(
   const inherited = Object.entries(process.env).filter(
     ([name]) => !/^CONVERGE_LEDGER_TEST_(?:LONG|SEED|RELEASE|EXECUTABLE)$/.test(name),
   );
-  const env = { ...Object.fromEntries(inherited), ...environment.env, ...(await bundleTestWorkers()) };
+  const env = { ...Object.fromEntries(inherited), ...environment.env, TEST_WORKER_BUNDLES: workerBundles };
   // Ctrl-C reaches the tests too; this process outlives them to remove their files.
   const interrupt = new AbortController();
   process.once("SIGINT", () => interrupt.abort(new Error("interrupted")));

@@ -88,7 +88,7 @@ export function evaluate(tree: string, program: string): Promise<string> {
 }
 
 /** Hashes a file, or the names and contents of a folder's files without Python's bytecode. */
-async function digestOf(path: string): Promise<string> {
+export async function digestOf(path: string): Promise<string> {
   const hasher = new Bun.CryptoHasher("sha256");
   if (await Bun.file(path).exists()) return hasher.update(await Bun.file(path).bytes()).digest("hex");
   const names = [...new Bun.Glob("**").scanSync(path)].filter((name) => !name.includes("__pycache__"));

@@ -1,8 +1,11 @@
 import { mkdir, open, rm } from "node:fs/promises";
 import { dirname } from "node:path";
+import { exclusively } from "../steps/exclusively.ts";
 import { resultsOf, type TestResult } from "../steps/junit.ts";
 import { bun } from "../steps/project.ts";
 import { samplesOf } from "../steps/test-samples.ts";
+
+type Variables = Readonly<Record<string, string | undefined>>;
 
 const fileTimeoutMs = 30 * 60_000;
 
@@ -15,14 +18,16 @@ export function logOf(tree: string, file: string): string {
 }
 
 /** Runs a test file of a tree in a process of its own, with exactly these variables. */
-export async function runFile(
-  tree: string,
-  file: string,
-  env: Readonly<Record<string, string | undefined>>,
-): Promise<TestResult[]> {
+export async function runFile(tree: string, file: string, env: Variables): Promise<TestResult[]> {
+  const log = logOf(tree, file);
+  await mkdir(dirname(log), { recursive: true });
+  // Two runs of one file would write the same log and report.
+  return await exclusively(`${log}.lock`, () => runLogged(tree, file, env));
+}
+
+async function runLogged(tree: string, file: string, env: Variables): Promise<TestResult[]> {
   const log = logOf(tree, file);
   const report = `${log}.xml`;
-  await mkdir(dirname(log), { recursive: true });
   await rm(report, { force: true });
   // A file, because a pipe would stay open as long as any process that a test left behind.
   await using output = await open(log, "w");

@@ -1,8 +1,10 @@
 import { describe, expect, test } from "bun:test";
+import { exclusively, sharedLock } from "../../scripts/steps/exclusively.ts";
 import type { TestResult } from "../../scripts/steps/junit.ts";
 import { readModules } from "../../scripts/steps/module-graph.ts";
 import { blackBoxFiles } from "../../scripts/test-released/chosen-files.ts";
 import { runFile } from "../../scripts/test-released/run-file.ts";
+import { filesOfShard, parseShard } from "../../scripts/test-released/shards.ts";
 import {
   type Difference,
   isAccepted,
@@ -77,4 +79,30 @@ test("the rule chooses the tests of the executable, the packages, the manual, er
     ...["conversations/erase", "conversations/servers/twins", "cli/import/chat-tables", "cli/import/import"],
   ]);
   expect(chosen).not.toContainAnyValues(["store/migrations", "package/package", "server/stop-bound"]);
+});
+
+test.each([1, 3, 16])("each file is in exactly one of %d shards", (count) => {
+  const files = ["a", "b", "c", "d", "e", "f", "g"];
+  const shards = Array.from({ length: count }, (_, at) =>
+    filesOfShard(files, parseShard(`${at + 1}/${count}`)),
+  );
+  expect(shards.flat().toSorted()).toEqual(files);
+  expect(Math.max(...shards.map(({ length }) => length))).toBe(Math.ceil(files.length / count));
+});
+
+test.each(["", "2", "0/4", "5/4", "1/0", "1.5/4", "1/2/3"])("--shard %p is refused", (text) => {
+  expect(() => parseShard(text)).toThrow("--shard must be");
+});
+
+test("runs share the lock of a tree, and a change waits for the last of them", async () => {
+  using folder = temporaryDirectory();
+  const path = `${folder.path}/lock`;
+  const locks = [await sharedLock(path), await sharedLock(path)];
+  const heldDuringChange = exclusively(path, async () => locks.length);
+  while (locks.length > 0) {
+    // Gives the change a chance to begin too early.
+    await Bun.sleep(100);
+    locks.pop()?.[Symbol.dispose]();
+  }
+  expect(await heldDuringChange).toBe(0);
 });
