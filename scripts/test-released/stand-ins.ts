@@ -8,6 +8,18 @@ import { pathToFileURL } from "node:url";
 import { projectRoot } from "../steps/project.ts";
 import { outputOf } from "../steps/run.ts";
 
+/**
+ * Tests of erasures and copies patch these, to pause or limit a server in their own process, or run them on its parts. A patch of the
+ * release's own module would not reach this checkout's server.
+ */
+const patchedModules = [
+  "src/answers/erasure/conversation-erasures.ts",
+  "src/answers/erasure/late/mark-expiry.ts",
+  "src/answers/erasure/late/mark-follower.ts",
+  "src/answers/erasure/server-port.ts",
+  "src/core/memory-shares.ts",
+];
+
 /** Returns the text of each stand-in by its path in a tree that is still as released. */
 export async function standInsFor(tree: string): Promise<Map<string, string>> {
   return new Map([
@@ -17,7 +29,7 @@ export async function standInsFor(tree: string): Promise<Map<string, string>> {
     // The npm package's launcher starts this file.
     ["src/main.ts", `import ${own("src/main.ts")};`],
     // Tests run commands and servers in their own process through these.
-    ...["src/cli/cli.ts", "src/cli/cli-io.ts", "test/support/ledger-listeners.ts"].map(
+    ...["src/cli/cli.ts", "src/cli/cli-io.ts", "test/support/ledger-listeners.ts", ...patchedModules].map(
       (path) => [path, `export * from ${own(path)};`] as const,
     ),
     ["test/support/in-process-server.ts", inProcessServer(tree)],
@@ -58,10 +70,20 @@ function exportsOf(source: string): Set<string> {
   return new Set(new Bun.Transpiler({ loader: "js" }).scan(source).exports);
 }
 
-/** A test names the file of the storage's Worker, which must be this checkout's too. */
+/**
+ * A test names the file of the storage's Worker, which must be this checkout's too. An error that a test throws within the server has
+ * the class of lib/, which the server must take for its own.
+ */
 function inProcessServer(tree: string): string {
   const [from, to] = [tree, projectRoot].map((folder) => JSON.stringify(pathToFileURL(folder).href));
   return `import { startInProcessServer as start } from ${own("test/support/in-process-server.ts")};
+import { LedgerError } from ${own("src/core/errors.ts")};
+import { LedgerError as ErrorOfTests } from "../../src/core/errors.ts";
+Object.defineProperty(LedgerError, Symbol.hasInstance, {
+  value(error) {
+    return this.prototype.isPrototypeOf(error) || (this === LedgerError && error instanceof ErrorOfTests);
+  },
+});
 export const startInProcessServer = (worker, ...rest) => start(new URL(worker.href.replace(${from}, () => ${to})), ...rest);`;
 }
 
