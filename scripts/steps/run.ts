@@ -2,7 +2,7 @@ import { projectRoot } from "./project.ts";
 
 export interface RunOptions {
   /** Added to this process's environment. */
-  readonly env?: Readonly<Record<string, string>>;
+  readonly env?: Readonly<Record<string, string | undefined>>;
   /** The folder to run in; the project's root unless given. */
   readonly cwd?: string;
 }

@@ -351,7 +351,7 @@ const releaseFiles = [
   // This repeats runtimes/servers, after two builds of Next.js that take minutes.
   "runtimes/next",
   // These build the previous release from the git history.
-  "released/previous/*",
+  "released/previous/**/*",
   "working-day/day",
 ];
 

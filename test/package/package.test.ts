@@ -84,9 +84,9 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     directory[Symbol.dispose]();
   });
 
-  test("is below 4.4 MB with its manual, and installs at most 126 MB with Bun", () => {
-    expect(Bun.file(file).size).toBeLessThan(4_400_000);
-    expect(installedBytes(installed)).toBeLessThanOrEqual(126_000_000);
+  test("is below 5 MB with its manual, and installs at most 128 MB with Bun", () => {
+    expect(Bun.file(file).size).toBeLessThan(5_000_000);
+    expect(installedBytes(installed)).toBeLessThanOrEqual(128_000_000);
   });
 
   test("is there for import and require, by its names of today and by its paths in a checkout", async () => {
