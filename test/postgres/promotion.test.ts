@@ -11,7 +11,7 @@ import { caughtUp } from "../derived/stored-words.ts";
 import { completeHits } from "../search/meaning/meaning-checks.ts";
 import { startMockEndpoint } from "../search/meaning/mock-endpoint.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
-import { lacksPostgres, startPostgres } from "../support/postgres-server.ts";
+import { lacksPostgres } from "../support/postgres-server.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { until } from "../support/until.ts";
 import { startPair, untilReplicated } from "./standby-pair.ts";
