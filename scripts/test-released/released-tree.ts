@@ -11,6 +11,7 @@ import { executable } from "../steps/executable.ts";
 import { buildLib } from "../steps/lib.ts";
 import { bun, projectRoot } from "../steps/project.ts";
 import { outputOf } from "../steps/run.ts";
+import { runtimeProgram } from "../steps/runtime-peers.ts";
 
 /** The executable comes last: the release's tests take it for current only if it is newer than the sources. */
 const products = ["package.json", "bun.lock", "bin", "lib", "python/src", relative(projectRoot, executable)];
@@ -45,7 +46,10 @@ export async function replaceProducts(tree: string, standIns: ReadonlyMap<string
 
 /** Installs what the release's tests need, by its own steps, so that nothing is installed within the time limit of a test. */
 export async function installForTests(tree: string): Promise<void> {
-  for (const cwd of [tree, `${tree}/test/adapters`])
+  // These peers are large, so the release gets them only if this checkout has them. Releases before 0.6.0 have none.
+  const runtimes = `${tree}/test/runtimes/programs`;
+  const peers = runtimeProgram("workerd") !== null && existsSync(runtimes) ? [runtimes] : [];
+  for (const cwd of [tree, `${tree}/test/adapters`, ...peers])
     await outputOf([bun, "install", "--frozen-lockfile"], { cwd });
   await evaluate(tree, `await (await import("./scripts/steps/go-programs.ts")).buildGoPrograms();`);
 }
