@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { LedgerClient } from "../../src/client/index.ts";
+import { IncompleteErasureError, type LedgerClient } from "../../src/client/index.ts";
 import type { JsonObject } from "../../src/core/json-values.ts";
 import { send } from "../console/recorded-traces.ts";
 import type { SeededRandom } from "../sim/harness/seeded-random.ts";
@@ -15,6 +15,7 @@ export const modelPrefix = "acme/";
 export const modelUsers = ["owner-1", "owner-2", "owner-3", "owner-4", "owner-5"];
 
 interface Chat {
+  readonly number: number;
   /** Two in a group chat. */
   readonly users: readonly string[];
   readonly session: string;
@@ -25,26 +26,41 @@ interface Chat {
   readonly speakers: Set<string>;
 }
 
-interface Turn {
+export interface Turn {
   readonly user: string;
+  readonly session: string;
+  readonly storedId: string | undefined;
+  /** The question and the answer. */
+  readonly said: readonly string[];
+  readonly inputTokens: number;
+  readonly outputTokens: number;
   /** Only its question and its answer have it, and their repeats. */
   readonly word: string;
   readonly speakers: ReadonlySet<string>;
+  /** The call of the model, and its parent. */
   readonly spanIds: readonly string[];
   readonly storedIds: string[];
   fate: "whole" | "gone" | "open";
 }
 
+/** The application at one moment. */
+export interface SavedChats {
+  readonly turns: Turn[];
+  readonly unsent: JsonObject[];
+  readonly chats: Chat[];
+}
+
 const service = "vet";
-const sharedSessions = ["1", "[Scrubbed due to 'session']"];
+export const tracedPrefix = `${modelPrefix}otel/${service}/`;
+export const sharedSessions = ["1", "[Scrubbed due to 'session']"];
 const greeting = ["Hi", "Hello, how can I help you today?"];
 
 export class ErasureModel {
   readonly #random: SeededRandom;
   readonly #client: LedgerClient;
   readonly #url: string;
-  readonly #turns: Turn[] = [];
-  readonly #unsent: JsonObject[] = [];
+  #turns: Turn[] = [];
+  #unsent: JsonObject[] = [];
   #chats: Chat[] = [];
   #names = 0;
 
@@ -52,6 +68,10 @@ export class ErasureModel {
     this.#random = random;
     this.#client = client;
     this.#url = url;
+  }
+
+  get turns(): readonly Readonly<Turn>[] {
+    return this.#turns;
   }
 
   /** Adds a turn or a batch for some of the users, or sends spans. */
@@ -74,6 +94,18 @@ export class ErasureModel {
       await this.#send(this.#unsent.splice(this.#random.below(this.#unsent.length), 1));
   }
 
+  /** Sends all spans but those of erased turns that the ledger has never seen. These arrive later still. */
+  async flushAllButLate(): Promise<void> {
+    const unsentIds = new Set(this.#unsent.map(({ spanId }) => spanId));
+    const lateIds = this.#turns.flatMap(({ fate, spanIds }) =>
+      fate === "gone" && spanIds.every((id) => unsentIds.has(id)) ? spanIds : [],
+    );
+    const late = this.#unsent.filter(({ spanId }) => lateIds.includes(String(spanId)));
+    this.#unsent = this.#unsent.filter((span) => !late.includes(span));
+    await this.flush();
+    this.#unsent = late;
+  }
+
   /** Ends the user's chats before an erasure. Returns the appends of answers that are still streaming. */
   leave(user: string): (() => Promise<unknown>)[] {
     const { own = [], others = [] } = Object.groupBy(this.#chats, ({ users }) =>
@@ -89,9 +121,53 @@ export class ErasureModel {
     });
   }
 
-  /** Returns a line for each forgotten word that is stored, and for each missing part of an unrelated turn. */
+  /** Tells if the erasure is complete. */
+  async erase(user: string): Promise<boolean> {
+    try {
+      return (await this.#client.eraseUser(user, { prefix: modelPrefix })).complete;
+    } catch (error) {
+      if (error instanceof IncompleteErasureError) return false;
+      throw error;
+    }
+  }
+
+  /** Repeats an incomplete erasure, as a backend does. */
+  async eraseCompletely(user: string): Promise<void> {
+    await until("the erasure is complete", () => this.erase(user));
+    const erasedMs = Date.now();
+    await until("later turns begin later", () => Date.now() > erasedMs + 1);
+  }
+
+  /** Erases one of the chats that have an id of their own, and more than a greeting to join them with their traces. */
+  async eraseChat(): Promise<void> {
+    const isErasable = ({ session, history }: Chat): boolean =>
+      !sharedSessions.includes(session) && history.some((text) => !greeting.includes(text));
+    while (!this.#chats.some(isErasable)) await this.step(modelUsers);
+    await this.flushAllButLate();
+    const { session, storedId } = this.#random.pick(this.#chats.filter(isErasable));
+    this.#chats = this.#chats.filter((chat) => chat.session !== session);
+    for (const turn of this.#turns) if (turn.session === session) turn.fate = "gone";
+    await this.#client.eraseConversation(storedId ?? `${tracedPrefix}${session}`);
+  }
+
+  save(): SavedChats {
+    return structuredClone({ turns: this.#turns, unsent: this.#unsent, chats: this.#chats });
+  }
+
+  /** Goes back to an earlier moment, as the ledger has done. */
+  rollBack(saved: SavedChats, { keepsErasures }: { readonly keepsErasures: boolean }): void {
+    const { turns, unsent, chats } = structuredClone(saved);
+    const fates = new Map(this.#turns.map(({ word, fate }) => [word, fate]));
+    if (keepsErasures) for (const turn of turns) turn.fate = fates.get(turn.word) ?? turn.fate;
+    this.#chats = chats.filter(
+      ({ number }) => !keepsErasures || this.#chats.some((chat) => chat.number === number),
+    );
+    this.#turns = turns;
+    this.#unsent = unsent;
+  }
+
+  /** Returns a line for each forgotten word that is stored, and for each missing part of an unrelated turn. Flush first. */
   async differences(): Promise<string[]> {
-    await this.flush();
     const entries = await Array.fromAsync(
       this.#client.scan({ prefix: modelPrefix }),
       ({ contextId, entry }) => ({
@@ -130,8 +206,16 @@ export class ErasureModel {
   }
 
   #newChat(users: readonly string[], session: string, isStored: boolean): Chat {
-    const storedId = `${modelPrefix}chats/${(this.#names += 1)}/${encodeURIComponent(session)}`;
-    return { users, session, storedId: isStored ? storedId : undefined, history: [], speakers: new Set() };
+    const number = (this.#names += 1);
+    const storedId = `${modelPrefix}chats/${number}/${encodeURIComponent(session)}`;
+    return {
+      number,
+      users,
+      session,
+      storedId: isStored ? storedId : undefined,
+      history: [],
+      speakers: new Set(),
+    };
   }
 
   async #talk({ users, session, storedId, history, speakers }: Chat, parent?: JsonObject): Promise<void> {
@@ -141,9 +225,33 @@ export class ErasureModel {
     const said = isGreeting ? greeting : [`My ${word} limps.`, `Bring the ${word} at nine.`];
     history.push(...said);
     speakers.add(user);
-    const spans = turnSpans({ service, session, user, texts: history, ...(parent && { parent }) });
+    const [inputTokens, outputTokens] = [1000 + this.#names, this.#names];
+    const attributes = {
+      "gen_ai.usage.input_tokens": inputTokens,
+      "gen_ai.usage.output_tokens": outputTokens,
+    };
+    const spans = turnSpans({
+      service,
+      session,
+      user,
+      texts: history,
+      attributes,
+      ...(parent && { parent }),
+    });
     const spanIds = spans.map(({ spanId }) => String(spanId));
-    const turn: Turn = { user, word, speakers: new Set(speakers), spanIds, storedIds: [], fate: "whole" };
+    const turn: Turn = {
+      user,
+      session,
+      storedId,
+      said,
+      inputTokens,
+      outputTokens,
+      word,
+      speakers: new Set(speakers),
+      spanIds,
+      storedIds: [],
+      fate: "whole",
+    };
     this.#turns.push(turn);
     for (const [at, content] of storedId === undefined ? [] : said.entries()) {
       const message = at === 0 ? { role: "user", content, user } : { role: "assistant", content };

@@ -19,7 +19,10 @@ export async function startPair(): Promise<Pair> {
   return { primary, standby, url, [Symbol.asyncDispose]: () => held.disposeAsync() };
 }
 
-export async function untilReplicated({ primary, standby }: Pair): Promise<void> {
+export async function untilReplicated({
+  primary,
+  standby,
+}: Pick<Pair, "primary" | "standby">): Promise<void> {
   // A commit that waits for the disk takes the earlier ones along.
   await primary.sql("CREATE TABLE flushed (); DROP TABLE flushed");
   const [[written] = []] = await primary.sql("SELECT pg_current_wal_flush_lsn()::text");

@@ -26,6 +26,8 @@ export interface PostgresServerOptions {
   readonly parent?: string;
   /** Makes it a streaming standby of the server at this port. */
   readonly standbyOf?: number;
+  /** A free one unless given. */
+  readonly port?: number;
 }
 
 export interface PostgresServer extends AsyncDisposable {
@@ -52,6 +54,7 @@ export async function startPostgres({
   settings = {},
   standbyOf,
   parent,
+  port: givenPort,
 }: PostgresServerOptions = {}): Promise<PostgresServer> {
   const directory = temporaryDirectory(parent);
   giveToPostgres(directory.path);
@@ -71,7 +74,7 @@ export async function startPostgres({
   if (standbyOf === undefined)
     await copyOrInitialize(join(postgresPrograms ?? "", "initdb"), data, initialize);
   else await makeData("pg_basebackup", "-d", urlOf(standbyOf, "postgres"), "-R", "-c", "fast", "--no-sync");
-  const port = await freePort();
+  const port = givenPort ?? (await freePort());
   const all = {
     port,
     listen_addresses: "127.0.0.1",

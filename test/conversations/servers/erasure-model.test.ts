@@ -1,7 +1,7 @@
 /** Users are forgotten among shared ids, unflushed exporters, running chats and crashes. */
 
 import { expect, test } from "bun:test";
-import { createLedgerClient, IncompleteErasureError } from "../../../src/client/index.ts";
+import { createLedgerClient } from "../../../src/client/index.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
@@ -9,7 +9,6 @@ import { freePort } from "../../support/free-port.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { sized, sizedLimitMs } from "../../support/sized.ts";
 import { testSeed } from "../../support/test-seed.ts";
-import { until } from "../../support/until.ts";
 import { ErasureModel, modelPrefix, modelUsers } from "../erasure-model.ts";
 
 const rounds = sized(4, 16);
@@ -37,16 +36,6 @@ async function forgetRandomUsers(seed: number, storeFlags: (folder: string) => s
     server = servers.use(await startServerProcess(options));
   }
 
-  /** A backend repeats an incomplete erasure. */
-  async function forget(user: string): Promise<boolean> {
-    try {
-      return (await client.eraseUser(user, { prefix: modelPrefix })).complete;
-    } catch (error) {
-      if (error instanceof IncompleteErasureError) return false;
-      throw error;
-    }
-  }
-
   for (let round = 0; round < rounds; round += 1) {
     for (let step = 0; step < stepsInRound; step += 1) await model.step(modelUsers);
     const user = random.pick(modelUsers);
@@ -55,18 +44,18 @@ async function forgetRandomUsers(seed: number, storeFlags: (folder: string) => s
       for (let step = 0; step < 8; step += 1) await model.step(modelUsers.filter((other) => other !== user));
     })();
     if (round % 2 === 1) await crashDuringErasure(user, random.below(4));
-    else await forget(user);
+    else await model.erase(user);
     await streaming;
-    await until("the erasure is complete", () => forget(user));
+    await model.eraseCompletely(user);
     await talking;
-    const forgottenMs = Date.now();
-    await until("later turns begin later", () => Date.now() > forgottenMs + 1);
-    if (random.chance(0.5) || round === rounds - 1)
+    if (random.chance(0.5) || round === rounds - 1) {
+      await model.flush();
       expect({ seed, round, differences: await model.differences() }).toEqual({
         seed,
         round,
         differences: [],
       });
+    }
   }
   expect(Math.min(model.count("gone"), model.count("whole"))).toBeGreaterThan(rounds);
 }
