@@ -131,9 +131,10 @@ export class ErasureModel {
     }
   }
 
-  /** Repeats an incomplete erasure, as a backend does. */
-  async eraseCompletely(user: string): Promise<void> {
-    await until("the erasure is complete", () => this.erase(user));
+  /** Repeats an incomplete erasure, as a backend does. Only an interruption excuses another failure of the first attempt. */
+  async eraseCompletely(user: string, { mayBeInterrupted = false } = {}): Promise<void> {
+    if (mayBeInterrupted || !(await this.erase(user)))
+      await until("the erasure is complete", () => this.erase(user));
     const erasedMs = Date.now();
     await until("later turns begin later", () => Date.now() > erasedMs + 1);
   }

@@ -80,14 +80,14 @@ export class LedgerModel {
     for (let step = 0; step < steps; step += 1) await this.#chats.step(modelUsers);
   }
 
-  async erase(what: "entries" | "chat" | "user"): Promise<void> {
+  async erase(what: "entries" | "chat" | "user", { mayBeInterrupted = false } = {}): Promise<void> {
     this.#allowed.add("append").add("record erasures").add("erase");
     if (what === "entries") return await this.#notes.erase();
     if (what === "chat") return await this.#chats.eraseChat();
     const last = this.#chats.turns.findLast(({ fate }) => fate === "whole");
     const user = last?.user ?? this.#random.pick(modelUsers);
     await Promise.all(this.#chats.leave(user).map((append) => append()));
-    await this.#chats.eraseCompletely(user);
+    await this.#chats.eraseCompletely(user, { mayBeInterrupted });
   }
 
   /** Call it after a check. */

@@ -114,7 +114,9 @@ class Life {
   async #work(load: "writes" | "erasure"): Promise<void> {
     const model = this.#model;
     await Promise.all(
-      load === "writes" ? [model.append(), model.chat(3)] : [model.erase("entries"), model.erase("user")],
+      load === "writes"
+        ? [model.append(), model.chat(3)]
+        : [model.erase("entries"), model.erase("user", { mayBeInterrupted: true })],
     );
   }
 }
