@@ -14,6 +14,11 @@ export interface ServerProcessOptions {
   readonly flags?: readonly string[];
   /** The path of another executable than the built one. */
   readonly executable?: string | undefined;
+  /** The arguments before `serve`, if the executable is a runtime. */
+  readonly runtimeArgs?: readonly string[];
+  /** How long the start may take; `patienceMs` unless given. */
+  readonly startMsMax?: number;
+  readonly env?: Record<string, string>;
 }
 
 /** A running server: the built executable in a process of its own. */
@@ -40,9 +45,10 @@ export interface ServerProcess extends AsyncDisposable {
 export async function startServerProcess(options: ServerProcessOptions = {}): Promise<ServerProcess> {
   const directory = options.data === undefined ? temporaryDirectory() : undefined;
   const data = options.data ?? `${directory?.path}/data`;
-  const { grpcPort = 0, httpPort = 0, flags = [], executable } = options;
+  const { grpcPort = 0, httpPort = 0, flags = [], executable, runtimeArgs = [], env = {} } = options;
   const listeners = ["--grpc", `127.0.0.1:${grpcPort}`, "--http", `127.0.0.1:${httpPort}`];
-  const child = await spawnExecutable(["serve", "--data", data, ...listeners, ...flags], { executable });
+  const args = [...runtimeArgs, "serve", "--data", data, ...listeners, ...flags];
+  const child = await spawnExecutable(args, { executable, env });
   const kill = async (): Promise<void> => {
     child.process.kill("SIGKILL");
     await child.process.exited;
@@ -56,7 +62,7 @@ export async function startServerProcess(options: ServerProcessOptions = {}): Pr
     throw new Error(`The server ended with ${code} before it was ready:\n${child.stderr()}`);
   });
   try {
-    await within("the server is ready", Promise.race([child.ready, ended]));
+    await within("the server is ready", Promise.race([child.ready, ended]), options.startMsMax);
   } catch (error) {
     await dispose();
     throw error;

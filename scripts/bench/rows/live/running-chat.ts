@@ -29,15 +29,17 @@ export class RunningChat {
   /** A turn that has begun counts in part. */
   turns = 0;
   readonly #chat: EndlessChat;
-  readonly #target: Target;
+  readonly #target: Pick<Target, "deliver">;
   readonly #random: SeededRandom;
   readonly #thread: Thread | undefined;
   readonly #tracer: Tracer | undefined;
   #turn: readonly Step[];
   #position = 0;
 
-  constructor(target: Target, number: number, source: LiveSource) {
-    const chat = endlessChat(number, source, Date.now() - historyAgeMs);
+  /** Without `user`, the chat has a user of its own. */
+  constructor(target: Pick<Target, "deliver">, number: number, source: LiveSource, user?: string) {
+    const generated = endlessChat(number, source, Date.now() - historyAgeMs);
+    const chat = { ...generated, user: user ?? generated.user };
     this.name = chat.name;
     this.user = chat.user;
     this.contextId = `${source === "traced" ? "otel/desk" : "langgraph"}/${chat.name}`;
@@ -47,6 +49,10 @@ export class RunningChat {
     this.#thread = source === "traced" ? undefined : new Thread(chat);
     this.#tracer = source === "thread" ? undefined : new Tracer(chat);
     this.#turn = chat.nextTurn();
+  }
+
+  get isInTurn(): boolean {
+    return this.#position > 0;
   }
 
   /** Sends the first turns, each at once, with times in the past. */
@@ -78,7 +84,7 @@ export class RunningChat {
   }
 
   async finishTurn(): Promise<void> {
-    while (this.#position > 0) await this.sendStep();
+    while (this.isInTurn) await this.sendStep();
   }
 
   #nextStep(): Step {

@@ -1,0 +1,34 @@
+/**
+ * The most work that each operation may cause. docs/internals/work-budgets.md explains the rows and columns.
+ *
+ * @module
+ */
+
+import type { Engine } from "./counted-server.ts";
+import type { Row } from "./measure.ts";
+
+// prettier-ignore
+export const ceilings: Readonly<Record<Engine, Record<Row, readonly number[]>>> = {
+  //                                                   catalog                          user
+  //                              commits statements   queries  messages  readings  searches clean-ups
+  file: {
+    "an append":                 [     13,       281,       17,       15,        0,        0,        0],
+    "a live turn":               [     39,      1351,      240,      189,        7,        8,        0],
+    "ten turns, with a sidebar": [    235,      6823,      927,     1254,       42,       85,        0],
+    "a list":                    [      0,        17,       16,        0,        0,        0,        0],
+    "a user's list":             [      0,         8,        7,        0,        0,        0,        0],
+    "deleting a chat":           [     66,      2408,      215,      274,       11,        0,        9],
+    "deleting a user":           [     73,      4585,      418,      370,       30,        0,        9],
+    "40 idle seconds":           [      0,       425,       88,        0,        0,        0,        0],
+  },
+  postgres: {
+    "an append":                 [      9,        62,        8,        2,        0,        0,        0],
+    "a live turn":               [     61,       469,      166,      116,        7,        8,        0],
+    "ten turns, with a sidebar": [    309,      1970,      586,      821,       42,       85,        0],
+    "a list":                    [      0,        14,       12,        0,        0,        0,        0],
+    "a user's list":             [      0,         7,        5,        0,        0,        0,        0],
+    "deleting a chat":           [     81,       607,      155,      171,       11,        0,        4],
+    "deleting a user":           [     92,       947,      273,      265,       30,        0,        4],
+    "40 idle seconds":           [     88,       604,      118,        0,        0,        0,        0],
+  },
+};

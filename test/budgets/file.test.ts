@@ -1,0 +1,4 @@
+import { describe } from "bun:test";
+import { testBudgets } from "./test-budgets.ts";
+
+describe("on the file", () => testBudgets("file"));
