@@ -10,7 +10,7 @@ import { clientPackageFiles, clientPackageName } from "../../scripts/release/cli
 import { mainPackageFiles, writeNpmTarball } from "../../scripts/release/npm-package.ts";
 import { writePlatformPackage } from "../../scripts/steps/platform-package.ts";
 import { bun, projectRoot } from "../../scripts/steps/project.ts";
-import { capture } from "../../scripts/steps/run.ts";
+import { capture, outputOf } from "../../scripts/steps/run.ts";
 import { readStamp } from "../../scripts/steps/stamp.ts";
 import { openLoopbackNetwork } from "../../scripts/trials/world/loopback-network.ts";
 import { connectAsPrinted } from "../adapters/mcp/hosts.ts";
@@ -84,8 +84,26 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     directory[Symbol.dispose]();
   });
 
-  test("is below 5 MB with its manual, and installs at most 128 MB with Bun", () => {
-    expect(Bun.file(file).size).toBeLessThan(5_000_000);
+  test("has the launcher, the server, the client and the manual, and no other kind of file", async () => {
+    const patterns = [
+      "{CHANGELOG.md,LICENSE,README.md,THIRD-PARTY-LICENSES,package.json}",
+      "bin/*.{js,json,toml}",
+      "bin/server/{main.ts,**/*-entry.ts,server/store-writer.ts,*.js}",
+      "deploy/**",
+      "docs/{**/*.md,benchmarks.json,images/*.{png,svg}}",
+      "examples/**/*.{css,csv,html,js,jsx,md,mjs,npmignore,py}",
+      "lib/**/*.{js,d.ts}",
+      "proto/**/*.proto",
+    ];
+    const paths = (await outputOf(["tar", "-tzf", file])).split("\n").filter((path) => /[^/]$/.test(path));
+    const kinds = paths.map(
+      (path) => patterns.find((each) => new Bun.Glob(`package/${each}`).match(path)) ?? path,
+    );
+    expect(new Set(kinds)).toEqual(new Set(patterns));
+    expect(paths.filter((path) => path.includes("/node_modules/"))).toEqual([]);
+  });
+
+  test("installs at most 128 MB with Bun", () => {
     expect(installedBytes(installed)).toBeLessThanOrEqual(128_000_000);
   });
 

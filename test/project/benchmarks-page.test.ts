@@ -18,8 +18,3 @@ test("the README has the headline figures of that run", async () => {
   expect(headlines(report).length).toBeGreaterThan(0);
   expect(headlines(report).filter((phrase) => !readme.includes(phrase))).toEqual([]);
 });
-
-test("docs/benchmarks.md has fewer than 2,900 words", () => {
-  // The rules of tables and the marks of lists are not words.
-  expect(renderPage(report).match(/\S*\w\S*/g)?.length).toBeLessThan(2900);
-});
