@@ -62,6 +62,7 @@ const peers: readonly Peer[] = [
 
 // Package managers leave a core idle.
 const pythonPrepared = preparePython();
+const othersMissing = installOutsideDebian();
 
 let missing = await missingPackages();
 if (missing.length > 0 && process.getuid?.() === 0 && Bun.which("apt-get") !== null) {
@@ -69,18 +70,24 @@ if (missing.length > 0 && process.getuid?.() === 0 && Bun.which("apt-get") !== n
   missing = await missingPackages();
 }
 const goBuilt = buildGoPrograms();
-for (const name of await installCondaPeers()) missing.push(`${name} (from conda-forge, by micromamba)`);
-if (!(await installPgvector())) missing.push("pgvector (from conda-forge, by micromamba)");
-if (!(await installRuntimes())) missing.push("workerd, deno and next (from npm)");
 if (!hasEmbeddingPeer() || !hasRerankPeer()) await installEmbeddingPeer();
 if (!hasEmbeddingPeer()) missing.push("all-MiniLM-L6-v2 (from Hugging Face, with onnxruntime from PyPI)");
 if (!hasRerankPeer()) missing.push("ms-marco-MiniLM-L6-v2 (from Hugging Face)");
 // The first attempt may have come before python3-venv.
 if (!(await pythonPrepared) && !(await preparePython()))
   missing.push("the packages of python/requirements (from PyPI)");
+missing.push(...(await othersMissing));
 await goBuilt;
 console.log(missing.length === 0 ? "every peer is installed" : `not installed: ${missing.join(" ")}`);
 process.exit(missing.length === 0 ? 0 : 1);
+
+/** Installs the peers that need none of Debian's packages, and returns those that are still missing. */
+async function installOutsideDebian(): Promise<string[]> {
+  const names = (await installCondaPeers()).map((name) => `${name} (from conda-forge, by micromamba)`);
+  if (!(await installPgvector())) names.push("pgvector (from conda-forge, by micromamba)");
+  if (!(await installRuntimes())) names.push("workerd, deno and next (from npm)");
+  return names;
+}
 
 /** Installs the Python packages of both tiers, and fills the cache of bytecode. Tells whether the packages are there. */
 async function preparePython(): Promise<boolean> {

@@ -36,7 +36,7 @@ export async function installEmbeddingPeer(): Promise<void> {
   const download = [join(folder, "bin", "hf"), "download"];
   const steps = [
     ["python3", "-m", "venv", folder],
-    [embeddingPython, "-m", "pip", "install", "--quiet", ...packages],
+    [embeddingPython, "-m", "pip", "install", "--quiet", "--no-compile", ...packages],
     [...download, repository, ...modelFiles, "--revision", revision, "--local-dir", embeddingModelFolder],
     [
       ...download,
