@@ -118,7 +118,7 @@ async function runFiles(
   differences: readonly Difference[],
   workers: number,
 ): Promise<TestResult[]> {
-  using environment = testEnvironment();
+  await using environment = testEnvironment();
   // The usual samples and seeds, also within the release tier: the same tests must fail in every run.
   const inherited = Object.entries(process.env).filter(
     ([name]) => !/^CONVERGE_LEDGER_TEST_(?:LONG|SEED|RELEASE|EXECUTABLE)$/.test(name),

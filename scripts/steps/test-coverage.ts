@@ -92,7 +92,7 @@ export const testsElsewhere: Readonly<Record<string, readonly string[]>> = {
   "scripts/simulate.ts": ["sim/ledger"],
   "scripts/start.ts": ["project/start"],
   "scripts/steps/pytest_cases.py": ["python/runner"],
-  "scripts/test.ts": ["project/{changed-tests,skipped-tests,tiers}"],
+  "scripts/{test-run,test.ts}": ["project/{changed-tests,skipped-tests,test-*,tiers}"],
   "scripts/{test-released,test-released.ts}": ["project/released-verdict", "released/previous/its-tests"],
   "scripts/{price-list,update-price-list.ts}": ["prices"],
   "scripts/wasm.ts": ["hash", "search/vectors"],

@@ -1,14 +1,15 @@
 import { accessSync, chmodSync, constants, mkdtempSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { cleanUpAtEnd } from "./clean-up.ts";
 
 /** The variables of one run of the tests. Disposing of it removes the temporary files that are left in memory. */
-export interface TestEnvironment extends Disposable {
+export interface TestEnvironment extends AsyncDisposable {
   readonly env: Readonly<Record<string, string>>;
 }
 
 /**
  * Runtimes are tuned for programs that run long, and those of tests end within seconds. The servers of tests inherit only the
- * compiler's thresholds (BUN_JSC_), and those of the trials nothing: they run as they do for users.
+ * engine's settings (BUN_JSC_), and those of the trials nothing: they run as they do for users.
  */
 const shortLived = {
   // Garbage is collected when the heap has grown, and not by the clock as well.
@@ -22,8 +23,14 @@ const shortLived = {
   // And the first tier, for code that runs only during a start.
   BUN_JSC_thresholdForJITAfterWarmUp: "3000",
   BUN_JSC_thresholdForJITSoon: "1000",
+  // No core is free for threads that help the collector, so they only add the cost of waking and of waiting for each other.
+  BUN_JSC_numberOfGCMarkers: "1",
+  BUN_JSC_useConcurrentGC: "0",
+  BUN_JSC_useWarmUpMarkedBlocks: "0",
   // Freed memory stays with the process of a test file, which saves a third of its time in the kernel.
   MIMALLOC_PURGE_DELAY: "-1",
+  MIMALLOC_PURGE_HOLES: "0",
+  MIMALLOC_SCAVENGER: "0",
   // The linter, tsc, buf and the Go compiler.
   GOGC: "400",
 };
@@ -35,10 +42,11 @@ const freeBytesMin = 4 * 2 ** 30;
 /** Puts temporary files in memory, where fsync costs nothing, unless TMPDIR is set. TEST_DISK_TMPDIR names the usual place. */
 export function testEnvironment(): TestEnvironment {
   const folder = process.env["TMPDIR"] === undefined ? folderInMemory() : undefined;
-  if (folder === undefined) return { env: shortLived, [Symbol.dispose]() {} };
+  if (folder === undefined) return { env: shortLived, async [Symbol.asyncDispose]() {} };
   return {
     env: { ...shortLived, TMPDIR: folder, TEST_DISK_TMPDIR: tmpdir() },
-    [Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }),
+    // After a kill, tests may write for a moment longer.
+    ...cleanUpAtEnd('rm -rf "$1" || { sleep 2; rm -rf "$1"; }', folder),
   };
 }
 

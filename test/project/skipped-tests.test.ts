@@ -1,8 +1,7 @@
 import { expect, test } from "bun:test";
-import { bun, projectRoot } from "../../scripts/steps/project.ts";
-import { capture, type Captured } from "../../scripts/steps/run.ts";
+import type { Captured } from "../../scripts/steps/run.ts";
 import { readAllowedSkips } from "../../scripts/steps/skipped-tests.ts";
-import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { sampleProject } from "./sample-project.ts";
 
 const [allowed = { file: "", name: "" }] = await readAllowedSkips();
 const passing = 'test("passes", () => {});';
@@ -10,13 +9,8 @@ const allowedSkip = `test.skip(${JSON.stringify(allowed.name)}, () => {});`;
 
 /** Runs test files of the given contents as `npm test -- --forbid-skips` does. */
 async function runFiles(files: Readonly<Record<string, string>>): Promise<Captured> {
-  using folder = temporaryDirectory();
-  for (const [path, text] of Object.entries(files))
-    await Bun.write(`${folder.path}/${path}`, `import { describe, test } from "bun:test";\n${text}`);
-  const program = `
-    import { runWithoutSkips } from ${JSON.stringify(`${projectRoot}/scripts/steps/skipped-tests.ts`)};
-    process.exitCode = await runWithoutSkips([process.execPath, "test", "--parallel=2"], { cwd: process.cwd() });`;
-  return await capture([bun, "--eval", program], { cwd: folder.path, env: { CI: "false" } });
+  using project = await sampleProject(files);
+  return await project.run(["--forbid-skips"]);
 }
 
 test("a listed skip passes, and the run ends with its counts", async () => {

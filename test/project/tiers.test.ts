@@ -1,15 +1,40 @@
 import { expect, test } from "bun:test";
-import { bun, projectRoot } from "../../scripts/steps/project.ts";
+import { bun } from "../../scripts/steps/project.ts";
 import { outputOf } from "../../scripts/steps/run.ts";
 import { readAllowedSkips } from "../../scripts/steps/skipped-tests.ts";
 import { samplesOf } from "../../scripts/steps/test-samples.ts";
-import { runsIn, testFiles, tierPatterns, timingsFile } from "../../scripts/steps/test-tiers.ts";
+import { quickTierMs, runsIn, testFiles, tierPatterns, tiersBy } from "../../scripts/steps/test-tiers.ts";
+import { recordedMs } from "../../scripts/steps/test-timings.ts";
 
 const files = testFiles();
-const timings: { files: Record<string, number> } = await Bun.file(`${projectRoot}/${timingsFile}`).json();
+const unrecordedMax = 30;
 
 test("every timing is of a test file that exists", () => {
-  expect(Object.keys(timings.files).filter((path) => !files.includes(path))).toEqual([]);
+  expect([...recordedMs.keys()].filter((path) => !files.includes(path))).toEqual([]);
+});
+
+test("few files lack a timing; `npm test -- PATTERN --update-timings` records one", () => {
+  const unrecorded = files.filter((path) => runsIn("long", path) && !recordedMs.has(path));
+  expect(unrecorded.length > unrecordedMax ? unrecorded : []).toEqual([]);
+});
+
+test("the quick tier has the essential files, new files, and the shortest others that fit", () => {
+  const shares = {
+    "ledger/append": 0.6,
+    "a/longer": 0.25,
+    "a/shorter": 0.2,
+    "postgres/a": 0.01,
+    "bench/a": 9,
+  };
+  const pathOf = (name: string): string => `test/${name}.test.ts`;
+  const tierOf = tiersBy(
+    new Map(Object.entries(shares).map(([name, share]) => [pathOf(name), share * quickTierMs])),
+  );
+  expect(Object.groupBy([...Object.keys(shares), "a/new"], (name) => tierOf(pathOf(name)))).toEqual({
+    quick: ["ledger/append", "a/shorter", "a/new"],
+    long: ["a/longer", "postgres/a"],
+    release: ["bench/a"],
+  });
 });
 
 test("every pattern of a tier matches a test file", () => {

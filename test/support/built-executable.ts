@@ -11,7 +11,8 @@ export function builtExecutable(): Promise<string> {
 let built: Promise<string> | undefined;
 
 async function build(): Promise<string> {
-  if (await isFresh(executable)) return executable;
+  // `npm test` has just built it.
+  if (process.env["TEST_BUILT_EXECUTABLE"] === executable || (await isFresh(executable))) return executable;
   const { exitCode, report } = await capture([bun, "scripts/build.ts"]);
   if (exitCode !== 0) throw new Error(`The executable cannot be built:\n${report}`);
   return executable;

@@ -1,0 +1,116 @@
+/**
+ * Runs some test files in one process of `bun test`, which then reads their common modules once.
+ *
+ * @module
+ */
+
+import { mkdtemp, open } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { cleanUpAtEnd } from "../steps/clean-up.ts";
+import { resultsOf, type TestResult } from "../steps/junit.ts";
+import { bun } from "../steps/project.ts";
+import { readTimings } from "../steps/test-timings.ts";
+
+export interface BatchSettings {
+  readonly cwd: string;
+  /** For `bun test`. */
+  readonly args: readonly string[];
+  /** Added to this process's environment. */
+  readonly env: Readonly<Record<string, string>>;
+}
+
+export interface FileResult {
+  readonly file: string;
+  readonly ms: number;
+  readonly passed: number;
+  /** The names of tests, or what went wrong outside them. */
+  readonly failed: readonly string[];
+  readonly skipped: readonly string[];
+  /** Set if it has failed, and has then run alone. */
+  readonly passesAlone?: boolean;
+}
+
+interface Attempt {
+  readonly results: FileResult[];
+  /** A failure that the report gives to no test, such as a crash or a file that does not load. */
+  readonly fault: string | undefined;
+}
+
+/** Returns a result for each file. Prints their output in one piece, at the end. */
+export async function runBatch(files: readonly string[], settings: BatchSettings): Promise<FileResult[]> {
+  const { results, fault } = await attempt(files, settings, false);
+  if (fault === undefined || files.length === 1) return blameFirst(results, fault);
+  console.error(`\n${fault}; running each of its ${files.length} files in a process of its own`);
+  const apart: FileResult[] = [];
+  for (const file of files) apart.push(...(await runBatch([file], settings)));
+  const isFound = apart.some(({ failed }) => failed.length > 0);
+  // A test that has failed once stays failed.
+  const kept = apart.map((result, at) => (results[at]?.failed.length ? results[at] : result));
+  return isFound ? kept : blameFirst(kept, `${fault}, in one of ${files.join(" ")}`);
+}
+
+/** Runs a file while no other runs, and so prints its output as it comes. */
+export async function runAlone(file: string, settings: BatchSettings): Promise<FileResult[]> {
+  const { results, fault } = await attempt([file], settings, true);
+  return blameFirst(results, results[0]?.failed.length ? undefined : fault);
+}
+
+function blameFirst(results: FileResult[], fault: string | undefined): FileResult[] {
+  const [first, ...others] = results;
+  if (first === undefined || fault === undefined) return results;
+  return [{ ...first, failed: [...first.failed, fault] }, ...others];
+}
+
+async function attempt(files: readonly string[], settings: BatchSettings, isLive: boolean): Promise<Attempt> {
+  const folder = await mkdtemp(`${tmpdir()}/converge-ledger-report-`);
+  await using held = new AsyncDisposableStack();
+  held.use(cleanUpAtEnd('rm -rf "$1"', folder));
+  const [report, timings, log] = [`${folder}/junit.xml`, `${folder}/timings.json`, `${folder}/output`];
+  // A file, because a pipe would stay open as long as any process that a test left behind.
+  await using logFile = await open(log, "a");
+  const output = isLive ? "inherit" : logFile.fd;
+  const reports = [
+    "--reporter=junit",
+    `--reporter-outfile=${report}`,
+    `--timings=${timings}`,
+    "--update-timings",
+  ];
+  // Every file gets its own globals and modules: files that share them have been seen to leak into each other.
+  const command = [bun, "test", "--isolate", "--pass-with-no-tests", ...reports, ...settings.args];
+  const child = Bun.spawn([...command, ...files.map((file) => `./${file}`)], {
+    cwd: settings.cwd,
+    env: { ...process.env, ...settings.env },
+    stdio: ["ignore", output, output],
+    detached: true,
+  });
+  held.use(cleanUpAtEnd('kill -9 "-$1"', String(child.pid)));
+  const exitCode = await child.exited;
+
+  const printed = await Bun.file(log).text();
+  if (withoutFrame(printed) !== "") process.stderr.write(`${withoutFrame(printed)}\n\n`);
+  const hasReport = await Bun.file(report).exists();
+  const tests = hasReport ? resultsOf(await Bun.file(report).text()) : [];
+  const durations = readTimings(timings);
+  const results = files.map((file) => resultOf(file, tests, durations.get(file) ?? 0));
+  const hasFinished = files.every((file) => durations.has(file));
+  const isExplained =
+    exitCode === 0 ||
+    (results.some(({ failed }) => failed.length > 0) && !printed.includes("Unhandled error between tests"));
+  const ending = child.signalCode ?? `exit code ${exitCode}`;
+  if (!hasFinished) return { results, fault: `a process ended early, with ${ending}` };
+  return { results, fault: isExplained ? undefined : `a process failed outside its tests, with ${ending}` };
+}
+
+/** Leaves out the heading and the counts of one process. */
+function withoutFrame(printed: string): string {
+  return printed
+    .replace(/^bun test v.*\n/, "")
+    .replace(/\n ?\d+ pass\n(?:.+\n){1,8}$/, "")
+    .trim();
+}
+
+function resultOf(file: string, tests: readonly TestResult[], ms: number): FileResult {
+  const named = (outcome: TestResult["outcome"]): string[] =>
+    tests.filter((test) => test.file === file && test.outcome === outcome).map(({ name }) => name);
+  return { file, ms, passed: named("passed").length, failed: named("failed"), skipped: named("skipped") };
+}
