@@ -13,6 +13,7 @@ import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { hasher } from "../support/ledger-world.ts";
 import { lacksPostgres } from "../support/postgres-server.ts";
 import { runExecutable, startServerProcess } from "../support/server-process.ts";
+import { lacksPgBouncer, startPgBouncer } from "./pgbouncer.ts";
 import { startPair, untilReplicated } from "./standby-pair.ts";
 import { describePostgres } from "./with-postgres.ts";
 
@@ -97,6 +98,30 @@ describe.skipIf(lacksPostgres)("filling a database that fails over (needs postgr
     await again.finish();
     expect(await again.isUnfinished()).toBe(false);
   });
+
+  test("names the failover if the standby lacks even the beginning", async () => {
+    await using pair = await startPair();
+    await untilReplicated(pair);
+    await pair.standby.set("primary_conninfo", "");
+    await using target = await beginFilling(pair.url);
+    await pair.primary.stop();
+    await pair.standby.promote();
+    expect(await target.requireIntact().catch(String)).toContain("failed over");
+  });
+
+  test.skipIf(lacksPgBouncer)(
+    "does not finish if a pooler hides the failover (needs pgbouncer)",
+    async () => {
+      await using pair = await startPair();
+      await using pooler = await startPgBouncer(await pair.primary.newDatabase());
+      await using target = await beginFilling(pooler.url);
+      await untilReplicated(pair);
+      await pair.standby.promote();
+      await target.store.erase([]);
+      await pooler.leadTo(pair.standby.port);
+      expect(await target.finish().catch(String)).toContain("failed over");
+    },
+  );
 
   test("goes on if the standby was synchronous", async () => {
     await using pair = await startPair();

@@ -1,3 +1,4 @@
+import { SQL } from "bun";
 import { statSync, writeFileSync } from "node:fs";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { freePort } from "../support/free-port.ts";
@@ -10,6 +11,8 @@ export const lacksPgBouncer: boolean = program === null;
 export interface PgBouncer extends AsyncDisposable {
   /** The address of the same database through the pooler. */
   readonly url: string;
+  /** Sends the next transactions to the server at another port, and closes no connection of a client. */
+  leadTo(port: number): Promise<void>;
 }
 
 /** Starts a pooler of transactions on loopback, in front of the database at `url`. */
@@ -42,6 +45,16 @@ server_reset_query_always = 1
   address.port = String(port);
   return {
     url: `${address.href}?prepare=false`,
+    async leadTo(other) {
+      writeFileSync(`${folder.path}/pgbouncer.ini`, settings.replace(/port=\d+/, `port=${other}`));
+      child.kill("SIGHUP");
+      await using client = new SQL(address.href, { max: 1, prepare: false });
+      await until(
+        "PgBouncer leads there",
+        async () =>
+          (await client.unsafe<unknown[]>(`SELECT 1 WHERE inet_server_port() = ${other}`)).length > 0,
+      );
+    },
     async [Symbol.asyncDispose]() {
       child.kill("SIGKILL");
       await child.exited;

@@ -94,6 +94,7 @@ export async function copyLedger(request: CopyRequest, access: Access, hasher: H
   await copy.verify(sums.entries);
   await target.setConsumers(await positions.inTarget(target.store, ledgerId));
   await source.requireUnused();
+  await target.requireIntact();
   const areNewer = kept.length < publicKeys.length && kept.every((key) => isAmong(key, publicKeys));
   if (!isPostgresUrl(request.to) && areNewer && keys !== undefined)
     replaceFile(join(request.to, nodeKeyFile), formatKeyText(keys));

@@ -53,6 +53,8 @@ export interface Target extends Side {
   begin(ledgerId: Uint8Array, publicKeys: readonly Uint8Array[]): Promise<void>;
   /** Notes how many entries of the access context grant nothing, unless it knows of more. */
   inheritAccess(latest: number): Promise<void>;
+  /** Throws if a failover may have lost what was written. So does `finish`. */
+  requireIntact(): Promise<void>;
   finish(): Promise<void>;
   /** Tells if something was begun and not finished. */
   isUnfinished(): Promise<boolean>;
@@ -133,7 +135,9 @@ export async function openTarget(place: string, access: Access): Promise<Target>
         if (latest > (await store.inheritedAccess())) await postgres.execute(inheritSql, latest);
       },
       isUnfinished: async () => (await marksOf(postgres)).isUnfinished,
+      requireIntact: () => postgres.checkPrimary(),
       async finish() {
+        await postgres.checkPrimary();
         await postgres.execute("UPDATE ledger.ledger SET is_copying = false");
       },
     };
@@ -164,6 +168,7 @@ export async function openTarget(place: string, access: Access): Promise<Target>
         writeTo(paths.ledger, "REPLACE INTO inherited_access (rowid, latest) VALUES (1, ?)", latest);
     },
     isUnfinished: async () => existsSync(paths.unfinishedCopy) && movedTo(paths) === undefined,
+    requireIntact: async () => {},
     finish: async () => removeMarks(paths),
   };
 }

@@ -197,14 +197,18 @@ export class Postgres implements OtherWriters {
   async open(): Promise<PostgresStore> {
     const presence = this.#presence;
     const { isCopy } = this.#options;
+    // What a copy has verified or erased may be gone, so it must not finish.
+    const endCopyIf = (mayLackWrites: boolean): void => {
+      if (isCopy && mayLackWrites) database.close(new DatabaseError("closed", copyCutOff));
+    };
     const database: Database = new Database({
       ...this.#options,
       processId: this.processId,
       arrive: async (connection, primary) => {
+        endCopyIf(presence.doubts(primary));
         await migrate(connection.query, this.#options.mayCreate && presence.ledgerId === undefined);
         this.#hints.listen(connection, await presence.arrive(connection.query, primary));
-        // What a copy has verified or erased may be gone, so it must not finish.
-        if (isCopy && presence.mayHaveLostCommits) database.close(new DatabaseError("closed", copyCutOff));
+        endCopyIf(presence.hasLostCommits);
         // Another primary may count erasures differently.
         this.#erased(undefined);
       },
@@ -315,6 +319,13 @@ export class Postgres implements OtherWriters {
 
   async markMoved(place: string): Promise<void> {
     this.#requireUnused(await markMoved(this.execute, place));
+  }
+
+  /** Notices a failover now: behind a pooler, only the next heartbeat would. Rejects with StoreError. */
+  async checkPrimary(): Promise<void> {
+    if (this.#database !== undefined) await this.#beat(this.#database);
+    // This waits for the arrival on a new primary.
+    await this.execute("SELECT 1");
   }
 
   /** Tells the others now, and not with the next heartbeat, how this server is described. Rejects with StoreError. */

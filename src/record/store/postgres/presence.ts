@@ -35,8 +35,8 @@ export class Presence {
   servers = 0;
   /** The number of the last commit that the database has promised to keep. */
   acknowledged = 0;
-  /** Set once it has come to a primary that lacks some of its commits, or may lack them. */
-  mayHaveLostCommits = false;
+  /** Set once it has come to a primary that lacks some of its commits. */
+  hasLostCommits = false;
   /** Differs whenever other entries are marked as damaged. */
   damage = "";
   /** Set once this process is a server. */
@@ -67,6 +67,13 @@ export class Presence {
     return this.#nextLog++;
   }
 
+  /** Tells whether this is a promoted standby that the last primary has not waited for. */
+  doubts(primary: Primary): boolean {
+    const former = this.primary ?? primary;
+    const isPromoted = primary.system === former.system && primary.timeline > former.timeline;
+    return isPromoted && this.durability.copies === 1;
+  }
+
   /** The first statements on a primary. Returns the channel of hints. */
   async arrive(query: Query, primary: Primary): Promise<string> {
     const { processId, isCopy, log, news } = this.#parts;
@@ -82,13 +89,10 @@ export class Presence {
       );
     const refusal = await this.whyReplaced(query);
     if (refusal !== undefined) throw new Error(refusal);
-    const former = this.primary ?? primary;
-    const isPromoted = primary.system === former.system && primary.timeline > former.timeline;
-    const doubts = isPromoted && this.durability.copies === 1;
-    const known = [processId, this.acknowledged, this.#generation, primary.timeline, doubts];
+    const known = [processId, this.acknowledged, this.#generation, primary.timeline, this.doubts(primary)];
     const [hasLost] = theRow(await query<[boolean]>("SELECT ledger.arrive($1, $2, $3, $4, $5)", ...known));
-    this.mayHaveLostCommits ||= hasLost || doubts;
     if (hasLost) {
+      this.hasLostCommits = true;
       log.error("the database has lost commits that it had acknowledged", { host: primary.endpoint.name });
       this.acknowledged = 0;
     }
