@@ -1,8 +1,11 @@
-/** Runs a line of the shell, with `argument` as $1, on disposal or when this process ends in any way, even by `kill -9`. */
+/**
+ * Runs a line of the shell, with `argument` as $1, on disposal or when this process ends in any way, even by `kill -9`.
+ * Its output goes to this process's standard error.
+ */
 export function cleanUpAtEnd(line: string, argument: string): AsyncDisposable {
   // Its input ends with this process, and a signal to this process's group does not reach it.
   const waiter = Bun.spawn(["/bin/sh", "-c", `read -r _; ${line}`, "sh", argument], {
-    stdio: ["pipe", "ignore", "ignore"],
+    stdio: ["pipe", 2, "ignore"],
     detached: true,
   });
   return {

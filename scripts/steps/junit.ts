@@ -26,7 +26,9 @@ interface ReportElement {
 }
 
 export function resultsOf(junit: string): TestResult[] {
-  const { testsuites } = Bun.XML.parse(junit) as unknown as { testsuites: ReportElement };
+  // Bun writes these two characters, which XML forbids.
+  const xml = junit.replaceAll(/[\ufffe\uffff]/g, "\ufffd");
+  const { testsuites } = Bun.XML.parse(xml) as unknown as { testsuites: ReportElement };
   return [testsuites.testsuite ?? []].flat().flatMap((file) => resultsIn(file, []));
 }
 

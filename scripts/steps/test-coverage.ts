@@ -107,6 +107,7 @@ export const testsElsewhere: Readonly<Record<string, readonly string[]>> = {
   "src/answers/evidence": ["**/evidence*", "released/frozen-copies"],
   "src/answers/search/fused-source.ts": ["search/meaning"],
   "src/api/{http2,rpc}": ["interop/*.test.ts"],
+  "src/{answers,api/otel,indexes,readers,record,server}": ["budgets"],
   "src/api/mcp": ["adapters/mcp", "{conversations,fuzz}/mcp"],
   "src/api/otel": ["adapters/otel", "fuzz/otlp", "tracers"],
   "src/api/otel/langfuse-receiver.ts": ["feedback"],

@@ -15,10 +15,11 @@ export const quickTierMs = 720_000;
 
 /** The heart of the product, and the guards that any change can trip. */
 const essentialFiles = [
+  "budgets/file",
   "causes/doors",
   "conversations/{traces,twins,view}",
   "erasure/ledger",
-  "ledger/{append,watch}",
+  "ledger/{append,get,watch}",
   "project/*",
   "{proofs,rpc}/proofs",
   "python/{project,registry-name}",
@@ -26,9 +27,11 @@ const essentialFiles = [
   "server/ready",
 ];
 
-/** However short, these stay out of the quick tier: they need programs or packages that `npm test` does not install. */
+/** However short, these stay out of the quick tier: they need programs or packages that `npm test` does not prepare. */
 const peerFiles = [
   "{coding-agents,console,deploy,docs,examples,install,interop,package,postgres,python,runtimes,trials}/**/*",
+  "e2e/life/life*",
+  "released/export",
 ];
 
 /** Tests of the project's own tools, and repeats of other tests. Never the only test of a past fault of the product. */

@@ -4,12 +4,13 @@
  * @module
  */
 
-import { mkdtemp, open } from "node:fs/promises";
+import { mkdtemp, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { cleanUpAtEnd } from "../steps/clean-up.ts";
 import { resultsOf, type TestResult } from "../steps/junit.ts";
 import { bun } from "../steps/project.ts";
 import { readTimings } from "../steps/test-timings.ts";
+import { say } from "./say.ts";
 
 export interface BatchSettings {
   readonly cwd: string;
@@ -40,7 +41,7 @@ interface Attempt {
 export async function runBatch(files: readonly string[], settings: BatchSettings): Promise<FileResult[]> {
   const { results, fault } = await attempt(files, settings, false);
   if (fault === undefined || files.length === 1) return blameFirst(results, fault);
-  console.error(`\n${fault}; running each of its ${files.length} files in a process of its own`);
+  say(`\n${fault}; running each of its ${files.length} files in a process of its own`);
   const apart: FileResult[] = [];
   for (const file of files) apart.push(...(await runBatch([file], settings)));
   const isFound = apart.some(({ failed }) => failed.length > 0);
@@ -64,7 +65,9 @@ function blameFirst(results: FileResult[], fault: string | undefined): FileResul
 async function attempt(files: readonly string[], settings: BatchSettings, isLive: boolean): Promise<Attempt> {
   const folder = await mkdtemp(`${tmpdir()}/converge-ledger-report-`);
   await using held = new AsyncDisposableStack();
-  held.use(cleanUpAtEnd('rm -rf "$1"', folder));
+  // A run that is ended because a test hangs still shows where.
+  await Bun.write(`${folder}/unfinished`, `\nunfinished: ${files.join(" ")}\n`);
+  held.use(cleanUpAtEnd('cat "$1/unfinished" && cat "$1/output"; rm -rf "$1"', folder));
   const [report, timings, log] = [`${folder}/junit.xml`, `${folder}/timings.json`, `${folder}/output`];
   // A file, because a pipe would stay open as long as any process that a test left behind.
   await using logFile = await open(log, "a");
@@ -85,20 +88,29 @@ async function attempt(files: readonly string[], settings: BatchSettings, isLive
   });
   held.use(cleanUpAtEnd('kill -9 "-$1"', String(child.pid)));
   const exitCode = await child.exited;
+  await rm(`${folder}/unfinished`);
 
   const printed = await Bun.file(log).text();
-  if (withoutFrame(printed) !== "") process.stderr.write(`${withoutFrame(printed)}\n\n`);
-  const hasReport = await Bun.file(report).exists();
-  const tests = hasReport ? resultsOf(await Bun.file(report).text()) : [];
+  if (withoutFrame(printed) !== "") say(`${withoutFrame(printed)}\n`);
+  const tests = await testsIn(report);
   const durations = readTimings(timings);
-  const results = files.map((file) => resultOf(file, tests, durations.get(file) ?? 0));
-  const hasFinished = files.every((file) => durations.has(file));
+  const results = files.map((file) => resultOf(file, tests ?? [], durations.get(file) ?? 0));
+  const hasFinished = tests !== undefined && files.every((file) => durations.has(file));
   const isExplained =
     exitCode === 0 ||
     (results.some(({ failed }) => failed.length > 0) && !printed.includes("Unhandled error between tests"));
   const ending = child.signalCode ?? `exit code ${exitCode}`;
   if (!hasFinished) return { results, fault: `a process ended early, with ${ending}` };
   return { results, fault: isExplained ? undefined : `a process failed outside its tests, with ${ending}` };
+}
+
+/** Returns undefined if the report is cut off. Files without any test have none. */
+async function testsIn(report: string): Promise<TestResult[] | undefined> {
+  if (!(await Bun.file(report).exists())) return [];
+  return await Bun.file(report)
+    .text()
+    .then(resultsOf)
+    .catch(() => undefined);
 }
 
 /** Leaves out the heading and the counts of one process. */

@@ -14,6 +14,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import type { FileResult } from "./batch.ts";
+import { say } from "./say.ts";
 import { treeHash } from "./tree-hash.ts";
 
 export interface JournalOptions {
@@ -56,6 +57,7 @@ export async function openJournal({
   const path = earlier ?? own;
   if (earlier === undefined) writeFileSync(path, "");
   const results = new Map(resultsIn(path).map((result) => [result.file, result]));
+  let hasWarned = false;
   return {
     seed: decodeURIComponent(path.slice(prefix.length)) || undefined,
     isContinued: earlier !== undefined,
@@ -64,7 +66,12 @@ export async function openJournal({
       const isEdited = (await treeHash(cwd)) !== tree;
       for (const result of added) results.set(result.file, result);
       // Such a result says nothing of the tree at the start.
-      if (isEdited) return;
+      if (isEdited) {
+        if (!hasWarned)
+          say("The checkout has changed; until that is undone, no result is kept for --resume.");
+        hasWarned = true;
+        return;
+      }
       // The line break comes first, because the last line may be cut off.
       appendFileSync(path, added.map((result) => `\n${JSON.stringify(result)}`).join(""));
     },

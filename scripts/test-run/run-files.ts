@@ -1,5 +1,6 @@
 import { type BatchSettings, type FileResult, runAlone, runBatch } from "./batch.ts";
 import type { Journal } from "./journal.ts";
+import { say } from "./say.ts";
 import { runInBatches } from "./schedule.ts";
 
 export interface RunSettings extends BatchSettings {
@@ -24,12 +25,12 @@ export async function runFiles(
   }
   await runInBatches(left, settings.batchMs, async (batch) => {
     await journal.add(await runBatch(batch, settings));
-    console.error(`[${results().length} of ${files.length} files]`);
+    say(`[${results().length} of ${files.length} files]`);
   });
   const failures = results().filter(({ failed }) => failed.length > 0);
   for (const failure of failures.length > repeatsMax ? [] : failures) {
     if (failure.passesAlone !== undefined) continue;
-    console.error(`\n${failure.file} has failed; running it again, alone`);
+    say(`\n${failure.file} has failed; running it again, alone`);
     const [again] = await runAlone(failure.file, settings);
     await journal.add([{ ...failure, passesAlone: again?.failed.length === 0 }]);
   }

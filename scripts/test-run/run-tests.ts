@@ -1,10 +1,12 @@
 import { readAllowedSkips } from "../steps/skipped-tests.ts";
-import { samplesOf } from "../steps/test-samples.ts";
+import { type Samples, samplesOf } from "../steps/test-samples.ts";
+import { runsIn } from "../steps/test-tiers.ts";
 import { recordTimings } from "../steps/test-timings.ts";
-import type { BatchSettings } from "./batch.ts";
+import type { BatchSettings, FileResult } from "./batch.ts";
 import { type Journal, openJournal } from "./journal.ts";
 import type { TestOptions } from "./options.ts";
 import { runFiles } from "./run-files.ts";
+import { say } from "./say.ts";
 import { summaryOf } from "./summary.ts";
 
 const seedVariable = "CONVERGE_LEDGER_TEST_SEED";
@@ -17,13 +19,12 @@ export async function runTests(
   { cwd, env }: Pick<BatchSettings, "cwd" | "env">,
 ): Promise<boolean> {
   const journal = await journalOf(options, cwd);
-  if (journal.isContinued)
-    console.error(`--resume: ${journal.results.size} of ${files.length} files have run`);
+  if (journal.isContinued) say(`--resume: ${journal.results.size} of ${files.length} files have run`);
   else if (options.resumes)
-    console.error("--resume: no run of this git tree, seed and arguments is on record; beginning one");
+    say("--resume: no run of this git tree, seed and arguments is on record; beginning one");
 
   const samples = samplesOf(options.tier, { ...process.env, [seedVariable]: journal.seed });
-  if (samples.note !== undefined) console.error(samples.note);
+  if (samples.note !== undefined) say(samples.note);
   const results = await runFiles(files, journal, {
     cwd,
     args: [`--timeout=${samples.timeoutMs}`, ...options.passedOn],
@@ -41,12 +42,20 @@ export async function runTests(
   if (options.updatesTimings)
     recordTimings(
       cwd,
-      results.filter(({ failed, skipped, passed }) => failed.length === 0 && skipped.length <= passed),
+      results.filter((result) => hasUsualDuration(result, samples)),
     );
-  const { text, hasPassed } = summaryOf(results, options.forbidsSkips ? await readAllowedSkips() : undefined);
-  if (samples.note !== undefined && !hasPassed) console.error(samples.note);
-  process.stderr.write(`${text}\n`);
+  const { text, hasPassed } = summaryOf(results, {
+    allowedSkips: options.forbidsSkips ? await readAllowedSkips() : undefined,
+    isFiltered: options.passedOn.some((arg) => /^(?:-t|--test-name-pattern)/.test(arg)),
+  });
+  if (samples.note !== undefined && !hasPassed) say(samples.note);
+  say(text);
   return hasPassed;
+}
+
+/** Tells whether a file has done the work that it does in its own tier. */
+function hasUsualDuration({ file, failed, skipped, passed }: FileResult, { areLarge }: Samples): boolean {
+  return failed.length === 0 && skipped.length <= passed && areLarge !== runsIn("long", file);
 }
 
 function journalOf(options: TestOptions, cwd: string): Promise<Journal> {

@@ -8,8 +8,17 @@ export interface Summary {
   readonly hasPassed: boolean;
 }
 
-/** If `allowedSkips` is given, any other skip counts as a failure. */
-export function summaryOf(results: readonly FileResult[], allowedSkips?: readonly TestName[]): Summary {
+export interface SummaryRules {
+  /** If given, any other skip counts as a failure. */
+  readonly allowedSkips: readonly TestName[] | undefined;
+  /** True if tests are chosen by name. The others are reported as skipped. */
+  readonly isFiltered: boolean;
+}
+
+export function summaryOf(
+  results: readonly FileResult[],
+  { allowedSkips, isFiltered }: SummaryRules,
+): Summary {
   const failures = results.flatMap(({ file, failed, passesAlone }) =>
     failed.map(
       (name) => `${passesAlone === true ? "flaky, passes alone" : "failed"}: ${labelOf({ file, name })}`,
@@ -20,11 +29,11 @@ export function summaryOf(results: readonly FileResult[], allowedSkips?: readonl
   const forbidden = skips.filter((test) => !allowed.has(labelOf(test)));
   const passed = results.reduce((sum, result) => sum + result.passed, 0);
   const failed = failures.length + forbidden.length;
-  const isEmpty = passed + failed + skips.length === 0;
+  const isEmpty = passed + failed === 0 && (isFiltered || skips.length === 0);
   const lines = [
     ...(forbidden.length > 0 ? [complaintAbout(forbidden)] : [""]),
     ...failures,
-    ...(isEmpty ? ["No test has run. Repeats run only with --release."] : []),
+    ...(isEmpty ? ["No test has run. Check the name after -t, or add --release for repeats."] : []),
     `${passed} passed, ${failed} failed, ${skips.length - forbidden.length} skipped`,
   ];
   return { text: lines.join("\n"), hasPassed: failed === 0 && !isEmpty };

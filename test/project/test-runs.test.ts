@@ -7,7 +7,7 @@ import { until } from "../support/until.ts";
 import { type SampleProject, sampleProject } from "./sample-project.ts";
 
 const passing = 'test("passes", () => {});';
-const failing = 'test("fails", () => { throw new Error("wrong"); });';
+const failing = 'test("fails", () => { throw new Error("wrong \\uffff"); });';
 
 /** A test that listens on a socket for as long as the file dist/NAME exists. */
 function heldBy(name: string): string {
@@ -91,7 +91,7 @@ test("a result from an edited tree is not kept", async () => {
   using project = await sampleProject({
     "a.test.ts": passing + onlyAtFirst('fs.writeFileSync("edit", "");'),
   });
-  await project.run([]);
+  expect((await project.run([])).report).toContain("The checkout has changed");
   rmSync(`${project.path}/edit`);
   await project.run(["--resume"]);
   expect(project.loaded()).toHaveLength(2);
@@ -122,6 +122,21 @@ test.each([
   expect(report).toMatch(named);
   expect(report).toEndWith("\n15 passed, 1 failed, 0 skipped");
   expect(exitCode).toBe(1);
+});
+
+test("an interrupted run shows the output of the files that have not ended", async () => {
+  using project = await sampleProject({ "a.test.ts": failing + heldBy("a"), "b.test.ts": passing });
+  await Bun.write(`${project.path}/dist/a`, "");
+  await using runner = project.start([]);
+  await until("the test waits", () => isHeld(project, "a"));
+  runner.kill("SIGKILL");
+  expect(await runner.stderr.text()).toMatch(/unfinished: a\.test\.ts\n[^]*\(fail\) fails/);
+});
+
+test("a name that no test has fails the run", async () => {
+  using project = await sampleProject({ "a.test.ts": passing, "b.test.ts": failing });
+  expect(await project.run(["-t", "passes"])).toMatchObject({ exitCode: 0 });
+  expect(await project.run(["-t", "nothing"])).toMatchObject({ exitCode: 1 });
 });
 
 test("a test that a shared module declares counts for the file that loads it", async () => {
