@@ -18,9 +18,11 @@ export interface HasherChoice {
   readonly nodesHashed?: () => number;
 }
 
-/** Returns the fastest SHA-256 here that passes its self-check. */
+let choice: Promise<HasherChoice> | undefined;
+
+/** Returns the fastest SHA-256 here that passes its self-check. It is chosen once in each thread. */
 export async function loadHasher(): Promise<Hasher> {
-  return (await chooseHasher()).hasher;
+  return (await (choice ??= chooseHasher())).hasher;
 }
 
 /**

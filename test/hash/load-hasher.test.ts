@@ -21,6 +21,10 @@ test("chooseHasher() falls back to hash-wasm if the native one is wrong, and say
   expect(hex(hasher.sha256(message))).toBe(hex(referenceHasher.sha256(message)));
 });
 
+test("loadHasher() compiles and checks only once", async () => {
+  expect(await loadHasher()).toBe(await loadHasher());
+});
+
 test("loadHasher() returns a hasher that works", async () => {
   const hasher = await loadHasher();
   expect(hex(hasher.sha256(message))).toBe(hex(referenceHasher.sha256(message)));

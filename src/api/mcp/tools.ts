@@ -10,7 +10,6 @@ import { patternHint, patternRefusal } from "../../core/context-pattern.ts";
 import { defined } from "../../core/defined.ts";
 import { LedgerError, quote } from "../../core/errors.ts";
 import { labelFilter } from "../../core/filters/tables.ts";
-import type { Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
 import { limits } from "../../core/limits.ts";
 import { loadHasher } from "../../hash/load-hasher.ts";
@@ -317,8 +316,6 @@ const contexts = tool(
   },
 );
 
-let hasher: Promise<Hasher> | undefined;
-
 const prove = tool(
   {
     name: "prove",
@@ -339,7 +336,7 @@ const prove = tool(
       ref === undefined ? { ...place, contextId: place.context } : checkRef("ref", ref);
     await refusePattern(call, context);
     const asked = sequence === undefined ? undefined : BigInt(sequence);
-    const [entry, loaded] = await Promise.all([entryName(call, context, asked), (hasher ??= loadHasher())]);
+    const [entry, loaded] = await Promise.all([entryName(call, context, asked), loadHasher()]);
     // An agent does not wait for the next round of the witnesses.
     const { text, proven, keys } = await cosignedEvidence(call, loaded, entry).catch((error: unknown) => {
       if (error instanceof LedgerError) throw error;
