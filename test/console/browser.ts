@@ -1,5 +1,4 @@
 import { afterAll, expect, setDefaultTimeout } from "bun:test";
-import axe from "axe-core";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { isReleaseTier } from "../support/release-tier.ts";
 import { patienceMs, until as untilWithin } from "../support/until.ts";
@@ -11,6 +10,8 @@ export const lacksChromium = chromiumPath === undefined;
 export interface Tab extends AsyncDisposable {
   readonly page: Page;
 }
+
+const axeScript = Bun.file(Bun.resolveSync("axe-core/axe.min.js", import.meta.dir));
 
 const desktop = { width: 1200, height: 760 };
 const phone = { width: 375, height: 740 };
@@ -53,7 +54,7 @@ export function useChromium(): (url: string) => Promise<Tab> {
  */
 export async function expectAccessible(page: Page, name: string): Promise<void> {
   const folder = process.env["CONVERGE_LEDGER_TEST_SCREENSHOTS"];
-  await page.evaluate(axe.source);
+  if (await page.evaluate<boolean>(`typeof axe === "undefined"`)) await page.evaluate(await axeScript.text());
   for (const look of ["phone", "dark", "light"] as const) {
     await page.emulateMedia({ colorScheme: look === "dark" ? "dark" : "light" });
     await page.setViewportSize(look === "phone" ? phone : desktop);

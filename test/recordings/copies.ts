@@ -9,7 +9,7 @@ import { looksRandom } from "../../src/readers/twins/step-marks.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
 import type { Conversation, ConversationPort } from "../../src/readers/conversation.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { loadRecording, type RecordingName } from "./recordings.ts";
+import { loadRecording, type RecordingName, type StoredRecording } from "./recordings.ts";
 import type { Sample } from "./samples.ts";
 
 export interface Copy {
@@ -21,15 +21,22 @@ export interface Copy {
 
 type Edit = (text: string) => string;
 
+interface Original extends StoredRecording {
+  readonly file: RecordingName;
+  readonly halves: readonly Conversation[];
+}
+
 const wordLength = 10;
+
+/** A test makes several copies of one recording in a row. */
+let lastOriginal: Original | undefined;
 
 export async function copyOf(
   file: RecordingName,
   prefix: string,
   ids: "same ids" | "other ids",
 ): Promise<Copy> {
-  const { head, contexts } = loadRecording(file);
-  const halves = await conversationsIn(contexts, [head.context, "otel/shop/chat-7"]);
+  const { head, contexts, halves } = await originalOf(file);
   const members = new Set(halves.flatMap((half) => half.members.map(({ contextId }) => contextId)));
   const word = wordOf(prefix + ids);
   const renamed: Edit = ids === "same ids" ? (text) => text : renamerOf(halves, [...contexts.keys()]);
@@ -58,6 +65,13 @@ export async function copyOf(
 export function wordOf(seed: string): string {
   const bytes = createHash("sha256").update(seed).digest().subarray(0, wordLength);
   return String.fromCharCode(...bytes.map((byte) => 97 + (byte % 26)));
+}
+
+async function originalOf(file: RecordingName): Promise<Original> {
+  if (lastOriginal?.file === file) return lastOriginal;
+  const { head, contexts } = loadRecording(file);
+  const halves = await conversationsIn(contexts, [head.context, "otel/shop/chat-7"]);
+  return (lastOriginal = { file, head, contexts, halves });
 }
 
 async function conversationsIn(contexts: Sample, ids: readonly string[]): Promise<Conversation[]> {

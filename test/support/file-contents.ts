@@ -11,6 +11,8 @@ import { join } from "node:path";
 const pageBytes = 4096;
 const wal = { headerBytes: 32, frameHeaderBytes: 24 } as const;
 const zstdMagic = Buffer.of(0x28, 0xb5, 0x2f, 0xfd);
+/** So many native searches are still faster than one pass in JavaScript. */
+const singleSearchesMax = 100;
 
 /** Returns the page that a number in the page under search stands for. */
 type PageLookup = (number: number) => Buffer | undefined;
@@ -35,8 +37,14 @@ export function filesWith(directory: string, ...texts: readonly string[]): strin
   );
 }
 
-/** Returns the patterns that occur in `contents`, in one pass. Each has at least 6 bytes. */
+/** Returns the patterns that occur in `contents`. Each has at least 6 bytes. */
 export function patternsIn(contents: Iterable<Buffer>, patterns: readonly Buffer[]): Buffer[] {
+  if (patterns.length > singleSearchesMax) return patternsInOnePass(contents, patterns);
+  const all = [...contents];
+  return patterns.filter((pattern) => all.some((bytes) => bytes.includes(pattern)));
+}
+
+function patternsInOnePass(contents: Iterable<Buffer>, patterns: readonly Buffer[]): Buffer[] {
   const slotOf = (bytes: Buffer, at: number): number =>
     Math.imul(bytes.readInt32LE(at) ^ Math.imul(bytes.readUInt16LE(at + 4), 0x85ebca6b), 0x9e3779b1) >>> 10;
   const bySlot = Map.groupBy(patterns, (pattern) => slotOf(pattern, 0));

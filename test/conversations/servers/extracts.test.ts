@@ -16,6 +16,7 @@ import { allSamples, storeSample } from "../../recordings/samples.ts";
 
 const server = await startInProcessServer(new URL("../../../src/server/store-writer.ts", import.meta.url), {
   logIntervalMs: "100",
+  index: ["none"],
 });
 afterAll(() => server[Symbol.asyncDispose]());
 const { url } = server;
