@@ -2,8 +2,6 @@
 
 import gzip
 import json
-import shutil
-import subprocess
 from collections.abc import Callable, Iterator
 from functools import cache
 
@@ -12,7 +10,7 @@ import pytest
 from converge_ledger import AsyncLedger
 from released.observe import latest_sequences, observe_read, observe_resume
 from released.scenarios import HAS_ALL_SCENARIOS, SCENARIOS
-from support.server import EXECUTABLE, REPOSITORY, Server, plain_environment
+from support.server import REPOSITORY, Server
 
 DATA = REPOSITORY / "test/released/data"
 EXPECTED = {
@@ -37,12 +35,7 @@ def url_of() -> Iterator[Callable[[str], str]]:
 
     @cache
     def serve(version: str) -> str:
-        servers.append(server := Server())
-        server.kill()
-        shutil.rmtree(server.directory)
-        restore = [EXECUTABLE, "restore", DATA / version / "adapters/backup", "--data", server.directory]
-        subprocess.run(restore, env=plain_environment(), check=True)
-        server.start()
+        servers.append(server := Server(backup=DATA / version / "adapters/backup"))
         return server.url
 
     yield serve

@@ -22,12 +22,15 @@ def plain_environment() -> dict[str, str]:
 class Server:
     """After `kill` or `stop`, `start` serves the same directory at the same address."""
 
-    def __init__(self, *flags: str) -> None:
+    def __init__(self, *flags: str, backup: Path | None = None) -> None:
         self._folder = tempfile.TemporaryDirectory(prefix="ledger-")
         self.directory = Path(self._folder.name) / "data"
         self.flags = flags
         self.url = self.grpc = ""
         self._process: subprocess.Popen[bytes] | None = None
+        if backup is not None:
+            restore = [EXECUTABLE, "restore", backup, "--data", self.directory]
+            subprocess.run(restore, env=plain_environment(), check=True)
         self.start()
 
     @property
