@@ -11,9 +11,6 @@ from hypothesis import HealthCheck, settings
 from converge_ledger import AsyncLedger, Ledger
 from support.server import Server
 
-# The frameworks create millions of lasting objects. Scanning them at the default threshold takes a tenth of the time.
-gc.set_threshold(50_000)
-
 _is_long = os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1"
 settings.register_profile(
     "ledger",
@@ -26,10 +23,23 @@ settings.register_profile(
 settings.load_profile("ledger")
 
 
+def pytest_collection_finish() -> None:
+    """The imported frameworks stay to the end, so the garbage collector need not scan them again."""
+    gc.freeze()
+
+
 @pytest.fixture(scope="session")
 def server() -> Iterator[Server]:
     """The server that tests share. Each keeps below its own `prefix`."""
     shared = Server()
+    yield shared
+    shared.remove()
+
+
+@pytest.fixture(scope="session")
+def server_without_index() -> Iterator[Server]:
+    """Takes the place of `server` in folders that never search."""
+    shared = Server("--index", "none")
     yield shared
     shared.remove()
 

@@ -1,6 +1,8 @@
 import { existsSync } from "node:fs";
 import { mkdtemp, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
+import { delimiter } from "node:path";
+import { pythonFolder } from "./python-project.ts";
 import type { RunOptions } from "./run.ts";
 
 export interface PytestCase {
@@ -19,6 +21,11 @@ export interface PytestOptions extends RunOptions {
 
 /** Container images often turn bytecode files off. Each process then compiles the frameworks again, which takes seconds. */
 export const writesBytecode = { PYTHONDONTWRITEBYTECODE: "" } as const;
+
+/** Returns a PYTHONPATH with a folder, and with settings of the garbage collector that suit short programs. */
+export function pythonPathWith(folder: string): string {
+  return [folder, `${pythonFolder}/tests/support/startup`].join(delimiter);
+}
 
 /** The time that fixtures get to stop their servers after an interrupt. */
 const teardownMs = 15_000;
@@ -61,7 +68,7 @@ async function runProcess(
         ...process.env,
         ...writesBytecode,
         ...env,
-        PYTHONPATH: import.meta.dir,
+        PYTHONPATH: pythonPathWith(import.meta.dir),
         PYTEST_CASES_FOLDER: folder,
       },
       stdio: ["ignore", output.fd, output.fd],

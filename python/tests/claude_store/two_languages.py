@@ -15,11 +15,11 @@ from pathlib import Path
 
 from claude_agent_sdk import list_sessions_from_store, project_key_for_directory
 
-import converge_ledger
 from claude_store.javascript import link_packages
 from claude_store.messages_api import MessagesApi
 from converge_ledger import Ledger
 from converge_ledger.claude_agent import LedgerSessionStore
+from support.programs import PYTHONPATH
 from support.server import REPOSITORY, Server
 from support.waiting import PATIENCE, until
 
@@ -35,7 +35,7 @@ def start(command, argument):
     home = tempfile.mkdtemp(dir=folder)
     environment = {
         "PATH": os.environ["PATH"],
-        "PYTHONPATH": str(Path(converge_ledger.__file__).parents[1]),
+        "PYTHONPATH": PYTHONPATH,
         "HOME": home,
         "TMPDIR": home,
         "LEDGER_URL": server.url,

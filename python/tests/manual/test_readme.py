@@ -9,6 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from support.manual import python_blocks
+from support.programs import PYTHONPATH
 from support.server import EXECUTABLE, REPOSITORY, Server
 
 PAGE = "README.md"
@@ -34,7 +35,7 @@ def test_the_commands_work_as_pasted(start_server: Callable[..., Server], tmp_pa
     importing, asking = re.findall(r"```sh\n(converge-ledger (?:import|conversations).*?)```", page, re.DOTALL)
     (tmp_path / "examples").symlink_to(REPOSITORY / "examples")
     path = os.pathsep.join([str(EXECUTABLE.parent), str(Path(sys.executable).parent), os.environ["PATH"]])
-    environment = {"HOME": str(tmp_path), "PATH": path, "CONVERGE_LEDGER_URL": server.url}
+    environment = {"HOME": str(tmp_path), "PATH": path, "PYTHONPATH": PYTHONPATH, "CONVERGE_LEDGER_URL": server.url}
     script = example + importing + asking
     output = subprocess.check_output(["sh", "-ec", script], cwd=tmp_path, env=environment, text=True)
 

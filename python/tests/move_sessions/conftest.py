@@ -12,6 +12,11 @@ set_tracing_disabled(True)
 
 
 @pytest.fixture(scope="session")
+def server(server_without_index):
+    return server_without_index
+
+
+@pytest.fixture(scope="session")
 def postgres():
     programs = find_programs()
     if programs is None:

@@ -13,8 +13,9 @@ from google.adk.sessions.sqlite_session_service import SqliteSessionService
 from adk_services.agent import IDS, USER, event
 from converge_ledger.move._command import main
 from move_sessions.moving import move, path_of
+from support.programs import PYTHONPATH
 from support.samples import seeds
-from support.server import REPOSITORY, plain_environment
+from support.server import plain_environment
 from support.waiting import until
 
 
@@ -41,7 +42,7 @@ async def test_kill_9_loses_and_doubles_nothing(seed, framework, table, file, ne
     count = 30 if seed is None else 300
     await fill(framework, file, count)
     fresh = new_database("sqlite")
-    environment = {**plain_environment(), "PYTHONPATH": str(REPOSITORY / "python" / "src")}
+    environment = {**plain_environment(), "PYTHONPATH": PYTHONPATH}
     for source, target, has_begun in [
         (file, url, lambda: len(list(ledger.list(prefix, limit=3))) == 3),
         (url, fresh, lambda: count_of(fresh, table)),

@@ -14,6 +14,11 @@ from support.samples import seeds
 
 
 @pytest.fixture(scope="session")
+def server(server_without_index):
+    return server_without_index
+
+
+@pytest.fixture(scope="session")
 def postgres():
     programs = find_programs()
     if programs is None:

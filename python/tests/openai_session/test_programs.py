@@ -10,15 +10,14 @@ import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from pathlib import Path
 from unittest.mock import patch
 
 import pytest
 
-import converge_ledger
 from converge_ledger.openai_agents import LedgerSession
 from openai_session.items import messages
 from support.manual import python_blocks
+from support.programs import PYTHONPATH
 from support.server import REPOSITORY
 
 
@@ -52,7 +51,7 @@ def api_url():
 
 def stand_in_environment(api_url):
     return {
-        "PYTHONPATH": str(Path(converge_ledger.__file__).parents[1]),
+        "PYTHONPATH": PYTHONPATH,
         "OPENAI_BASE_URL": api_url,
         "OPENAI_API_KEY": "stand-in",
         "OPENAI_AGENTS_DISABLE_TRACING": "1",

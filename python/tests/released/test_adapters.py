@@ -19,6 +19,8 @@ EXPECTED = {
     # 0.1.0 had no adapters.
     if folder.name != "0.1.0"
 }
+# The scenarios search only these contexts. test/released/adapters.test.ts indexes and scrubs all of the same data.
+FLAGS = ("--index", "adk/*", "--index", "langgraph-store/*", "--scrub-rate", "0")
 CASES = [
     (version, writer, name)
     for version, expected in EXPECTED.items()
@@ -35,7 +37,7 @@ def url_of() -> Iterator[Callable[[str], str]]:
 
     @cache
     def serve(version: str) -> str:
-        servers.append(server := Server(backup=DATA / version / "adapters/backup"))
+        servers.append(server := Server(*FLAGS, backup=DATA / version / "adapters/backup"))
         return server.url
 
     yield serve

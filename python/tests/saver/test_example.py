@@ -3,14 +3,13 @@ from __future__ import annotations
 import subprocess
 import sys
 from collections.abc import Callable
-from pathlib import Path
 
 import pytest
 
-import converge_ledger
 from converge_ledger.langgraph import LedgerSaver
 from saver.graphs import chat, on
 from support.manual import python_blocks
+from support.programs import PYTHONPATH
 from support.server import REPOSITORY, Server, plain_environment
 
 
@@ -21,7 +20,7 @@ def test_the_example_continues_after_kill_9_of_itself_and_the_server(start_serve
         **plain_environment(),
         **dict.fromkeys(["PICK_SECONDS", "PACK_SECONDS", "SHIP_SECONDS"], "0"),
         "CONVERGE_LEDGER_URL": server.url,
-        "PYTHONPATH": str(Path(converge_ledger.__file__).parents[1]),
+        "PYTHONPATH": PYTHONPATH,
     }
     with subprocess.Popen(command, env={**environment, "PACK_SECONDS": "600"}, stdout=subprocess.PIPE) as killed:
         assert killed.stdout is not None

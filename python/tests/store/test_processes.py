@@ -5,15 +5,14 @@ import shutil
 import subprocess
 import sys
 from collections.abc import Callable
-from pathlib import Path
 
 import pytest
 
-import converge_ledger
 from converge_ledger import LedgerError
 from converge_ledger.langgraph.store import LedgerStore
 from store.letters import embed_letters
 from support.manual import python_blocks
+from support.programs import PYTHONPATH
 from support.server import REPOSITORY, Server, plain_environment
 from support.waiting import until
 
@@ -89,8 +88,7 @@ def test_each_language_honours_the_ttls_of_the_other(url: str, prefix: str, adva
 def test_the_example_remembers_through_kill_9_of_itself_and_the_server(start_server: Callable[..., Server]) -> None:
     server = start_server()
     command = [sys.executable, REPOSITORY / "examples/python/langgraph_memory.py"]
-    packages = str(Path(converge_ledger.__file__).parents[1])
-    environment = {**plain_environment(), "CONVERGE_LEDGER_URL": server.url, "PYTHONPATH": packages}
+    environment = {**plain_environment(), "CONVERGE_LEDGER_URL": server.url, "PYTHONPATH": PYTHONPATH}
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment, text=True) as agent:
         print("I bought a bicycle\nI like tea", file=agent.stdin, flush=True)
         assert agent.stdout.readline() == "Noted.\n"

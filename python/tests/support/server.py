@@ -16,7 +16,9 @@ EXECUTABLE = Path(os.environ.get("CONVERGE_LEDGER_TEST_EXECUTABLE") or REPOSITOR
 
 def plain_environment() -> dict[str, str]:
     """Returns the environment without settings of the ledger and of the test runner's garbage collector."""
-    return {name: text for name, text in os.environ.items() if not name.startswith(("CONVERGE_LEDGER_", "BUN_GC_"))}
+    # Node parses the extra certificates at every start, and no test connects to another machine.
+    left_out = ("CONVERGE_LEDGER_", "BUN_GC_", "NODE_EXTRA_CA_CERTS")
+    return {name: text for name, text in os.environ.items() if not name.startswith(left_out)}
 
 
 class Server:

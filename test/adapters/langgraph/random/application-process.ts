@@ -1,4 +1,5 @@
 import { bun } from "../../../../scripts/steps/project.ts";
+import { pythonPathWith } from "../../../../scripts/steps/pytest.ts";
 import { pythonEnvironment } from "../../../../scripts/steps/python-environment.ts";
 import { lines } from "../../../support/lines.ts";
 import { compilerSettings } from "../../../support/server-process.ts";
@@ -46,7 +47,11 @@ export class ApplicationProcess implements AsyncDisposable {
         ? [await pythonEnvironment("full"), `${import.meta.dir}/application.py`]
         : [bun, `${import.meta.dir}/application.ts`, this.checkout];
     // LangGraph keeps edges in a set, whose order becomes that of the writes.
-    const env = { ...compilerSettings, PYTHONHASHSEED: "0", PYTHONPATH: `${this.checkout}/python/src` };
+    const env = {
+      ...compilerSettings,
+      PYTHONHASHSEED: "0",
+      PYTHONPATH: pythonPathWith(`${this.checkout}/python/src`),
+    };
     const child = Bun.spawn(command, { stdio: ["pipe", "pipe", "inherit"], env });
     this.#running = { child, answers: lines(child.stdout) };
     return this.#running;
