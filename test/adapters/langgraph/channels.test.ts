@@ -4,9 +4,10 @@ import * as channels from "@langchain/langgraph/channels";
 import { type BaseCheckpointSaver, emptyCheckpoint, MemorySaver } from "@langchain/langgraph-checkpoint";
 import { LedgerSaver } from "../../../src/adapters/langgraph/index.ts";
 import { startServerProcess } from "../../support/server-process.ts";
+import { withoutIndex } from "../without-index.ts";
 import { onThread } from "./graphs.ts";
 
-const server = await startServerProcess();
+const server = await startServerProcess(withoutIndex);
 afterAll(() => server[Symbol.asyncDispose]());
 
 const kinds: Record<string, (names: string[]) => channels.BaseChannel> = {

@@ -12,10 +12,11 @@ import { createLedgerClient, type LedgerClient } from "../../../src/client/index
 import { SeededRandom } from "../../../src/server/demo/random.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { patienceMs } from "../../support/until.ts";
+import { withoutIndex } from "../without-index.ts";
 import { checkpointWith, loop, ordersGraph } from "./prune-setup.ts";
 
 setDefaultTimeout(4 * patienceMs);
-const server = await startServerProcess();
+const server = await startServerProcess(withoutIndex);
 afterAll(() => server[Symbol.asyncDispose]());
 const ledger = createLedgerClient({ url: server.url });
 const thread = { configurable: { thread_id: "t" } };

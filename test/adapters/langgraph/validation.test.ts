@@ -3,11 +3,12 @@ import { frameworksFolder } from "../../../scripts/steps/install.ts";
 import { capture } from "../../../scripts/steps/run.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { startServerProcess } from "../../support/server-process.ts";
+import { withoutIndex } from "../without-index.ts";
 
 test.skipIf(Bun.which("node") === null)(
   "@langchain/langgraph-checkpoint-validation passes whole (needs node)",
   async () => {
-    await using server = await startServerProcess();
+    await using server = await startServerProcess(withoutIndex);
     using folder = temporaryDirectory();
     const outputFile = `${folder.path}/results.json`;
     const options = {

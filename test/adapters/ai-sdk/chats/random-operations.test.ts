@@ -7,9 +7,10 @@ import { startServerProcess } from "../../../support/server-process.ts";
 import { sized, sizedLimitMs } from "../../../support/sized.ts";
 import { testSeed } from "../../../support/test-seed.ts";
 import { until } from "../../../support/until.ts";
+import { withoutIndex } from "../../without-index.ts";
 import { RandomSession } from "./random/random-session.ts";
 
-const server = await startServerProcess();
+const server = await startServerProcess(withoutIndex);
 afterAll(() => server[Symbol.asyncDispose]());
 const client = createLedgerClient({ url: server.url });
 const firstSeed = testSeed(1);
