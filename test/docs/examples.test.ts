@@ -23,11 +23,12 @@ describe("the examples of", () => {
   for (const { path, blocks } of pages) {
     const own = usesPythonPackage(blocks) ? blocks.filter(({ language }) => language !== "python") : blocks;
     const runnable = own.filter((block) => isRunnable(block) && block.notRun === undefined);
-    if (runnable.length === 0) continue;
+    const [firstBlock] = runnable;
+    if (firstBlock === undefined) continue;
     describe(path, () => {
       let folder: PageFolder;
       beforeAll(async () => {
-        folder = await openPageFolder();
+        folder = await openPageFolder(firstBlock);
       });
       afterAll(() => folder[Symbol.asyncDispose]());
       for (const block of runnable) {

@@ -17,7 +17,7 @@ export interface PageFolder extends AsyncDisposable {
   run(block: CodeBlock): Promise<void>;
 }
 
-export async function openPageFolder(): Promise<PageFolder> {
+export async function openPageFolder(firstBlock: CodeBlock): Promise<PageFolder> {
   const directory = temporaryDirectory();
   const { path } = directory;
   const executable = await builtExecutable();
@@ -75,7 +75,8 @@ export async function openPageFolder(): Promise<PageFolder> {
     }
   };
 
-  await run({ line: 0, language: "sh", text: "converge-ledger serve\n", notRun: undefined, first: "" });
+  if (!startsServer(firstBlock))
+    await run({ line: 0, language: "sh", text: "converge-ledger serve\n", notRun: undefined, first: "" });
   return {
     run,
     [Symbol.asyncDispose]: async () => {

@@ -42,9 +42,11 @@ export async function install(...packages: readonly string[]): Promise<Installed
   const folder = `${directory.path}/app`;
   mkdirSync(folder);
   try {
-    const env = await onlyNode(directory.path);
+    const online = await onlyNode(directory.path);
     const quiet = ["--ignore-scripts", "--prefer-offline", "--no-audit", "--no-fund"];
-    await run(["npm", "install", ...quiet, ...packages], folder, env);
+    await run(["npm", "install", ...quiet, ...packages], folder, online);
+    // Only downloads need extra certificates, which Node parses at every start.
+    const env = { ...online, NODE_EXTRA_CA_CERTS: "" };
     return {
       ...{ folder, env },
       run: async (...command) => await run(command, folder, env),
@@ -63,6 +65,8 @@ export function installedBytes({ folder }: Installed): number {
     .reduce((sum, { parentPath, name }) => sum + lstatSync(`${parentPath}/${name}`).size, 0);
 }
 
+let npmSettings: Promise<string> | undefined;
+
 async function onlyNode(folder: string): Promise<Environment> {
   const programs = `${folder}/bin`;
   mkdirSync(programs);
@@ -71,7 +75,7 @@ async function onlyNode(folder: string): Promise<Environment> {
     const path = Bun.which(name);
     if (path !== null) symlinkSync(path, `${programs}/${name}`);
   }
-  const settings = await run(["npm", "config", "get", "cache", "registry"], folder);
+  const settings = await (npmSettings ??= run(["npm", "config", "get", "cache", "registry"], folder));
   const ofNpm = [...settings.matchAll(/^(\w+)=(.*)$/gm)].map(([, name, value]) => [
     `npm_config_${name}`,
     value,

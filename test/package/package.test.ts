@@ -262,6 +262,7 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     let clientFile = "";
     /** Has it under the name of the main package, as the manual says. */
     let aliased: Installed;
+    let server: Program;
 
     beforeAll(async () => {
       clientFile = await writeNpmTarball({
@@ -272,8 +273,12 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
       });
       aliased = await install(`converge-ledger@file:${clientFile}`);
       await cp(`${projectRoot}/examples`, aliased.folder, { recursive: true });
+      server = await serve(installed);
     });
-    afterAll(() => aliased[Symbol.dispose]());
+    afterAll(async () => {
+      aliased[Symbol.dispose]();
+      await server[Symbol.asyncDispose]();
+    });
 
     test("installs at most 15 MB, without Bun, the server or a command", async () => {
       expect(installedBytes(aliased)).toBeLessThanOrEqual(15_000_000);
@@ -299,13 +304,11 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
     });
 
     test("runs an example of the manual unchanged", async () => {
-      await using _ = await serve(installed);
       await using agent = start(aliased, ["node", "agent.mjs"], { LEDGER_URL: url });
       await agent.next(/^step \d+:/);
     });
 
     test("like the main package, has the services for a stock Connect client", async () => {
-      await using _ = await serve(installed);
       for (const [contextId, { run }] of Object.entries({ installed, aliased }))
         expect(await run("node", "--input-type=module", "--eval", ownClient, contextId)).toBe(
           "1n 1n CONTEXT_NOT_FOUND\n",
@@ -321,7 +324,6 @@ describe.skipIf(!hasNpm)("the package (needs node, npm and git)", () => {
       using named = await install(clientFile);
       // The adapter for LangGraph extends classes of its framework.
       await symlink(`${projectRoot}/node_modules/@langchain`, `${named.folder}/node_modules/@langchain`);
-      await using _ = await serve(installed);
       const command = ["node", "node_modules/converge-ledger/bin/converge-ledger.js"];
       await installed.run(...command, "append", "small", "notes", "first", "--url", url);
       const keys = await installed.run(...command, "key", "small", "--url", url);
