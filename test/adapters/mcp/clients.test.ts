@@ -6,7 +6,7 @@ import { verifyEvidence } from "../../../src/client/evidence.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { linkPackages } from "../../support/linked-packages.ts";
-import { startServerProcess } from "../../support/server-process.ts";
+import { compilerSettings, startServerProcess } from "../../support/server-process.ts";
 import { patienceMs } from "../../support/until.ts";
 import { connect, untilWatchers } from "./hosts.ts";
 
@@ -79,7 +79,7 @@ test.each([
   const suite = `${frameworksFolder}/node_modules/@modelcontextprotocol/conformance/dist/index.js`;
   const report = await Bun.$`${bun} ${suite} server --url ${url}/mcp --scenario ${scenario}`
     .cwd(home)
-    .env({ HOME: home })
+    .env({ ...compilerSettings, HOME: home })
     .nothrow()
     .text();
   expect(report).toMatch(/Passed: ([1-9])\/\1, 0 failed, 0 warnings/);

@@ -5,6 +5,7 @@ import { StdioClientTransport as OldStdio } from "@modelcontextprotocol/sdk/clie
 import { StreamableHTTPClientTransport as OldHttp } from "@modelcontextprotocol/sdk/client/streamableHttp.js";
 import { builtExecutable } from "../../support/built-executable.ts";
 import { until } from "../../support/until.ts";
+import { compilerSettings } from "../../support/server-process.ts";
 
 export interface Answer {
   readonly entries: { ref: string; sequence: number; text?: string; base64?: string; read_on?: object }[];
@@ -45,10 +46,15 @@ export async function connect(
           StreamableHTTPClientTransport,
           StdioClientTransport,
         ];
+  const settings = compilerSettings as Record<string, string>;
   const transport =
     to instanceof URL
       ? new Http(to)
-      : new Stdio("HOME" in to ? { command: await builtExecutable(), args: ["mcp"], env: to } : to);
+      : new Stdio(
+          "HOME" in to
+            ? { command: await builtExecutable(), args: ["mcp"], env: { ...settings, ...to } }
+            : to,
+        );
   const errors: Error[] = [];
   client.onerror = (error) => errors.push(error);
   await (client as OldClient).connect(transport);
@@ -81,7 +87,7 @@ export async function connectAsPrinted(
   return await connect(2025, {
     command,
     args,
-    env: { HOME: home, PATH: `${home}/empty`, ...env, ...filledIn },
+    env: { ...compilerSettings, HOME: home, PATH: `${home}/empty`, ...env, ...filledIn },
     cwd: home,
   });
 }

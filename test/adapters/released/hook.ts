@@ -1,5 +1,6 @@
 import { AgentHome } from "../../cli/hook/agent-home.ts";
 import { readRecording } from "../../coding-agents/recordings.ts";
+import { compilerSettings } from "../../support/server-process.ts";
 import type { Scenario, Setup } from "./scenario.ts";
 import { storedEntries } from "./stored-entries.ts";
 
@@ -19,6 +20,7 @@ const claudeLines = ["Water the ferns", `My token is ghp_${"a1B2".repeat(9)}`, "
 /** Runs each agent's hook in a new home, which has no notes of earlier runs. The last line of each transcript is added later. */
 async function runHooks({ executable, url }: Setup, { isGrown }: { isGrown: boolean }): Promise<void> {
   using home = new AgentHome(url);
+  const env = { ...compilerSettings, ...home.env };
   const transcripts = {
     claude: { ".claude/projects/-shed/hooked.jsonl": claudeLines.join("\n") },
     codex: readRecording("codex").files,
@@ -34,7 +36,7 @@ async function runHooks({ executable, url }: Setup, { isGrown }: { isGrown: bool
       const lines = text.trimEnd().split("\n");
       await Bun.write(path, `${(isGrown ? lines : lines.slice(0, -1)).join("\n")}\n`);
       const stdin = Buffer.from(JSON.stringify({ transcript_path: path }));
-      const hook = Bun.spawn([executable, "hook", agent], { env: home.env, stdin, stderr: "pipe" });
+      const hook = Bun.spawn([executable, "hook", agent], { env, stdin, stderr: "pipe" });
       const complaints = await hook.stderr.text();
       if (complaints !== "") throw new Error(complaints);
     }

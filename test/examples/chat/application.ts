@@ -3,6 +3,7 @@ import { projectRoot } from "../../../scripts/steps/project.ts";
 import { until } from "../../console/browser.ts";
 import { lines } from "../../support/lines.ts";
 import { linkPackages } from "../../support/linked-packages.ts";
+import { compilerSettings } from "../../support/server-process.ts";
 
 export const lacksNode = Bun.which("node") === null;
 
@@ -28,7 +29,7 @@ export async function copyExample(folder: string): Promise<void> {
 export async function startApplication(folder: string, env: Record<string, string>): Promise<Application> {
   const child = Bun.spawn(["node", "start.mjs"], {
     cwd: folder,
-    env: { PATH: process.env["PATH"], PORT: "0", ...env },
+    env: { PATH: process.env["PATH"], PORT: "0", ...compilerSettings, ...env },
     stdin: "pipe",
     stderr: Bun.file(`${folder}/stderr.log`),
   });

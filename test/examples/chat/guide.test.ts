@@ -5,6 +5,7 @@ import { lacksChromium, until, useChromium } from "../../console/browser.ts";
 import { codeBlocks } from "../../docs/code-blocks.ts";
 import { startCliServer } from "../../support/cli-server.ts";
 import { lines } from "../../support/lines.ts";
+import { compilerSettings } from "../../support/server-process.ts";
 import { copyExample } from "./application.ts";
 
 const open = useChromium();
@@ -53,7 +54,7 @@ test.skipIf(lacksChromium).each(Object.entries(routes))(
     await Bun.write(`${ledger.folder}/page.js`, await bundled(page));
     await using application = Bun.spawn([process.execPath, "route.mjs"], {
       cwd: ledger.folder,
-      env: { LEDGER_URL: ledger.url },
+      env: { ...compilerSettings, LEDGER_URL: ledger.url },
     });
     const url = String((await lines(application.stdout).next()).value);
     await using first = await open(url);
