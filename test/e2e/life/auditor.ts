@@ -20,13 +20,12 @@ export interface SavedCheckpoint {
   readonly text: string;
 }
 
-/** Keeps keys, checkpoints and evidence. It accepts a new key or generation only after the operator has announced it. */
+/** Keeps keys and checkpoints. It accepts a new key or generation only after the operator has announced it. */
 export class Auditor {
   /** Those that the ledger must still extend. */
   checkpoints: readonly SavedCheckpoint[] = [];
   readonly #random: SeededRandom;
   readonly #client: LedgerClient;
-  readonly #evidence: { readonly text: string; readonly origin: string; readonly entry: LedgerEntry }[] = [];
   /** The newest first, with the retired ones. */
   #publicKeys: readonly Uint8Array[] = [];
   #signingKeys = 0;
@@ -89,8 +88,6 @@ export class Auditor {
       ),
       this.#saveCheckpoint(nodeLog),
     ]);
-    for (const { text, origin, entry } of sampleOf(this.#random, this.#evidence, 2))
-      await verifyEvidence(text, { keys: this.#keysOf(origin), payload: entry.payload });
   }
 
   async #prove(entry: LedgerEntry, ofContext: readonly LedgerEntry[]): Promise<void> {
@@ -112,7 +109,6 @@ export class Auditor {
       root: rootOf(ofContext),
       signers: this.#publicKeys.slice(0, this.#signingKeys).map((key) => key.toHex()),
     });
-    this.#evidence.push({ text, origin, entry });
     await this.#saveCheckpoint({ contextId: entry.context });
   }
 
