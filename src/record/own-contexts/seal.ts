@@ -7,6 +7,7 @@
  */
 
 import { createCipheriv, createHash, createHmac, randomBytes } from "node:crypto";
+import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { secretContextId } from "../../core/own-contexts.ts";
 import { jsonIfValid } from "../../core/unless-thrown.ts";
@@ -23,6 +24,17 @@ export class Seal {
 
   constructor(ledger: Pick<LedgerApi, "get" | "append">) {
     this.#ledger = ledger;
+  }
+
+  /**
+   * Call it before a write, if the seal outlives one request. A failover may have lost the secret, and no other server could open what
+   * that seals. If the secrets cannot be read, the known ones must do.
+   */
+  async refresh(): Promise<void> {
+    if (this.#secrets.size === 0) return;
+    await this.#load().catch((error: unknown) => {
+      if (!(error instanceof LedgerError)) throw error;
+    });
   }
 
   async seal(text: string): Promise<string> {

@@ -78,14 +78,17 @@ export class LateTraces {
         for (const position of record.sequences) positions.add(Number(position));
 
       const doubtful = links.find((record) => judgement.doubtful.has(record) && !isLate(record));
-      const fresh = new Map(links.filter(isLate).map((record) => [keyOf(record), record]));
+      // What a failover has lost of the marks is written again.
+      const marked = marks.storedTrace(contextId);
+      const markedIds = new Set(marked?.gone.map(keyOf));
+      const late = new Map([...gone, ...links.filter(isLate)].map((record) => [keyOf(record), record]));
       const mark = {
         contextId,
         beganMs,
-        gone: [...fresh].flatMap(([key, record]) => (goneIds.has(key) ? [] : record)),
+        gone: [...late].flatMap(([key, record]) => (markedIds.has(key) ? [] : record)),
         doubtfulUsers: doubtful === undefined ? [] : judgement.users,
       };
-      if ((await this.#remember(mark, doubtful?.service, judgement, cause, earlier)) && !hasMarked) continue;
+      if ((await this.#remember(mark, doubtful?.service, judgement, cause, marked)) && !hasMarked) continue;
       const lists = [...arrival.lists, ...stored.records.flatMap((record) => record.links.list ?? [])];
       const kept = links.filter((record) => !isLate(record));
       await this.#erasePointers(contextId, lists, kept, judgement, cause, signal);

@@ -74,6 +74,7 @@ export class MarkFollower {
       // A copy may only be behind.
       if (!isReplacedHistory(error) || performance.now() < this.#homeRestsUntilMs) throw error;
       // The erasures of the replaced history have been asked for all the same, so its marks stay.
+      this.marks.noteReplacedHistory();
       this.#position = {};
       await this.#readNew();
     }

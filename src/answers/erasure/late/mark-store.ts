@@ -49,6 +49,7 @@ export class MarkStore {
   }
 
   async add(marks: readonly Mark[], leads: readonly UsersLead[] = []): Promise<void> {
+    await this.#seal.refresh();
     const batch: AppendInput[] = [];
     const flush = (): Promise<unknown> =>
       this.#parts.ledger.appendBatch(contextId, batch.splice(0), {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ChatMark, ErasureMark, Mark, TraceMark } from "./mark.ts";
+import type { ChatMark, ErasureMark, Mark, RecordLinks, TraceMark } from "./mark.ts";
 import { markLifetimeMs } from "./mark.ts";
 
 export interface ErasedChat extends ChatMark {
@@ -29,6 +29,8 @@ export class RecentMarks {
   readonly #erasedMs = new Map<string, number>();
   /** All marks of a trace as one, the least recently changed first. */
   readonly #traces = new Map<string, TraceMark>();
+  /** Those that were read from a history that is replaced. If the new one has them too, they are read again as new objects. */
+  readonly #replaced = new WeakSet<TraceMark | RecordLinks>();
   /** Counts erasures, their chats, and the traces of these. */
   #erasureMarks = 0;
   #goneRecords = 0;
@@ -86,6 +88,18 @@ export class RecentMarks {
 
   trace(contextId: string): TraceMark | undefined {
     return this.#traces.get(contextId);
+  }
+
+  /** Returns the part of `trace` that the ledger still has, and so other servers know too. */
+  storedTrace(contextId: string): TraceMark | undefined {
+    const mark = this.#traces.get(contextId);
+    if (mark === undefined || this.#replaced.has(mark)) return undefined;
+    return { ...mark, gone: mark.gone.filter((record) => !this.#replaced.has(record)) };
+  }
+
+  noteReplacedHistory(): void {
+    for (const mark of this.#traces.values())
+      for (const part of [mark, ...mark.gone]) this.#replaced.add(part);
   }
 
   hasTrace(contextId: string): boolean {

@@ -1,0 +1,48 @@
+/** A server that runs through a failover must not take what it remembers of erasures for stored. */
+
+import { describe, expect, test } from "bun:test";
+import { createLedgerClient } from "../../src/client/index.ts";
+import { send } from "../console/recorded-traces.ts";
+import { storedSpanIds, turnSpans } from "../conversations/customer-chats.ts";
+import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { lacksPostgres } from "../support/postgres-server.ts";
+import { startServerProcess } from "../support/server-process.ts";
+import { until } from "../support/until.ts";
+import { startPair, untilReplicated } from "./standby-pair.ts";
+
+describe.skipIf(lacksPostgres)("a late turn stays out at the next server (needs postgresql)", () => {
+  test.each(["its first span", "the ledger's first erasure"])(
+    "if %s is lost in a failover, and repeated",
+    async (lost) => {
+      using folder = temporaryDirectory();
+      await using pair = await startPair();
+      const flags = ["--store", pair.url, "--key-file", `${folder.path}/key`];
+      await using survivor = await startServerProcess({ flags });
+      const chat = { service: "vet", session: "visit", user: "owner" };
+      await send(survivor.url, turnSpans({ ...chat, texts: ["My cat limps.", "Bring it."] }));
+      const [call, parent] = turnSpans({ ...chat, texts: ["When?", "At nine."] });
+      const erase = (): Promise<unknown> =>
+        createLedgerClient({ url: survivor.url }).eraseConversation("otel/vet/visit");
+      const sendParent = (): Promise<void> => send(survivor.url, [parent]);
+
+      async function loseAndRepeat(action: () => Promise<unknown>): Promise<void> {
+        await untilReplicated(pair);
+        await pair.standby.stop();
+        await action();
+        await pair.primary.stop();
+        await pair.standby.start();
+        await pair.standby.promote();
+        await until("a generation begins", () => survivor.stderr().includes("a new signing generation"));
+        await action();
+      }
+
+      if (lost === "its first span") await erase().then(() => loseAndRepeat(sendParent));
+      else await loseAndRepeat(erase);
+      await survivor.kill();
+      await using next = await startServerProcess({ flags });
+      await send(next.url, lost === "its first span" ? [call] : [call, parent]);
+      expect(await storedSpanIds(createLedgerClient({ url: next.url }), [call])).toEqual(new Set());
+    },
+    240_000,
+  );
+});
