@@ -16,21 +16,21 @@ export interface OpenKeyFile {
   readonly descriptor: number;
   /** Only a server changes the mode. The owner who runs a command may have given the file to the server's group on purpose. */
   readonly serverLog: KeyFileLog | undefined;
-  /** Makes the error for a mode such as "0644". */
-  readonly exposed: (mode: string) => Error;
+  /** Refuses, or warns of, a mode such as "0644". */
+  readonly exposed: (mode: string) => void;
 }
 
 const rightsOf = { owner: 0o700, group: 0o070, everybody: 0o007 };
 
 /**
- * Throws if everybody has a right to the file. A server takes the rights of the group away, because Kubernetes grants them at each
+ * Calls `exposed` if everybody has a right to the file. A server takes the rights of the group away, because Kubernetes grants them at each
  * mount of a volume with `fsGroup`. Another user's file is left to its owner, as in ssh: https://man.openbsd.org/ssh#FILES
  */
 export function checkKeyFileMode({ path, descriptor, serverLog, exposed }: OpenKeyFile): void {
   const stat = fstatSync(descriptor);
   if (process.getuid?.() !== stat.uid) return;
   const mode = (stat.mode & 0o777).toString(8).padStart(4, "0");
-  if ((stat.mode & rightsOf.everybody) !== 0) throw exposed(mode);
+  if ((stat.mode & rightsOf.everybody) !== 0) return exposed(mode);
   if ((stat.mode & rightsOf.group) === 0 || serverLog === undefined || !stat.isFile()) return;
   const why = restrictToOwner(descriptor, stat.mode);
   if (why === undefined) {

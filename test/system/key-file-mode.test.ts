@@ -13,6 +13,10 @@ function modeOf(path: string): number {
   return fs.statSync(path).mode & 0o777;
 }
 
+function refuse(mode: string): never {
+  throw new Error(`exposed ${mode}`);
+}
+
 /** Checks a new file of this mode. Returns its mode afterwards, and what was logged. */
 function check(mode: number, by: "server" | "command" = "server"): { mode: number; logged: string[] } {
   const path = `${folder.path}/${crypto.randomUUID()}`;
@@ -25,7 +29,7 @@ function check(mode: number, by: "server" | "command" = "server"): { mode: numbe
   };
   const serverLog = by === "server" ? log : undefined;
   withFile(path, fs.constants.O_RDONLY, (descriptor) =>
-    checkKeyFileMode({ path, descriptor, serverLog, exposed: (shown) => new Error(`exposed ${shown}`) }),
+    checkKeyFileMode({ path, descriptor, serverLog, exposed: refuse }),
   );
   return { mode: modeOf(path), logged };
 }
@@ -60,8 +64,13 @@ test("a node starts with the same keys after each mount of its volume with fsGro
   using volume = temporaryDirectory();
   const [data, gossipKey] = [`${volume.path}/data`, `${volume.path}/gossip.key`];
   await runExecutable(["keygen", "--gossip", "-o", gossipKey]);
-  const flags = ["--gossip", "127.0.0.1:0", "--gossip-key-file", gossipKey];
-  const keyFiles = [`${data}/node.key`, gossipKey];
+  const [logs, witnessKey] = [`${volume.path}/logs`, `${data}/witness/witness.key`];
+  await Bun.write(
+    logs,
+    (await runExecutable(["keygen", "--data", `${volume.path}/other`, "--node-name", "other"])).stdout,
+  );
+  const flags = ["--witness-logs", logs, "--gossip", "127.0.0.1:0", "--gossip-key-file", gossipKey];
+  const keyFiles = [`${data}/node.key`, gossipKey, witnessKey];
   await (await startServerProcess({ data, flags })).kill();
   const keys = keyFiles.map((path) => fs.readFileSync(path));
   for (let mount = 0; mount < 2; mount += 1) {
@@ -71,8 +80,11 @@ test("a node starts with the same keys after each mount of its volume with fsGro
     }
     expect(await runExecutable(["key", "--data", data])).toMatchObject({ code: 0 });
     await using server = await startServerProcess({ data, flags });
-    expect(keyFiles.map(modeOf)).toEqual([0o600, 0o600]);
+    expect(keyFiles.map(modeOf)).toEqual([0o600, 0o600, 0o600]);
     expect(keyFiles.map((path) => fs.readFileSync(path))).toEqual(keys);
-    await until("both files are logged", () => server.stderr().match(/was open to its group/g)?.length === 2);
+    await until("all files are logged", () => server.stderr().match(/was open to its group/g)?.length === 3);
   }
+  fs.chmodSync(witnessKey, 0o644);
+  await using server = await startServerProcess({ data, flags });
+  await until("it warns", () => server.stderr().includes("open to every user"));
 });

@@ -155,7 +155,7 @@ function readText(path: string, serverLog: KeyFileLog | undefined): string {
     return withFile(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0), (descriptor) => {
       const stat = fstatSync(descriptor);
       if (!stat.isFile()) throw invalid(path, "it is no file");
-      checkKeyFileMode({ path, descriptor, serverLog, exposed: (mode) => exposed(path, mode) });
+      checkKeyFileMode({ path, descriptor, serverLog, exposed: (mode) => refuseMode(path, mode) });
       if (stat.size > limits.gossipKeyFileBytesMax)
         throw invalid(path, `it has ${stat.size} bytes, more than ${limits.gossipKeyFileBytesMax}`);
       return asWritten(keyFileText(readFileSync(descriptor)));
@@ -169,10 +169,10 @@ function readText(path: string, serverLog: KeyFileLog | undefined): string {
   }
 }
 
-function exposed(path: string, mode: string): LedgerError {
+function refuseMode(path: string, mode: string): never {
   const text = `${path} has mode ${mode}: its keys can be used by others than their owner, so they are not used`;
   const remedy = `run chmod 600 ${path}, and replace the keys if anybody may have read them`;
-  return keysError(text, { reason: "GOSSIP_KEYS_EXPOSED", value: path, remedy });
+  throw keysError(text, { reason: "GOSSIP_KEYS_EXPOSED", value: path, remedy });
 }
 
 /** Throws if a file seems to be somebody else's to change. */

@@ -1,13 +1,14 @@
 /**
- * The folder `witness` of a data directory. Nothing here holds the event loop, so appends never wait for these files.
+ * The folder `witness` of a data directory. After the start, nothing here holds the event loop, so appends never wait for these files.
  *
  * @module
  */
 
-import { mkdir, readFile, rm } from "node:fs/promises";
+import { constants, mkdir, readFile, rm } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { unlessMissing } from "../../system/file-access.ts";
-import { replaceDurably, syncDirectoryAsync } from "../../system/replace-file.ts";
+import { checkKeyFileMode, type KeyFileLog } from "../../system/key-file-mode.ts";
+import { replaceDurably, syncDirectoryAsync, withFile } from "../../system/replace-file.ts";
 
 /** The key of this node as a witness. It is good only together with the newest state of every log. */
 export const keyFile = "witness.key";
@@ -21,6 +22,20 @@ export class WitnessFiles {
 
   pathOf(name: string): string {
     return join(this.#folder, name);
+  }
+
+  /** Refuses no mode, because released servers start with any. */
+  checkKeyMode(serverLog: KeyFileLog): void {
+    const path = this.pathOf(keyFile);
+    const exposed = (mode: string): void =>
+      serverLog.warn("the key of this witness is open to every user", {
+        path,
+        mode,
+        remedy: "run chmod 600 on it",
+      });
+    withFile(path, constants.O_RDONLY, (descriptor) =>
+      checkKeyFileMode({ path, descriptor, serverLog, exposed }),
+    );
   }
 
   /** Returns undefined if there is no such file. */

@@ -82,13 +82,14 @@ export class Witness {
 
   /** Reads the key, or makes it. Rejects with an Error that names the file. */
   async start(): Promise<void> {
-    const { files } = this.#parts;
+    const { files, log } = this.#parts;
     try {
       let text = await files.read(keyFile);
       if (text === undefined) {
         text = formatKeyText({ active: [newSigningKey()], retired: [] });
         await files.write(keyFile, text);
       }
+      files.checkKeyMode(log);
       [this.#key] = parseKeyText(text).active;
     } catch (cause) {
       throw new Error(`${files.pathOf(keyFile)} cannot be used: ${systemErrorText(cause)}`, { cause });

@@ -129,7 +129,7 @@ function readKeyFile(path: string, serverLog: KeyFileLog | undefined): { text: s
   let descriptor: number | undefined;
   try {
     descriptor = openSync(path, constants.O_RDONLY);
-    checkKeyFileMode({ path, descriptor, serverLog, exposed: (mode) => exposed(path, mode) });
+    checkKeyFileMode({ path, descriptor, serverLog, exposed: (mode) => refuseMode(path, mode) });
     const stat = fstatSync(descriptor, { bigint: true });
     if (stat.size > limits.nodeKeyFileBytesMax) {
       const text = `${path} is damaged: it has ${stat.size} bytes, more than ${limits.nodeKeyFileBytesMax}`;
@@ -191,10 +191,10 @@ async function change(
   }
 }
 
-function exposed(path: string, mode: string): LedgerError {
+function refuseMode(path: string, mode: string): never {
   const text = `${path} has mode ${mode}: its private keys can be used by others than their owner, so they are not used`;
   const remedy = `run chmod 600 ${path}, and rotate the key if anybody may have read it`;
-  return keyError(text, { reason: "NODE_KEY_EXPOSED", remedy });
+  throw keyError(text, { reason: "NODE_KEY_EXPOSED", remedy });
 }
 
 function unreadable(path: string, error: unknown): LedgerError {
