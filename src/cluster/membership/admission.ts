@@ -82,6 +82,8 @@ export class Admission {
   #hasRival = false;
   /** The process that goes on unless every other node agrees on this one. */
   #givesWayTo: RunRefusal | undefined;
+  /** Others hear of no later step: after a crash they would take this directory for a copy that is behind. */
+  #savedStep = 0;
   #steppedMs = Number.NEGATIVE_INFINITY;
   #cancelStep: (() => void) | undefined;
   #cancelSave: (() => void) | undefined;
@@ -279,7 +281,7 @@ export class Admission {
     try {
       for (let named = 0; named < namedMax; named += 1) {
         const after = this.#after.get(nodeId) ?? runs.lineage.at(-2);
-        const run = { ...runs.current, address: address() };
+        const run = { run: this.run, step: this.#savedStep, address: address() };
         const claim = { stage, run, after, isLetIn: this.#settled.size > 0 };
         const verdict = (await this.#ways?.claim(nodeId, claim)) ?? { kind: "busy" };
         if (verdict.kind === "granted") return "yes";
@@ -354,7 +356,9 @@ export class Admission {
     this.#cancelSave?.();
     this.#cancelSave = undefined;
     try {
+      const { step } = this.#parts.runs.current;
       await this.#parts.runs.save();
+      this.#savedStep = Math.max(this.#savedStep, step);
       this.#trouble = undefined;
       return true;
     } catch (error) {

@@ -30,6 +30,8 @@ interface Process {
   isUp: boolean;
   /** It is a live member for the others, and answers none of their claims. */
   isSilent?: boolean;
+  /** Writes that begin now never end. */
+  isDiskStalled?: boolean;
   /** It ends before so many more writes are done. */
   writesLeft: number;
 }
@@ -126,6 +128,7 @@ class World {
         own.push({ run, step: step + 1 });
       },
       save: async () => {
+        if (process().isDiskStalled === true) await new Promise(() => {});
         const written = { own: [...own], others: new Map(register.known) };
         await this.#travel();
         const one = process();
@@ -171,6 +174,19 @@ describe("Of the processes that have one node id", () => {
     await world.advance(2000);
     expect(world.letIn("n")).toEqual([n]);
     expect(copy.admission.refusal).toMatchObject({ known: { address: n.address }, isRunning: true });
+  });
+
+  test("one that is killed while it saves a step is let in again", async () => {
+    const { world, n } = await cluster(1);
+    n.admission.met("x");
+    n.isDiskStalled = true;
+    n.admission.acted();
+    await world.advance(500);
+    n.isUp = false;
+    const restarted = await again(world, n.disk);
+    await world.advance(2000);
+    expect(restarted.admission.refusal).toBeUndefined();
+    expect(restarted.admission.isLetIn).toBe(true);
   });
 
   test("the one is let in that is back first, and the other is refused, also if that was the original", async () => {
