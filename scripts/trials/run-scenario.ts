@@ -139,7 +139,9 @@ async function tried(
       cluster.nodes.map(({ name, url, grpcUrl }) => ({ name, url, grpcUrl })),
       { resetsMax, writeCopies },
     );
-    return { history, found };
+    const ended = cluster.nodes.filter((node) => !node.isRunning);
+    const endings = ended.map(async (node) => `${node.name} has ended by itself:\n${await node.lastWords()}`);
+    return { history, found: [...(await Promise.all(endings)), ...found] };
   } finally {
     await recorder.abandon();
   }

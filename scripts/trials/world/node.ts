@@ -31,6 +31,7 @@ export class TrialNode implements AsyncDisposable {
   executable: string;
   #child: Bun.Subprocess | undefined;
   #stopped = false;
+  #ending = "nothing";
 
   constructor(settings: NodeSettings) {
     this.settings = settings;
@@ -91,6 +92,7 @@ export class TrialNode implements AsyncDisposable {
     children.add(child);
     void child.exited.then(() => {
       children.delete(child);
+      this.#ending = child.signalCode ?? `exit code ${child.exitCode}`;
       if (this.#child === child) this.#child = undefined;
     });
     const ready = Promise.withResolvers<boolean>();
@@ -100,8 +102,13 @@ export class TrialNode implements AsyncDisposable {
     clearTimeout(cut);
     if (isReady) return;
     await this.kill();
-    const last = (await Bun.file(logFile).text()).split("\n").slice(-6).join("\n");
-    throw new Error(`${name} did not become ready:\n${last}`);
+    throw new Error(`${name} did not become ready:\n${await this.lastWords()}`);
+  }
+
+  /** Returns the end of its log, and how its last process has ended. */
+  async lastWords(): Promise<string> {
+    const lines = (await Bun.file(this.settings.logFile).text()).trimEnd().split("\n");
+    return [...lines.slice(-15), `ended with ${this.#ending}`].join("\n");
   }
 
   /** Ends the process as a power cut would. */
