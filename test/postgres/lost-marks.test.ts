@@ -3,12 +3,49 @@
 import { describe, expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { send } from "../console/recorded-traces.ts";
-import { storedSpanIds, turnSpans } from "../conversations/customer-chats.ts";
+import { storedSpanIds, traceContextOf, turnSpans } from "../conversations/customer-chats.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { lacksPostgres } from "../support/postgres-server.ts";
-import { startServerProcess } from "../support/server-process.ts";
+import { type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { until } from "../support/until.ts";
-import { startPair, untilReplicated } from "./standby-pair.ts";
+import { type Pair, startPair, untilReplicated } from "./standby-pair.ts";
+
+async function loseInFailover(
+  pair: Pair,
+  survivor: ServerProcess,
+  action: () => Promise<unknown>,
+): Promise<void> {
+  await untilReplicated(pair);
+  await pair.standby.stop();
+  await action();
+  await pair.primary.stop();
+  await pair.standby.start();
+  await pair.standby.promote();
+  await until("a generation begins", () => survivor.stderr().includes("a new signing generation"));
+}
+
+test.skipIf(lacksPostgres)(
+  "an erased trace takes no span if its erasure has the sequence of a lost one (needs postgresql)",
+  async () => {
+    using folder = temporaryDirectory();
+    await using pair = await startPair();
+    await using survivor = await startServerProcess({
+      flags: ["--store", pair.url, "--key-file", `${folder.path}/key`],
+    });
+    const client = createLedgerClient({ url: survivor.url });
+    const [call, parent] = turnSpans({
+      service: "vet",
+      session: "visit",
+      user: "owner",
+      texts: ["When?", "At nine."],
+    });
+    await send(survivor.url, [parent]);
+    await loseInFailover(pair, survivor, () => send(survivor.url, [call]));
+    await client.erase(traceContextOf(call), "all");
+    await send(survivor.url, [call]);
+    expect(await storedSpanIds(client, [call, parent])).toEqual(new Set());
+  },
+);
 
 describe.skipIf(lacksPostgres)("a late turn stays out at the next server (needs postgresql)", () => {
   test.each(["its first span", "the ledger's first erasure"])(
@@ -26,13 +63,7 @@ describe.skipIf(lacksPostgres)("a late turn stays out at the next server (needs 
       const sendParent = (): Promise<void> => send(survivor.url, [parent]);
 
       async function loseAndRepeat(action: () => Promise<unknown>): Promise<void> {
-        await untilReplicated(pair);
-        await pair.standby.stop();
-        await action();
-        await pair.primary.stop();
-        await pair.standby.start();
-        await pair.standby.promote();
-        await until("a generation begins", () => survivor.stderr().includes("a new signing generation"));
+        await loseInFailover(pair, survivor, action);
         await action();
       }
 

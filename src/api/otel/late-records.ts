@@ -60,6 +60,7 @@ export class LateRecords {
   /** For recent traces: how many of their first entries are known to record no erasure on request. */
   readonly #checkedSizes = new Map<string, number>();
   readonly #turns: LateTurns;
+  #rollbacks = 0;
 
   constructor(parts: LateRecordParts) {
     this.#parts = parts;
@@ -84,6 +85,7 @@ export class LateRecords {
    */
   async keepOut(trace: Destination, write: Write, signal: AbortSignal): Promise<Delivered> {
     const { contextId } = trace;
+    const rollbacks = this.#forgetRolledBack();
     const afterSequence = BigInt(this.#checkedSizes.get(contextId) ?? 0);
     // A copy that lags is enough, because the sequences of the new entries show what it lacks.
     const { records, size } = await this.#erasuresOf(contextId, { anyCopy: true, afterSequence });
@@ -97,9 +99,11 @@ export class LateRecords {
       await write(items, written);
     } finally {
       const followsOthers = written.some(({ sequence }, index) => sequence !== size + index + 1);
-      if (records.length === 0) this.#noteChecked(contextId, followsOthers ? size : size + written.length);
+      const isSameHistory = this.#forgetRolledBack() === rollbacks;
+      if (records.length === 0 && isSameHistory)
+        this.#noteChecked(contextId, followsOthers ? size : size + written.length);
       // Duplicates have no new sequences that would show a lag.
-      isOvertaken = followsOthers || written.length === 0;
+      isOvertaken = followsOthers || written.length === 0 || !isSameHistory;
       if (isOvertaken) items = await this.#eraseOvertaken({ ...trace, items }, written, signal);
       else this.#turns.noteWritten(contextId, items, size, size + written.length);
     }
@@ -150,6 +154,17 @@ export class LateRecords {
       const known = new Map<string, boolean>();
       return (spanId) => known.getOrInsertComputed(spanId, () => isErased(`${traceId}-${spanId}`));
     };
+  }
+
+  /** After a failover with a loss, a trace of a known size may have other entries. Returns the number of such failovers. */
+  #forgetRolledBack(): number {
+    const rollbacks = this.#parts.ledger.rollbacks?.() ?? 0;
+    if (rollbacks !== this.#rollbacks) {
+      this.#rollbacks = rollbacks;
+      this.#checkedSizes.clear();
+      this.#turns.forgetTraces();
+    }
+    return rollbacks;
   }
 
   #noteChecked(contextId: string, size: number): void {

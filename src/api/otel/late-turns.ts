@@ -50,6 +50,11 @@ export class LateTurns {
     return this.#follower.marks.version;
   }
 
+  /** Drops what it has noted of the entries of traces. */
+  forgetTraces(): void {
+    this.#summaries.clear();
+  }
+
   /** True if the marks tell whose records of the trace were erased. */
   async knows(contextId: string): Promise<boolean> {
     if (!this.#follower.marks.hasTrace(contextId)) await this.#follower.refresh();

@@ -103,6 +103,8 @@ export interface LedgerApi {
   readonly integrity: Integrity;
   /** For the calls that read much and have no turns of their own, such as lists. */
   readonly turns: Turns;
+  /** How often its database may have lost commits. What was read before may then be gone, and its sequences used again. */
+  rollbacks?(): number;
   /** Adds one entry; resolves when it is on disk on as many nodes as it must be. */
   append(contextId: string, input: AppendInput, terms: AppendTerms): Promise<Appended>;
   /** Adds entries to one context, all or none, and resolves likewise. */

@@ -130,6 +130,7 @@ export class Ledger implements LedgerApi {
   readonly #snapshots: Snapshots;
   readonly #newScrubber: () => Scrubber;
   #scrubber: Scrubber;
+  #rollbacks = 0;
 
   constructor(parts: LedgerParts) {
     const { store, others, clock, hasher, zstd, inflate, observer, signer } = parts;
@@ -206,7 +207,7 @@ export class Ledger implements LedgerApi {
     this.erasures.addDerived({
       forget: async (erased) => erased().forEach((range) => cache.forget(range.contextId)),
     });
-    others?.tell(followOthers(this.inside, this.#waits));
+    others?.tell(followOthers(this.inside, this.#waits, () => (this.#rollbacks += 1)));
     const scrubberParts = {
       store,
       others,
@@ -223,6 +224,10 @@ export class Ledger implements LedgerApi {
     };
     this.#newScrubber = () => new Scrubber(scrubberParts);
     this.#scrubber = this.#newScrubber();
+  }
+
+  rollbacks(): number {
+    return this.#rollbacks;
   }
 
   /** What can be proven. */

@@ -10,7 +10,7 @@ import type { LedgerInside } from "./ledger.ts";
 import type { SequenceWaits } from "./sequence-waits.ts";
 import type { StoreNews } from "./store-port.ts";
 
-export function followOthers(ledger: LedgerInside, waits: SequenceWaits): StoreNews {
+export function followOthers(ledger: LedgerInside, waits: SequenceWaits, onRollback: () => void): StoreNews {
   const { contexts, watches, proofs, loader, damage, verification, cache } = ledger;
   return {
     changed(contextId) {
@@ -42,6 +42,7 @@ export function followOthers(ledger: LedgerInside, waits: SequenceWaits): StoreN
       }
     },
     rolledBack() {
+      onRollback();
       this.reconnected();
       verification.interrupt();
       for (const state of contexts.all()) {

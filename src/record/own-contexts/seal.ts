@@ -7,7 +7,6 @@
  */
 
 import { createCipheriv, createHash, createHmac, randomBytes } from "node:crypto";
-import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { secretContextId } from "../../core/own-contexts.ts";
 import { jsonIfValid } from "../../core/unless-thrown.ts";
@@ -18,27 +17,19 @@ const tagBytes = 16;
 
 /** Methods reject with LedgerError. */
 export class Seal {
-  readonly #ledger: Pick<LedgerApi, "get" | "append">;
+  readonly #ledger: Pick<LedgerApi, "get" | "append" | "rollbacks">;
   /** By fingerprint, the oldest first. Servers on two sides of a partition may each have added one. */
   #secrets = new Map<string, Buffer>();
+  /** When they were read. */
+  #rollbacks: number | undefined;
 
-  constructor(ledger: Pick<LedgerApi, "get" | "append">) {
+  constructor(ledger: Pick<LedgerApi, "get" | "append" | "rollbacks">) {
     this.#ledger = ledger;
   }
 
-  /**
-   * Call it before a write, if the seal outlives one request. A failover may have lost the secret, and no other server could open what
-   * that seals. If the secrets cannot be read, the known ones must do.
-   */
-  async refresh(): Promise<void> {
-    if (this.#secrets.size === 0) return;
-    await this.#load().catch((error: unknown) => {
-      if (!(error instanceof LedgerError)) throw error;
-    });
-  }
-
   async seal(text: string): Promise<string> {
-    if (this.#secrets.size === 0) await this.#load();
+    // No other server could open what is sealed with a secret that a failover has lost.
+    if (this.#secrets.size === 0 || this.#rollbacks !== this.#ledger.rollbacks?.()) await this.#load();
     const [oldest] = this.#secrets.values();
     return sealed(oldest ?? (await this.#add()), text);
   }
@@ -78,6 +69,7 @@ export class Seal {
   }
 
   async #load(): Promise<void> {
+    const rollbacks = this.#ledger.rollbacks?.();
     const reader = new OwnContextReader(this.#ledger, secretContextId);
     const { entries } = await reader.range(1, limits.readPageEntries);
     const secrets = entries.flatMap(({ payload }) => {
@@ -85,6 +77,7 @@ export class Seal {
       return typeof value === "string" && /^[\da-f]{128}$/.test(value) ? [Buffer.from(value, "hex")] : [];
     });
     this.#secrets = new Map(secrets.map((secret) => [fingerprintOf(secret), secret]));
+    this.#rollbacks = rollbacks;
   }
 }
 

@@ -44,6 +44,7 @@ export class MarkFollower {
         get: (request) => this.#get(request),
         append: (...call) => ledger.append(...call),
         appendBatch: (...call) => ledger.appendBatch(...call),
+        rollbacks: () => ledger.rollbacks?.() ?? 0,
       },
     });
   }

@@ -21,7 +21,7 @@ import { type Lead, type Mark, markLifetimeMs, type UsersLead } from "./mark.ts"
 
 export interface MarkParts {
   /** Unguarded. */
-  readonly ledger: Pick<LedgerApi, "get" | "append" | "appendBatch">;
+  readonly ledger: Pick<LedgerApi, "get" | "append" | "appendBatch" | "rollbacks">;
   readonly erasures: Pick<Erasures, "erase">;
   readonly attributeNames?: NameSource | undefined;
 }
@@ -49,7 +49,6 @@ export class MarkStore {
   }
 
   async add(marks: readonly Mark[], leads: readonly UsersLead[] = []): Promise<void> {
-    await this.#seal.refresh();
     const batch: AppendInput[] = [];
     const flush = (): Promise<unknown> =>
       this.#parts.ledger.appendBatch(contextId, batch.splice(0), {
