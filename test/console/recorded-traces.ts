@@ -48,7 +48,7 @@ export function otlpRequestsOf(records: readonly JsonObject[]): Record<"traces" 
 export async function send(url: string, records: readonly JsonObject[], prefix = "otel/"): Promise<void> {
   for (const [signal, request] of Object.entries(otlpRequestsOf(records))) {
     const answer = await post(`${url}/v1/${signal}`, JSON.stringify(request), { "ledger-prefix": prefix });
-    if (!answer.ok) throw new Error(await answer.text());
+    if (!answer.ok) throw new Error(await answer.text(), { cause: answer.status });
   }
 }
 

@@ -11,6 +11,11 @@ import type { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { until } from "../support/until.ts";
 import { spanOf, turnSpans } from "./customer-chats.ts";
 
+/** Covers a stop, a copy and a start on a busy machine. */
+export const outageMsMax = 180_000;
+/** After any other answer, an exporter drops its spans. */
+const retriedStatuses = [429, 502, 503, 504];
+
 export const modelPrefix = "acme/";
 export const modelUsers = ["owner-1", "owner-2", "owner-3", "owner-4", "owner-5"];
 
@@ -134,7 +139,7 @@ export class ErasureModel {
   /** Repeats an incomplete erasure, as a backend does. Only an interruption excuses another failure of the first attempt. */
   async eraseCompletely(user: string, { mayBeInterrupted = false } = {}): Promise<void> {
     if (mayBeInterrupted || !(await this.erase(user)))
-      await until("the erasure is complete", () => this.erase(user));
+      await until("the erasure is complete", () => this.erase(user), outageMsMax);
     const erasedMs = Date.now();
     await until("later turns begin later", () => Date.now() > erasedMs + 1);
   }
@@ -270,6 +275,15 @@ export class ErasureModel {
 
   /** Retries, as an exporter does. */
   async #send(spans: readonly JsonObject[]): Promise<void> {
-    await until("the spans are taken", () => send(this.#url, spans, `${modelPrefix}otel/`).then(() => true));
+    const attempt = (): Promise<true | Error> =>
+      send(this.#url, spans, `${modelPrefix}otel/`).then(
+        () => true,
+        (error: Error) => {
+          if (typeof error.cause === "number" && !retriedStatuses.includes(error.cause)) return error;
+          throw error;
+        },
+      );
+    const outcome = await until("the spans are taken", attempt, outageMsMax);
+    if (outcome !== true) throw outcome;
   }
 }

@@ -1,6 +1,6 @@
 import { expect } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
-import { ErasureModel, modelUsers, type SavedChats } from "../../conversations/erasure-model.ts";
+import { ErasureModel, modelUsers, outageMsMax, type SavedChats } from "../../conversations/erasure-model.ts";
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";
 import {
   callIdsOf,
@@ -53,6 +53,7 @@ export class LedgerModel {
       url,
       readYourWrites: false,
       backoff: { firstMs: 20, maxMs: 200 },
+      retryMs: outageMsMax,
       onRetry() {},
     });
     this.#random = new SeededRandom(seed, 1);
@@ -78,6 +79,12 @@ export class LedgerModel {
   async chat(steps: number): Promise<void> {
     this.#allowed.add("append").add("record erasures");
     for (let step = 0; step < steps; step += 1) await this.#chats.step(modelUsers);
+  }
+
+  /** Sends the spans that are still in the exporter. */
+  async flush(): Promise<void> {
+    this.#allowed.add("append").add("record erasures");
+    await this.#chats.flush();
   }
 
   async erase(what: "entries" | "chat" | "user", { mayBeInterrupted = false } = {}): Promise<void> {
@@ -144,8 +151,8 @@ export class LedgerModel {
 
   /** Returns a word of all questions, some that are gone, and only one that is kept: a hit makes the server read its chat. */
   #wordsToSearch({ turns }: Expected): string[] {
-    for (const { word } of this.#chats.turns) this.#words.add(word);
-    const kept = turns.map(({ word }) => word);
+    for (const { word, said } of this.#chats.turns) if (said.join().includes(word)) this.#words.add(word);
+    const kept = turns.map(({ word }) => word).filter((word) => this.#words.has(word));
     const gone = [...this.#words].filter((word) => !kept.includes(word));
     return ["limps", ...sampleOf(this.#sampling, gone, 3), ...sampleOf(this.#sampling, kept, 1)];
   }

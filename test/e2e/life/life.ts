@@ -21,6 +21,9 @@ export async function live({ seed, start, steps }: Plan, deployment: Deployment)
       await life.take(step);
       await model.check();
     }
+    taken.push("the last late spans");
+    await model.flush();
+    await model.check();
   } catch (error) {
     const report = [
       `The life of seed ${seed} has failed in the last of these steps:`,
