@@ -92,7 +92,7 @@ export class TrialNode implements AsyncDisposable {
     children.add(child);
     void child.exited.then(() => {
       children.delete(child);
-      this.#ending = child.signalCode ?? `exit code ${child.exitCode}`;
+      this.#ending = child.signalCode?.toString() ?? `exit code ${child.exitCode}`;
       if (this.#child === child) this.#child = undefined;
     });
     const ready = Promise.withResolvers<boolean>();
