@@ -12,6 +12,7 @@ import { catalogProtocol } from "./peers/hello.ts";
 import { PeerNetwork } from "./peers/peer-network.ts";
 import { type CountsAsNode, peerAddressOf, type PeerHandlers } from "./peers/peers.ts";
 import { Relays } from "./peers/relays.ts";
+import { SilenceDetector } from "./peers/silence-detector.ts";
 import { copyRefused } from "./membership/cluster-entry.ts";
 import { GossipView } from "./replication/gossip-view.ts";
 import { copiesLeft, SoleCopies } from "./replication/placed-copies.ts";
@@ -41,6 +42,8 @@ const wipeMs = 5000;
 export interface Running {
   readonly view: GossipView;
   readonly network: PeerNetwork;
+  /** The network, as calls use it. */
+  readonly peers: SilenceDetector;
   readonly relays: Relays;
   readonly replication: Replication;
   readonly soleCopies: SoleCopies;
@@ -93,7 +96,7 @@ export class ClusterNode {
         return routing();
       },
       get peers() {
-        return running().network;
+        return running().peers;
       },
       get relays() {
         return running().relays;
@@ -163,7 +166,7 @@ export class ClusterNode {
     const { nodeId } = identity();
     const ledger = this.#local;
     const cluster = this.#cluster;
-    const view = new GossipView({
+    const view: GossipView = new GossipView({
       selfId: nodeId,
       members: () => cluster.members(),
       roster: () => ledger.roster.members(),
@@ -171,6 +174,7 @@ export class ClusterNode {
       hasExchanged: () => cluster.hasExchanged(),
       canWrite,
       monotonicMs: () => clock.monotonicMs(),
+      isSilent: (other) => peers.isSilent(other),
     });
     await ledger.roster.load();
     const { admission } = cluster;
@@ -197,16 +201,18 @@ export class ClusterNode {
         ledger.roster.members().find((member) => member.nodeId === other)?.gossipAddress,
       local: () => cluster.bound,
     });
-    const parts = { replicas: ledger.replicas, peers: network, view, rules: config, clock, hasher, log };
+    const peers = new SilenceDetector({ peers: network, clock, isAlive: (other) => view.isAlive(other) });
+    const parts = { replicas: ledger.replicas, peers, view, rules: config, clock, hasher, log };
     const soleCopies = new SoleCopies({ ...parts, random: Math.random });
     const replication = new Replication({
       ...parts,
       random: Math.random,
       appendMoved: (contextId, lost) => ledger.appendMoved(contextId, lost),
       acted: () => admission?.acted(),
+      checkSilence: (other) => peers.check(other),
       ...(admission === undefined ? {} : { epochStep: epochStepOf(admission.run) }),
     });
-    const relays: Relays = new Relays({ peers: network, view, clock, handlers: () => handlers });
+    const relays: Relays = new Relays({ peers, view, clock, handlers: () => handlers });
     const groups = new ClusterGroups({
       view,
       clock,
@@ -218,7 +224,7 @@ export class ClusterNode {
       watchersOf: (contextId) => ledger.watchersOf(contextId) + this.ledger.watches.elsewhere(contextId),
     });
     const handlers = this.#handlers(replication, groups, relays);
-    this.#running = { view, network, relays, replication, soleCopies, groups };
+    this.#running = { view, network, peers, relays, replication, soleCopies, groups };
     network.setHandlers(handlers);
     const stopWiping = repeatedly(clock, wipeMs, () => {
       ledger.replicas.wipeRemains().catch(reportError);
@@ -239,12 +245,13 @@ export class ClusterNode {
   /** Ends what runs, if anything does, and tells whoever waits why. */
   #halt(why: LedgerError): void {
     if (this.#running === undefined) return;
-    const { network, groups, replication, soleCopies } = this.#running;
+    const { network, peers, groups, replication, soleCopies } = this.#running;
     this.#running = undefined;
     network.setHandlers(undefined);
     groups.stop(why);
     replication.stop();
     soleCopies.stop();
+    peers.stop();
     network.stop();
     this.ledger.watches.end(why);
   }

@@ -249,6 +249,10 @@ const stage = convert(
   (value) => claimStages.indexOf(value) + 1,
 );
 
+const encoded = bytes(limits.peerMessageBytesMax);
+/** Has neither an answer nor an error if its call is to be asked again. */
+const setResult = message({ answer: optional(1, encoded), error: optional(2, encoded) });
+
 /** Every call: its number in the proto's CallKind, its request and its answer. */
 const calls = {
   /** There is a result for each item, in order. */
@@ -386,12 +390,19 @@ const calls = {
       known: [3, message({ known: field(1, placedRun), isRunning: field(2, bool, false) })],
     }),
   ],
+  /** Several calls of one kind, as they travel. There is a result for each, in order. */
+  set: [
+    20,
+    message({ call: number(1, 255), requests: list(2, encoded, limits.peerSetCallsMax) }),
+    message({ results: list(1, setResult, limits.peerSetCallsMax) }),
+  ],
 } as const;
 
 export type PeerCallKind = keyof typeof calls;
 export type PeerRequest<Kind extends PeerCallKind> = Carried<(typeof calls)[Kind][1]>;
 export type PeerAnswer<Kind extends PeerCallKind> = Carried<(typeof calls)[Kind][2]>;
 export type DigestEntry = Carried<typeof digestEntry>;
+export type SetResult = Carried<typeof setResult>;
 
 export const messages: {
   readonly [Kind in PeerCallKind]: readonly [number, Wire<PeerRequest<Kind>>, Wire<PeerAnswer<Kind>>];

@@ -1,5 +1,6 @@
 import { isHere, type Member } from "../membership/member.ts";
 import { limits } from "../../core/limits.ts";
+import { setsProtocol } from "../peers/hello.ts";
 import type { RosterMember } from "../store/tables.ts";
 import type { ClusterView } from "../rules/view.ts";
 
@@ -13,6 +14,8 @@ export interface GossipViewParts {
   /** Whether this node can take appends now. */
   readonly canWrite: () => boolean;
   readonly monotonicMs: () => number;
+  /** Whether a node has stopped answering this one; none has, unless given. */
+  readonly isSilent?: (nodeId: string) => boolean;
 }
 
 /** How long it takes the holders of a context, at the most, to find another one for one that left. */
@@ -52,6 +55,14 @@ export class GossipView implements ClusterView {
 
   isAlive(nodeId: string): boolean {
     return nodeId === this.selfId || isUp(this.#members().get(nodeId));
+  }
+
+  isSilent(nodeId: string): boolean {
+    return this.#parts.isSilent?.(nodeId) === true && this.isAlive(nodeId);
+  }
+
+  knowsSets(nodeId: string): boolean {
+    return (this.#members().get(nodeId)?.tags.protocolMax ?? 0) >= setsProtocol;
   }
 
   isLeaving(nodeId: string): boolean {

@@ -28,6 +28,8 @@ export interface ReplicationParts {
   readonly epochStep?: number;
   /** This node has stored or promised something; called for each commit, so it must cost next to nothing. */
   readonly acted?: () => void;
+  /** Brings `view.isSilent` up to date about a node. */
+  readonly checkSilence?: (nodeId: string) => Promise<void>;
   readonly antiEntropy?: AntiEntropyTiming;
   readonly rebalancer?: RebalancerTiming;
   readonly repairs?: RepairTiming;

@@ -1,4 +1,5 @@
 import { frontierRoot } from "../../core/merkle/frontier.ts";
+import { answerSet, CallSets, type SetKind } from "../peers/call-sets.ts";
 import type { PeerAnswer, PeerCallKind, PeerRequest } from "../peers/messages.ts";
 import { acknowledgedAtMost, canHaveLeader } from "./acknowledged.ts";
 import { AntiEntropy, DigestKeeper } from "./anti-entropy.ts";
@@ -96,9 +97,14 @@ export class Replication {
       await this.#nudge(from, contextId);
       return {};
     },
+    set: (request, from, signal): Promise<PeerAnswer<"set">> => {
+      const answers: PeerAnswers<SetKind> = this.answers;
+      return answerSet(this.#parts.clock, request, (kind, one) => answers[kind](one, from, signal));
+    },
   } satisfies Partial<PeerAnswers>;
 
-  constructor(parts: ReplicationParts & Pick<ArchiveKeeperParts, "appendMoved">) {
+  constructor(given: ReplicationParts & Pick<ArchiveKeeperParts, "appendMoved">) {
+    const parts = { ...given, peers: new CallSets(given) };
     this.#parts = parts;
     this.#contexts = new OpenContexts({
       replicas: parts.replicas,

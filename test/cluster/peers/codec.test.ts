@@ -39,6 +39,7 @@ const schemas: Readonly<Record<PeerCallKind, readonly [request: DescMessage, ans
   watchers: [messageSchema("WatchersRequest"), messageSchema("WatchersAnswer")],
   relay: [messageSchema("RelayRequest"), messageSchema("RelayAnswer")],
   claim: [messageSchema("ClaimRequest"), messageSchema("ClaimAnswer")],
+  set: [messageSchema("SetRequest"), messageSchema("SetAnswer")],
 };
 const kinds = Object.keys(schemas) as PeerCallKind[];
 

@@ -158,6 +158,10 @@ export const sampleRequests: Samples = {
       isLetIn: true,
     },
   ],
+  set: [
+    { call: 0, requests: [] },
+    { call: 6, requests: [Uint8Array.of(10, 1, 97), new Uint8Array(0)] },
+  ],
 };
 
 /** Answers of every kind, likewise. */
@@ -200,5 +204,15 @@ export const sampleAnswers: Answers = {
     { kind: "busy" },
     { kind: "known", known: { ...run, address: "a.example:7946" }, isRunning: true },
     { kind: "known", known: { ...run, step: 0, address: "" }, isRunning: false },
+  ],
+  set: [
+    { results: [] },
+    {
+      results: [
+        { answer: new Uint8Array(0), error: undefined },
+        { answer: undefined, error: Uint8Array.of(8, 14) },
+        { answer: undefined, error: undefined },
+      ],
+    },
   ],
 };

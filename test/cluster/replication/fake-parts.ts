@@ -22,6 +22,7 @@ export class FakeParts {
   readonly time = new VirtualTime();
   readonly asked: AskedPeer[] = [];
   readonly dead = new Set<string>();
+  readonly silent = new Set<string>();
   readonly alone = new Set<string>();
   readonly leaving = new Set<string>();
   /** The marks of rosters that nodes say all they keep has its place in. */
@@ -56,6 +57,8 @@ export class FakeParts {
         selfId: "a",
         roster: () => this.roster,
         isAlive: (nodeId) => !this.dead.has(nodeId),
+        isSilent: (nodeId) => this.silent.has(nodeId),
+        knowsSets: () => false,
         canWrite: (nodeId) => !this.full.has(nodeId),
         hasExchanged: true,
         isLeaving: (nodeId) => this.leaving.has(nodeId),

@@ -282,6 +282,8 @@ export class RepairWorld implements Disposable {
       hasExchanged: true,
       isLeaving: () => false,
       mayKeepAlone: () => false,
+      isSilent: () => false,
+      knowsSets: () => false,
       placedAmong: () => undefined,
       isGone: () => false,
       leftWith: () => [],

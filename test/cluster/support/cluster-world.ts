@@ -191,6 +191,8 @@ export class ClusterWorld {
       hasExchanged: true,
       isLeaving: () => false,
       mayKeepAlone: () => false,
+      isSilent: () => false,
+      knowsSets: () => false,
       placedAmong: () => undefined,
       isGone: () => false,
       leftWith: () => [],

@@ -165,6 +165,8 @@ export class GroupWorld {
       hasExchanged: true,
       isLeaving: () => false,
       mayKeepAlone: () => false,
+      isSilent: () => false,
+      knowsSets: () => false,
       placedAmong: () => undefined,
       isGone: () => false,
       leftWith: () => [],

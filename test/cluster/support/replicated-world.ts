@@ -107,6 +107,8 @@ export class ReplicatedWorld implements Disposable {
       hasExchanged: true,
       isLeaving: () => false,
       mayKeepAlone: () => false,
+      isSilent: () => false,
+      knowsSets: () => true,
       placedAmong: () => undefined,
       isGone: () => false,
       leftWith: () => [],
