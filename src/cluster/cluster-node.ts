@@ -235,9 +235,11 @@ export class ClusterNode {
       stop: async () => {
         stopWiping();
         const caughtUp = catchingUp.stop();
+        await replication.tellMarks();
         await admission?.end();
+        const saved = replication.saveMarks();
         this.#halt(restarting());
-        await caughtUp;
+        await Promise.all([saved, caughtUp]);
       },
     };
   }

@@ -457,7 +457,7 @@ export const limits = {
   replicateInFlightMax: 4,
   /** Entries of one offer to put back what lost its place, unless a batch is larger. */
   offerBytesMax: 1 * MiB,
-  /** Histories that one node makes another adopt at the same time. */
+  /** Long histories that one node makes another adopt at the same time. */
   adoptionsMax: 4,
   /** Contexts that replication keeps in memory, beside those in use. */
   replicasCachedMax: 16_384,

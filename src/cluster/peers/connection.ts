@@ -108,6 +108,7 @@ export class Connection {
   /** Cuts the connection at once. */
   end(ending: Ending): void {
     if (this.#ending !== undefined) return;
+    if (ending.kind === "closed" && this.#socket.writable) this.#flush();
     this.#ending = ending;
     this.#cancelTimer();
     this.#reader.close();
@@ -157,10 +158,11 @@ export class Connection {
     this.end({ kind: "violation", text });
   }
 
+  /** One write for each turn of the event loop, however many events that turn handles. */
   #flushSoon(): void {
     if (this.#isFlushing || this.#isFull) return;
     this.#isFlushing = true;
-    queueMicrotask(() => {
+    setImmediate(() => {
       this.#isFlushing = false;
       this.#flush();
     });

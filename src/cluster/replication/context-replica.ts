@@ -72,13 +72,18 @@ export class ContextReplica extends Follower {
    * when they are back.
    */
   get isBusy(): boolean {
-    if (this.#leading !== undefined || this.shared?.isAwaited === true) return true;
+    if (this.#isAwaited) return true;
     return this.lead?.isAwaitedBy((nodeId) => this.parts.view.isAlive(nodeId)) === true;
   }
 
   /** True while this must stay the only object of its context: it is needed, or something is under way. */
   get isInUse(): boolean {
-    return this.isBusy || !this.turns.isIdle || !this.adoptions.isIdle;
+    if (this.#isAwaited || !this.turns.isIdle || !this.adoptions.isIdle) return true;
+    return this.leader.isSending || this.uses.marks.unsaved.has(this);
+  }
+
+  get #isAwaited(): boolean {
+    return this.#leading !== undefined || this.shared?.isAwaited === true;
   }
 
   /**
@@ -162,7 +167,7 @@ export class ContextReplica extends Follower {
   close(): void {
     for (const turns of [this.turns, this.adoptions]) turns.close(() => notHome(this.contextId));
     this.leader.end();
-    this.stopSaving();
+    this.uses.marks.unsaved.delete(this);
   }
 
   /** Resolves when this node has an epoch of its own, whether or not it may append with it. */

@@ -49,9 +49,19 @@ export class Follower extends LocalCopy {
     this.leader = new Leader(this, uses);
   }
 
+  /** Lets entries up to `committed` be seen. */
+  commit(committed: number): void {
+    this.shared?.commit(committed);
+    if (this.hasUnsavedMark) this.uses.marks.unsaved.add(this);
+  }
+
   replicate(item: ReplicateItem): Promise<ReplicateResult> {
+    if (this.#isMarkOnly(item)) {
+      this.commit(item.committed);
+      return Promise.resolve({ kind: "stored", latest: this.latest });
+    }
     return this.turns.run(async () => {
-      const view = await this.view();
+      const view = this.viewAt(this.tip ?? (await this.position()));
       const verdict = judgeReplicate(view, item);
       if (verdict.kind !== "extend") {
         if (verdict.kind === "stored") this.commit(item.committed);
@@ -184,6 +194,14 @@ export class Follower extends LocalCopy {
       const { latest, root } = await this.position();
       if (before?.latest !== latest || !sameBytes(before.root, root)) this.leader.end();
     });
+  }
+
+  /** True if the item changes nothing but the mark, and nothing else is under way: it needs no turn. */
+  #isMarkOnly(item: ReplicateItem): boolean {
+    if (item.rows.length > 0 || !this.turns.isIdle || this.state.queuedUnits > 0) return false;
+    const { tip, terms } = this;
+    if (tip === undefined || terms === undefined || !sameEpoch(terms.accepted, item.epoch)) return false;
+    return this.leader.lead === undefined && judgeReplicate(this.viewAt(tip), item).kind === "extend";
   }
 
   /** Tells if so many holders have accepted an epoch, or a later one, that no takeover begins without knowing of it. */

@@ -1,5 +1,6 @@
 import { commonPrefix } from "./difference.ts";
 import type { LocalCopy } from "./local-copy.ts";
+import type { MarkSweeps } from "./mark-sweeps.ts";
 import { askHolding, fewEntries, replicationTiming } from "./parts.ts";
 import type { PeerPipe } from "./peer-pipe.ts";
 import { holdersLeft } from "./promise-round.ts";
@@ -15,6 +16,7 @@ import type { StoredEntry } from "../../record/ledger/store-port.ts";
 
 export interface LeaderUses {
   readonly pipeTo: (nodeId: string) => PeerPipe;
+  readonly marks: MarkSweeps;
   /** This node has become the leader. */
   readonly begun: () => void;
 }
@@ -26,6 +28,9 @@ interface CopyWait {
   readonly reject: (error: LedgerError) => void;
 }
 
+/** An entry's hash, id and times, which the size of its context does not count. */
+const entryOverheadBytes = 100;
+
 /** This node as the leader of one context, while it is: what it stores goes to followers, and is seen once enough have it. */
 export class Leader {
   readonly #copy: LocalCopy;
@@ -35,7 +40,6 @@ export class Leader {
   #heard = noEpoch;
   #isStalled = false;
   #progressMs = 0;
-  #cancelMark: (() => void) | undefined;
   #cancelStall: (() => void) | undefined;
 
   constructor(copy: LocalCopy, uses: LeaderUses) {
@@ -66,6 +70,17 @@ export class Leader {
   /** True while a long history is on its way to enough others: appends would wait for all of it, so none is taken. */
   get isCopying(): boolean {
     return this.isActive && isLong(this.#lead);
+  }
+
+  /** True if a follower lacks something, and takes what it is sent. */
+  get isSending(): boolean {
+    return this.#lead?.isAwaitedBy((nodeId) => this.#uses.pipeTo(nodeId).delivers(this)) === true;
+  }
+
+  /** About what a follower without any entry has to copy. */
+  get historyBytes(): number {
+    const { state, latest } = this.#copy;
+    return (state.local?.bytes ?? 0) + latest * entryOverheadBytes;
   }
 
   /** Tells if enough of some replicas are alive for anything to be committed. */
@@ -105,7 +120,8 @@ export class Leader {
       shared.counts = lead;
     }
     this.#publish(lead);
-    this.#wake(lead, true);
+    // Followers hear of a new context with its first entry, or with the mark if none comes.
+    if (start.latest > 0) this.#wake(lead, true);
     this.#uses.begun();
   }
 
@@ -149,6 +165,15 @@ export class Leader {
     this.#wake(lead, true);
   }
 
+  /** Tells the followers how far entries are committed, unless they know. */
+  tellMark(): void {
+    const lead = this.#lead;
+    if (lead?.hasUntoldMark !== true) return;
+    const awaitsFirstEntry = lead.latest === 0 && this.#copy.state.queuedUnits > 0;
+    if (awaitsFirstEntry) this.#uses.marks.untold.add(this);
+    else this.#wake(lead, true);
+  }
+
   /** A follower has answered. */
   progressed({ deposedBy }: { readonly deposedBy?: Epoch }): void {
     const lead = this.#lead;
@@ -174,8 +199,7 @@ export class Leader {
     const lead = this.#lead;
     this.#lead = undefined;
     this.#isStalled = false;
-    this.#cancelMark?.();
-    this.#cancelMark = undefined;
+    if (lead !== undefined) this.#uses.marks.untold.delete(this);
     this.#cancelStall?.();
     this.#cancelStall = undefined;
     for (const nodeId of lead?.followers() ?? []) this.#uses.pipeTo(nodeId).forget(this);
@@ -237,14 +261,10 @@ export class Leader {
     }
     if (isLong(lead)) shared.pausedBy.add(this);
     else shared.pausedBy.delete(this);
-    copy.saveCommittedSoon();
-    if (!lead.isQuiet) this.#cancelMark ??= clock.after(replicationTiming.markMs, () => this.#tellMark());
+    const { unsaved, untold } = this.#uses.marks;
+    if (copy.hasUnsavedMark) unsaved.add(copy);
+    if (lead.hasUntoldMark) untold.add(this);
     if (lead.committed < lead.latest) this.#cancelStall ??= this.#armStall();
-  }
-
-  #tellMark(): void {
-    this.#cancelMark = undefined;
-    if (this.#lead !== undefined) this.#wake(this.#lead, true);
   }
 
   /**

@@ -1,5 +1,5 @@
 import { packedHashes } from "./incoming-rows.ts";
-import { type ReplicationParts, replicationTiming } from "./parts.ts";
+import type { ReplicationParts } from "./parts.ts";
 import { SerialQueue } from "../../system/tasks/serial.ts";
 import { deposed } from "./refusals.ts";
 import { type SharedContext, sharedOf } from "./shared-context.ts";
@@ -10,7 +10,7 @@ import type { Replica } from "../store/tables.ts";
 import type { Frontier } from "../../core/hasher.ts";
 import type { ContextState } from "../../record/ledger/context-state.ts";
 import type { StoredEntry } from "../../record/ledger/store-port.ts";
-import { frontierRoot } from "../../core/merkle/frontier.ts";
+import { emptyFrontier, frontierRoot } from "../../core/merkle/frontier.ts";
 
 const nothing = new Uint8Array();
 const noTerms: Terms = { holders: [], promised: noEpoch, accepted: noEpoch, committed: 0, leaving: false };
@@ -24,7 +24,6 @@ export class LocalCopy {
   readonly turns = new SerialQueue();
   /** The edge of the tree over all entries, if it is known. */
   #tip: { readonly frontier: Frontier; readonly root: Uint8Array } | undefined;
-  #cancelSave: (() => void) | undefined;
 
   constructor(parts: ReplicationParts, state: ContextState) {
     this.contextId = state.id;
@@ -68,6 +67,7 @@ export class LocalCopy {
 
   /** Where the entries end, if that is known without a look at the store. */
   get tip(): Position | undefined {
+    if (this.#tip === undefined && this.latest === 0) this.#setTip(emptyFrontier);
     const tip = this.#tip;
     return tip?.frontier.size === this.latest ? { latest: this.latest, root: tip.root } : undefined;
   }
@@ -94,8 +94,11 @@ export class LocalCopy {
   }
 
   async view(): Promise<HolderView> {
-    const position = await this.position();
-    return { ...position, selfId: this.parts.view.selfId, terms: this.shared?.replica };
+    return this.viewAt(await this.position());
+  }
+
+  viewAt({ latest, root }: Position): HolderView {
+    return { latest, root, selfId: this.parts.view.selfId, terms: this.shared?.replica };
   }
 
   async holding(): Promise<Holding> {
@@ -124,38 +127,23 @@ export class LocalCopy {
     return this.#replicaOf({ holders, promised: epoch, accepted: epoch, committed, leaving: false });
   }
 
-  /** Lets entries up to `committed` be seen. */
-  commit(committed: number): void {
-    this.shared?.commit(committed);
-    this.saveCommittedSoon();
+  /** True if more entries are known to be committed than the stored replica says. */
+  get hasUnsavedMark(): boolean {
+    const { shared } = this;
+    return shared !== undefined && this.committed > shared.replica.committed;
   }
 
-  /** How far entries are committed is written with the next rows, or alone after a while. */
-  saveCommittedSoon(): void {
-    if (!this.#isCommitUnsaved) return;
-    const { clock, log } = this.parts;
-    this.#cancelSave ??= clock.after(replicationTiming.markSavedMs, () => {
-      this.#cancelSave = undefined;
-      this.turns
-        .run(async () => {
-          const { shared } = this;
-          if (shared === undefined || !this.#isCommitUnsaved) return;
-          await this.save({ ...shared.replica, committed: this.committed });
-        })
-        .catch(() => {
-          log.debug("a committed sequence was not written", { context: this.contextId });
-        });
-    });
-  }
-
-  /** Writes nothing more by itself. */
-  stopSaving(): void {
-    this.#cancelSave?.();
-    this.#cancelSave = undefined;
-  }
-
-  get #isCommitUnsaved(): boolean {
-    return this.committed > (this.shared?.replica.committed ?? 0);
+  /** Writes how far entries are committed, after all earlier turns. Never rejects: other nodes can tell a lost mark again. */
+  async saveMark(): Promise<void> {
+    if (this.turns.isIdle && !this.hasUnsavedMark) return;
+    try {
+      await this.turns.run(async () => {
+        const { shared, committed } = this;
+        if (shared !== undefined && this.hasUnsavedMark) await this.save({ ...shared.replica, committed });
+      });
+    } catch {
+      this.parts.log.debug("a committed sequence was not written", { context: this.contextId });
+    }
   }
 
   #replicaOf({ holders, promised, accepted, committed, leaving }: Terms): Replica {

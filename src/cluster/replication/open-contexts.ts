@@ -5,8 +5,18 @@ import { limits } from "../../core/limits.ts";
 import type { ContextState } from "../../record/ledger/context-state.ts";
 import type { ContextReplica } from "./context-replica.ts";
 
-/** Contexts looked at, at most, to find some that can be forgotten. */
-const looksMax = 8;
+/** Contexts that are forgotten together: finding the oldest key of a Map steps over all that were deleted before it. */
+const evictedAtOnce = Math.ceil(limits.replicasCachedMax / 64);
+/** Contexts looked at, at most, to find those. */
+const looksMax = 8 * evictedAtOnce;
+/** So many of the newest contexts keep their place when they are opened again. */
+const recentPlaces = limits.replicasCachedMax / 4;
+
+interface OpenContext {
+  readonly replica: ContextReplica;
+  /** Rises from the oldest context to the newest. */
+  readonly place: number;
+}
 
 export interface OpenContextsParts {
   readonly replicas: Pick<Replicas, "acquire" | "release">;
@@ -19,10 +29,12 @@ export interface OpenContextsParts {
 export class OpenContexts {
   readonly #parts: OpenContextsParts;
   /** Least recently opened first. */
-  readonly #contexts = new Map<string, ContextReplica>();
+  readonly #contexts = new Map<string, OpenContext>();
   readonly #opening = new Map<string, Promise<ContextReplica>>();
   /** How many use each context, also such as are being read. */
   readonly #uses = new Map<string, number>();
+  #lastPlace = 0;
+  #evictAtSize: number = limits.replicasCachedMax;
   #isStopped = false;
 
   constructor(parts: OpenContextsParts) {
@@ -30,13 +42,17 @@ export class OpenContexts {
   }
 
   get(contextId: string): ContextReplica | undefined {
-    return this.#contexts.get(contextId);
+    return this.#contexts.get(contextId)?.replica;
+  }
+
+  all(): ContextReplica[] {
+    return Array.from(this.#contexts.values(), ({ replica }) => replica);
   }
 
   /** Those that this node leads. Costs a look at each that is in memory. */
   get led(): LedCounts {
     const led: LedCounts = { contexts: 0, behind: 0, short: 0, entriesWaiting: 0 };
-    for (const { lead, isShort } of this.#contexts.values()) {
+    for (const { lead, isShort } of this.all()) {
       if (lead === undefined) continue;
       led.contexts += 1;
       if (lead.latest > 0 && lead.copiesOf(lead.latest) < lead.holders.length) led.behind += 1;
@@ -50,9 +66,8 @@ export class OpenContexts {
   open(contextId: string): Promise<ContextReplica> {
     const known = this.#contexts.get(contextId);
     if (known !== undefined) {
-      this.#contexts.delete(contextId);
-      this.#contexts.set(contextId, known);
-      return Promise.resolve(known);
+      if (this.#lastPlace - known.place > recentPlaces) this.#putLast(contextId, known.replica);
+      return Promise.resolve(known.replica);
     }
     return this.#opening.getOrInsertComputed(contextId, () =>
       this.#read(contextId).finally(() => this.#opening.delete(contextId)),
@@ -72,7 +87,7 @@ export class OpenContexts {
   /** Forgets all of them. */
   stop(): void {
     this.#isStopped = true;
-    for (const context of this.#contexts.values()) this.#close(context);
+    for (const context of this.all()) this.#close(context);
     this.#contexts.clear();
   }
 
@@ -81,26 +96,31 @@ export class OpenContexts {
     const replica = this.#parts.create(contextId, state);
     if (this.#isStopped) this.#parts.replicas.release(state);
     else {
-      this.#evict();
+      if (this.#contexts.size >= this.#evictAtSize) this.#evict();
       // Nobody has used it yet.
-      this.#contexts.set(contextId, replica);
+      this.#putLast(contextId, replica);
     }
     return replica;
   }
 
+  #putLast(contextId: string, replica: ContextReplica): void {
+    this.#lastPlace += 1;
+    this.#contexts.delete(contextId);
+    this.#contexts.set(contextId, { replica, place: this.#lastPlace });
+  }
+
   /** Forgets contexts that nobody needs now; a leader that is forgotten takes over again. */
   #evict(): void {
-    let looks = looksMax;
-    for (const [contextId, replica] of this.#contexts) {
-      if (this.#contexts.size < limits.replicasCachedMax || looks === 0) return;
-      looks -= 1;
-      this.#contexts.delete(contextId);
-      if (replica.isInUse || this.#uses.has(contextId)) this.#contexts.set(contextId, replica);
+    for (const [contextId, { replica }] of this.#contexts.entries().take(looksMax)) {
+      if (this.#contexts.size <= limits.replicasCachedMax - evictedAtOnce) break;
+      if (replica.isInUse || this.#uses.has(contextId)) this.#putLast(contextId, replica);
       else {
+        this.#contexts.delete(contextId);
         if (replica.lead !== undefined) this.#parts.forgets(contextId, replica.shared?.replica);
         this.#close(replica);
       }
     }
+    this.#evictAtSize = this.#contexts.size + evictedAtOnce;
   }
 
   #close(replica: ContextReplica): void {

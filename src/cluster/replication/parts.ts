@@ -56,6 +56,10 @@ export const replicationTiming = {
   markMs: 5,
   /** How soon it is written. */
   markSavedMs: 200,
+  /** For followers to take the committed sequences of a node that stops. */
+  lastMarksMs: 250,
+  /** For the answer to a small message, before the next one is sent without it. */
+  gatherMs: 50,
   retryMsMin: 50,
   retryMsMax: 2000,
 };

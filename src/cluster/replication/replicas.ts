@@ -3,6 +3,7 @@ import { removing } from "./generations.ts";
 import { asked, checkedRows, StagedExtension, truncatedHead } from "./incoming-rows.ts";
 import { Repairs, type RowRange } from "./repairs.ts";
 import { SharedContext, type SharedContextObserver, sharedOf } from "./shared-context.ts";
+import { sameEpoch } from "../rules/epoch.ts";
 import type { PeerRow } from "../rules/peer-messages.ts";
 import type { Archive, ClusterReader, ClusterWrite, ForkRecord, Replica } from "../store/tables.ts";
 import { assert } from "../../core/assert.ts";
@@ -101,23 +102,33 @@ export class Replicas {
   async save(state: ContextState, replica: Replica): Promise<void> {
     this.#replacing(state, replica);
     await this.#unit(state, { also: [written(replica)] }, () => {
-      this.share(state, replica).replica = replica;
+      this.#saved(state, replica);
       if (replica.leaving) this.#ledger.watches.endOf(state, copyGone());
     });
   }
 
   /**
-   * Adds rows after the newest entry and writes `replica` with them. Throws INVALID_ARGUMENT PEER_ROWS_INVALID if a row does
-   * not have its hash or its place.
+   * Adds rows after the newest entry, and writes `replica` with them unless only its mark is new: the caller saves that later.
+   * Throws INVALID_ARGUMENT PEER_ROWS_INVALID if a row does not have its hash or its place.
    */
   async extend(state: ContextState, rows: readonly PeerRow[], replica: Replica): Promise<void> {
     const base = state.local;
     const { entries, to, bytes } = checkedRows(this.#ledger, state.id, base, rows);
     const log = to.log;
-    const newRows: NewRow[] = entries.map((entry) => ({ ...entry, log }));
-    this.#replacing(state, replica);
+    const newRows = entries.map(({ sequence, key, findableId, contentHash, wire }): NewRow => ({
+      log,
+      sequence,
+      key,
+      findableId,
+      contentHash,
+      wire,
+    }));
+    const shared = sharedOf(state);
+    const keepsReplica = shared !== undefined && isStoredButForMark(shared, replica);
+    if (keepsReplica) this.#observer.replacing(state.id, shared.replica);
+    else this.#replacing(state, replica);
     this.share(state, replica);
-    const extras = { also: [written(replica)] };
+    const extras = keepsReplica ? {} : { also: [written(replica)] };
     const plan = (): Planned => {
       moveHead(state, { base, to }, () => headMoved(state.id));
       return { rows: newRows, to };
@@ -125,7 +136,7 @@ export class Replicas {
     await this.#ledger.committer
       .write({ state, entries: rows.length, bytes, extras, plan })
       .catch((error: unknown) => Promise.reject(fromStoreError(error)));
-    this.share(state, replica).replica = replica;
+    if (!keepsReplica) this.#saved(state, replica);
   }
 
   /** Begins to add many rows, or to rewrite all of them: nobody sees them before {@link StagedExtension.publish}. */
@@ -368,7 +379,16 @@ export class Replicas {
   /** What is written with a digest of its own is no news. */
   #replacing(state: ContextState, replica: Replica | undefined): void {
     this.#hasReplicas = true;
-    if (replica?.digestItem === undefined) this.#observer.replacing(state.id, sharedOf(state)?.replica);
+    const shared = sharedOf(state);
+    // A write that fails may still have reached the disk.
+    if (shared !== undefined) shared.onDisk = undefined;
+    if (replica?.digestItem === undefined) this.#observer.replacing(state.id, shared?.replica);
+  }
+
+  #saved(state: ContextState, replica: Replica): void {
+    const shared = this.share(state, replica);
+    shared.replica = replica;
+    shared.onDisk = replica;
   }
 
   /** Writes a unit that holds the context's place in the queue. */
@@ -406,6 +426,19 @@ export class Replicas {
       // The next start finds what is left.
     }
   }
+}
+
+/** False if a digest is stored, because the next entry outdates it. */
+function isStoredButForMark({ replica, onDisk }: SharedContext, next: Replica): boolean {
+  return (
+    replica === onDisk &&
+    replica.digestItem === undefined &&
+    replica.leaving === next.leaving &&
+    sameEpoch(replica.promised, next.promised) &&
+    sameEpoch(replica.accepted, next.accepted) &&
+    replica.holders.length === next.holders.length &&
+    replica.holders.every((nodeId, place) => nodeId === next.holders[place])
+  );
 }
 
 function written(replica: Replica): ClusterWrite {

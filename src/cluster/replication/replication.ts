@@ -7,6 +7,7 @@ import { ArchiveKeeper, type ArchiveKeeperParts } from "./archive-keeper.ts";
 import { ContextReplica, learnFrom } from "./context-replica.ts";
 import { ForkExchange } from "./fork-exchange.ts";
 import { claimOf, Locations, placedHolders } from "./locations.ts";
+import { MarkSweeps } from "./mark-sweeps.ts";
 import { OpenContexts, ReplicationCounts } from "./open-contexts.ts";
 import { askHolding, logFailure, type ReplicationParts, replicationTiming } from "./parts.ts";
 import { PeerPipe } from "./peer-pipe.ts";
@@ -45,6 +46,7 @@ export class Replication {
   readonly #contexts: OpenContexts;
   /** The way to each other node that something was ever sent to. */
   readonly #pipes = new Map<string, PeerPipe>();
+  readonly #marks: MarkSweeps;
   readonly #locations: Locations;
   readonly #archives: ArchiveKeeper;
   readonly #forks: ForkExchange;
@@ -106,6 +108,7 @@ export class Replication {
   constructor(given: ReplicationParts & Pick<ArchiveKeeperParts, "appendMoved">) {
     const parts = { ...given, peers: new CallSets(given) };
     this.#parts = parts;
+    this.#marks = new MarkSweeps(parts.clock);
     this.#contexts = new OpenContexts({
       replicas: parts.replicas,
       create: (contextId, state) => this.#create(contextId, state),
@@ -311,6 +314,22 @@ export class Replication {
     };
   }
 
+  /** Before a clean stop: tells followers how far entries are committed, and waits briefly for those that answer. */
+  async tellMarks(): Promise<void> {
+    const { clock } = this.#parts;
+    const untilMs = clock.monotonicMs() + replicationTiming.lastMarksMs;
+    while (clock.monotonicMs() < untilMs) {
+      this.#marks.untold.run();
+      if (!this.#pipes.values().some((pipe) => pipe.isSending)) return;
+      await delay(clock, replicationTiming.markMs);
+    }
+  }
+
+  /** Saves how far entries are committed. It goes on after {@link stop}, so none is missed if both are called in one turn. */
+  async saveMarks(): Promise<void> {
+    await Promise.all(this.#contexts.all().map((replica) => replica.saveMark()));
+  }
+
   /** Ends everything that was begun. */
   stop(): void {
     this.#archives.stop();
@@ -371,6 +390,7 @@ export class Replication {
   #create(contextId: string, state: ContextState): ContextReplica {
     return new ContextReplica(this.#parts, state, {
       pipeTo: (nodeId) => this.#pipes.getOrInsertComputed(nodeId, () => new PeerPipe(nodeId, this.#parts)),
+      marks: this.#marks,
       archived: () => this.#archives.wake(),
       counts: this.#counts,
       begun: () => {

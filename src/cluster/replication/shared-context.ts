@@ -51,6 +51,8 @@ export class SharedContext implements SharedState {
   readonly pausedBy = new Set<unknown>();
   /** Set once this node has become the leader; when it is none any more, what it knew last. */
   counts: CopyCounts | undefined;
+  /** The stored replica, if this process has written it, and has not tried to write another since. */
+  onDisk: Replica | undefined;
   readonly #state: ContextState;
   readonly #observer: SharedContextObserver;
   #replica: Replica;
@@ -186,6 +188,7 @@ export class SharedContext implements SharedState {
     if (rows.length > 0) this.#state.tree?.advanced(rows);
     else this.#state.tree = undefined;
     this.#observer.visible(this.#state, rows);
+    if (this.#held.length === 0) return;
     const ready = this.#held.filter((held) => held.through <= to);
     if (ready.length === 0) return;
     this.#held.splice(0, this.#held.length, ...this.#held.filter((held) => held.through > to));

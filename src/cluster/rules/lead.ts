@@ -1,4 +1,5 @@
 import { assert } from "../../core/assert.ts";
+import { firstIndexWhere } from "../../core/bisect.ts";
 import type { Epoch } from "./epoch.ts";
 import type { AdoptRequest, PeerRow, Position, ReplicateItem, ReplicateResult } from "./peer-messages.ts";
 import { committedThrough } from "./takeover.ts";
@@ -60,6 +61,7 @@ export class Lead {
   readonly required: number;
   readonly #options: LeadOptions;
   readonly #followers = new Map<string, Follower>();
+  readonly #followerIds: readonly string[];
   readonly #advances: Advance[] = [];
   #bufferBytes = 0;
   #latest: number;
@@ -85,6 +87,7 @@ export class Lead {
       if (nodeId !== selfId)
         this.#followers.set(nodeId, { acked: -1, sent: 0, told: -1, mustAdopt, isAdopting: false });
     }
+    this.#followerIds = [...this.#followers.keys()];
     this.#count();
   }
 
@@ -96,13 +99,19 @@ export class Lead {
     return this.#latest;
   }
 
-  followers(): string[] {
-    return [...this.#followers.keys()];
+  /** The bytes of the rows that are kept for followers. */
+  get bufferBytes(): number {
+    return this.#bufferBytes;
   }
 
-  /** True if nobody waits for anything from here. */
-  get isQuiet(): boolean {
-    return !this.isAwaitedBy(() => true);
+  followers(): readonly string[] {
+    return this.#followerIds;
+  }
+
+  /** True if a follower has not been told how far entries are committed. */
+  get hasUntoldMark(): boolean {
+    for (const { told } of this.#followers.values()) if (told < this.#committed) return true;
+    return false;
   }
 
   /** True if a follower of which `counts` says so waits for something from here. */
@@ -165,8 +174,9 @@ export class Lead {
     const { contextId } = this.#options;
     const { epoch, holders } = this;
     if (!follower.mustAdopt && follower.sent < this.#latest) {
-      const first = this.#advances.findIndex(({ after }) => after === follower.sent);
-      if (first === -1) follower.mustAdopt = true;
+      const advances = this.#advances;
+      const first = firstIndexWhere(advances.length, (at) => (advances[at]?.after ?? 0) >= follower.sent);
+      if (advances[first]?.after !== follower.sent) follower.mustAdopt = true;
       else {
         const taken = this.#take(first, bytesMax);
         const { after, rootAfter } = taken[0] as Advance;
@@ -179,17 +189,25 @@ export class Lead {
         return { kind: "send", item, through };
       }
     }
-    if (follower.mustAdopt) {
-      follower.isAdopting = true;
-      const target = { latest: this.#latest, root: this.#root };
-      follower.told = this.#committed;
-      return { kind: "adopt", request: { contextId, epoch, holders, target, committed: this.#committed } };
-    }
+    const request = this.beginAdoption(nodeId);
+    if (request !== undefined) return { kind: "adopt", request };
     // Also how a follower of a context without entries hears of it.
     if (follower.told >= this.#committed || !mark || follower.sent < this.#latest) return undefined;
     follower.told = this.#committed;
-    const item = { contextId, epoch, holders, after: this.#latest, rootAfter: this.#root, rows: [] };
-    return { kind: "send", item: { ...item, committed: this.#committed }, through: this.#latest };
+    const { latest: after, committed } = this;
+    const item = { contextId, epoch, holders, after, rootAfter: this.#root, rows: [], committed };
+    return { kind: "send", item, through: after };
+  }
+
+  /** Returns the history that a follower must adopt, and takes it for sent; undefined if it need not, or does already. */
+  beginAdoption(nodeId: string): AdoptRequest | undefined {
+    const follower = this.#followers.get(nodeId);
+    if (follower?.mustAdopt !== true || follower.isAdopting) return undefined;
+    const { epoch, holders, latest, committed } = this;
+    follower.isAdopting = true;
+    follower.told = committed;
+    const target = { latest, root: this.#root };
+    return { contextId: this.#options.contextId, epoch, holders, target, committed };
   }
 
   /** Takes the answer to rows that were sent up to `through`. */
@@ -256,7 +274,9 @@ export class Lead {
   }
 
   #count(): void {
-    const latest = [this.#latest, ...[...this.#followers.values()].map(({ acked }) => acked)];
+    if (this.#committed >= this.#latest) return;
+    const latest = [this.#latest];
+    for (const { acked } of this.#followers.values()) latest.push(acked);
     this.#committed = Math.max(this.#committed, committedThrough(latest, this.required));
   }
 

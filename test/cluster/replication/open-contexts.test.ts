@@ -63,6 +63,21 @@ test("a context that is used is not forgotten, however many others are opened at
   expect(uses.filter((wasOpen) => !wasOpen)).toEqual([]);
 });
 
+test("contexts are forgotten in batches within the limit, except one that is opened again and again", async () => {
+  const contexts = new OpenContexts({
+    replicas: { acquire: async (id) => ({ id }) as ContextState, release: () => {} },
+    create: () => new Used() as Partial<ContextReplica> as ContextReplica,
+    forgets: () => {},
+  });
+  const busy = await contexts.open("busy");
+  for (let number = 0; number < limits.replicasCachedMax; number += 1) {
+    await contexts.open(`context ${number}`);
+    if (number % 1000 === 0) await contexts.open("busy");
+  }
+  expect(contexts.get("busy")).toBe(busy);
+  expect(contexts.all().length).toBe(limits.replicasCachedMax - 255);
+});
+
 /** What is asked of a context before it is forgotten. */
 class Used {
   readonly isInUse = false;

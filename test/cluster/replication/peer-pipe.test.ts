@@ -1,6 +1,9 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { limits } from "../../../src/core/limits.ts";
+import { delay } from "../../../src/system/tasks/delay.ts";
+import { shortAdoptionsMax } from "../../../src/cluster/replication/adoption-queue.ts";
+import { replicationTiming } from "../../../src/cluster/replication/parts.ts";
 import { PeerPipe, type PipedContext } from "../../../src/cluster/replication/peer-pipe.ts";
 import { Lead } from "../../../src/cluster/rules/lead.ts";
 import type { ReplicateItem, ReplicateResult } from "../../../src/cluster/rules/peer-messages.ts";
@@ -10,6 +13,7 @@ type Outcome = Parameters<PipedContext["progressed"]>[0];
 
 class Context implements PipedContext {
   lead: Lead | undefined;
+  historyBytes: number = limits.replicaPageBytes;
   readonly outcomes: Outcome[] = [];
 
   constructor(
@@ -22,9 +26,9 @@ class Context implements PipedContext {
     });
   }
 
-  grow(): void {
+  grow(wire = new Uint8Array(100)): void {
     const latest = (this.lead?.latest ?? 0) + 1;
-    const row = { contentHash: new Uint8Array(32), wire: new Uint8Array(100) };
+    const row = { contentHash: new Uint8Array(32), wire };
     this.lead?.advanced({ latest, root: Uint8Array.of(latest) }, [row]);
   }
 
@@ -157,3 +161,74 @@ test("PeerPipe keeps nothing once it is stopped", async () => {
   await fake.time.run(60_000);
   expect(fake.asked.length).toBe(before);
 });
+
+test.each([
+  ["is answered", 10],
+  ["is overdue", 10_000],
+])("PeerPipe gathers the rows of several contexts until the small message before %s", async (_, answerMs) => {
+  const fake = new FakeParts();
+  fake.answer = ({ request }) => delay(fake.parts.clock, answerMs).then(() => stored(request));
+  const pipe = new PeerPipe("b", fake.parts);
+  for (let turn = 0; turn < 6; turn += 1) {
+    for (const context of [new Context(`c${turn}`), new Context(`d${turn}`)]) {
+      context.grow();
+      pipe.wake(context, false);
+    }
+    await fake.time.run(1);
+  }
+  await fake.time.run(100);
+  expect(fake.asked.map(({ atMs, request }) => [atMs, stored(request).results.length])).toEqual([
+    [0, 2],
+    [Math.min(answerMs, replicationTiming.gatherMs), 10],
+  ]);
+});
+
+test.each([
+  [1000, shortAdoptionsMax],
+  [limits.replicaPageBytes / 4, 4 * limits.adoptionsMax],
+  [100 * limits.replicaPageBytes, limits.adoptionsMax],
+])(
+  "PeerPipe lets histories of %d bytes be adopted %d at a time, and leaves the waiting ones alone",
+  async (bytes, atOnce) => {
+    const fake = new FakeParts();
+    fake.answer = ({ kind, request }) =>
+      kind === "replicate"
+        ? stored(request)
+        : delay(fake.parts.clock, 10).then(() => ({ kind: "stored", latest: 7 }));
+    const pipe = new PeerPipe("b", fake.parts);
+    const contexts = Array.from({ length: 300 }, (_, index) => new Context(`c${index}`, 7));
+    using looks = spyOn(Lead.prototype, "next");
+    for (const context of contexts) {
+      context.historyBytes = bytes;
+      pipe.wake(context, true);
+    }
+    await fake.time.run(1);
+    expect(fake.asked.length).toBe(atOnce);
+    await fake.time.run(1000);
+    expect(contexts.every(({ lead }) => lead?.committed === 7)).toBe(true);
+    expect(looks).toHaveBeenCalledTimes(2 * contexts.length);
+  },
+);
+
+test.each(["dead", "unreachable"])(
+  "PeerPipe keeps few rows of all contexts together for a follower that is %s",
+  async (state) => {
+    const fake = new FakeParts();
+    fake.answer = unreachable;
+    if (state === "dead") fake.dead.add("b");
+    const { pipe } = await sendOne(fake, 1);
+    const wire = new Uint8Array(limits.leadBufferBytesMax / 16);
+    const contexts = Array.from({ length: 100 }, (_, index) => new Context(`c${index}`));
+    for (const context of contexts) {
+      context.grow(wire);
+      pipe.wake(context, false);
+    }
+    expect(contexts.filter(({ lead }) => lead?.bufferBytes !== 0).length).toBeLessThanOrEqual(16);
+    fake.dead.clear();
+    fake.answer = ({ kind, request }) =>
+      kind === "replicate" ? stored(request) : { kind: "stored", latest: 1 };
+    pipe.revive();
+    await fake.time.run(1);
+    expect(contexts.every(({ lead }) => lead?.committed === 1)).toBe(true);
+  },
+);

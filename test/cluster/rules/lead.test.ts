@@ -88,10 +88,10 @@ describe("Lead", () => {
       lead.answered(nodeId, { kind: "stored", latest: 1 });
     }
     // The second was told with the row itself.
-    expect(lead.isQuiet).toBe(false);
+    expect(lead.isAwaitedBy(() => true)).toBe(true);
     expect(lead.next("b", { ...all, mark: false })).toBeUndefined();
     expect(lead.next("b", all)).toMatchObject({ kind: "send", item: { rows: [], committed: 1, after: 1 } });
-    expect(lead.isQuiet).toBe(true);
+    expect(lead.isAwaitedBy(() => true)).toBe(false);
     expect(lead.next("c", all)).toBeUndefined();
   });
 });
@@ -157,7 +157,7 @@ test("Lead commits nothing that too few have, and brings every follower to the e
           lead.latest,
         ]);
         expect(lead.committed).toBe(lead.latest);
-        expect(lead.isQuiet).toBe(true);
+        expect(lead.isAwaitedBy(() => true)).toBe(false);
       },
     ),
   );
