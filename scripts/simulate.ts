@@ -1,70 +1,87 @@
 /**
  * Lets simulated clusters live through random faults, one for each seed, and prints what was violated in which. Ends with 1
- * if anything was. Every run of one seed with the same options is the same.
+ * if anything was. Every run of one seed with the same options is the same. An option that is not given is drawn from the seed.
  *
  * @module
  */
 
 import { parseArgs } from "node:util";
-import { type WriteCopies, writeCopiesValues } from "../src/core/write-copies.ts";
+import { defined } from "../src/core/defined.ts";
+import { writeCopiesValues } from "../src/core/write-copies.ts";
 import { editSources } from "../test/sim/ledger/edited-sources.ts";
-import type { SeedRange } from "../test/sim/ledger/seeds.ts";
+import { mixedRange } from "../test/sim/ledger/mix.ts";
 import { smallBounds } from "../test/sim/ledger/small-bounds.ts";
-import type { MembershipKind, Weather } from "../test/sim/ledger/world.ts";
 
 const { values } = parseArgs({
   options: {
-    from: { type: "string", default: "1" },
-    seeds: { type: "string", default: "1000" },
-    nodes: { type: "string", default: "5" },
-    operations: { type: "string", default: "200" },
-    "write-copies": { type: "string", default: "majority" },
-    membership: { type: "string", default: "swim" },
-    weather: { type: "string", default: "usual" },
+    from: { type: "string" },
+    seeds: { type: "string" },
+    story: { type: "string" },
+    versions: { type: "string" },
+    nodes: { type: "string" },
+    operations: { type: "string" },
+    contexts: { type: "string" },
+    "write-copies": { type: "string" },
+    membership: { type: "string" },
+    weather: { type: "string" },
+    trace: { type: "boolean", default: false },
     bounds: { type: "string", default: "usual" },
   },
 });
 const bounds = oneOf("bounds", ["usual", "small"]);
 if (bounds === "small") await editSources(smallBounds);
 // Only now, with the bounds that were asked for.
-const { commandOf, kindsOf, runSeeds } = await import("../test/sim/ledger/seeds.ts");
+const { commandOf, kindsOf, runSeed } = await import("../test/sim/ledger/seeds.ts");
 
-const range: SeedRange = {
-  from: numberOf("from"),
-  seeds: numberOf("seeds"),
+const from = numberOf("from") ?? 1;
+const seeds = numberOf("seeds") ?? 1000;
+const given = defined({
+  story: oneOf("story", ["long", "short"]),
+  versions: oneOf("versions", ["current", "mixed", "released"]),
   nodes: numberOf("nodes"),
   operations: numberOf("operations"),
-  writeCopies: oneOf<WriteCopies>("write-copies", writeCopiesValues),
-  membership: oneOf<MembershipKind>("membership", ["swim", "flapping"]),
-  weather: oneOf<Weather>("weather", ["usual", "storm"]),
-};
-const beganMs = performance.now();
-const { seeds, acknowledged, unknown, calls, violating } = await runSeeds(range, (violations, seed) => {
-  if (violations.length > 0) {
-    console.log(`seed ${seed}: ${kindsOf(violations).join(", ")}`);
-    for (const text of violations.slice(0, 8)) console.log(`  ${text}`);
-    console.log(`  ${commandOf(range, seed)} --bounds ${bounds}`);
-  }
-  return false;
+  contexts: numberOf("contexts"),
+  writeCopies: oneOf("write-copies", writeCopiesValues),
+  membership: oneOf("membership", ["swim", "slow-swim", "flapping"]),
+  weather: oneOf("weather", ["calm", "usual", "storm"]),
 });
-const tookS = ((performance.now() - beganMs) / 1000).toFixed(1);
+// Only the real protocol can forget and replace nodes, as short stories do.
+const story = given.story ?? (given.membership === "flapping" ? "long" : undefined);
+const sums = { violating: 0, acknowledged: 0, unknown: 0, calls: 0 };
+for (let seed = from; seed < from + seeds; seed++) {
+  const range = { ...mixedRange(seed, story), ...given };
+  const { violations, ...told } = await runSeed(range, seed, {
+    print: values.trace ? console.log : undefined,
+  });
+  sums.acknowledged += told.acknowledged;
+  sums.unknown += told.unknown;
+  sums.calls += told.calls;
+  if (violations.length === 0) continue;
+  sums.violating += 1;
+  console.log(`seed ${seed}: ${kindsOf(violations).join(", ")}`);
+  for (const text of violations.slice(0, 8)) console.log(`  ${text}`);
+  console.log(`  ${commandOf(range, seed)} --bounds ${bounds}`);
+}
+const { user, system } = process.cpuUsage();
 console.log(
-  `${seeds} seeds in ${tookS} s: ${violating.size} with violations; ${acknowledged} entries acknowledged, ` +
-    `${unknown} answers that were none, ${calls} calls between nodes`,
+  `${seeds} seeds in ${((user + system) / 1e6).toFixed(1)} s of CPU: ${sums.violating} with violations; ` +
+    `${sums.acknowledged} entries acknowledged, ${sums.unknown} answers that were none, ${sums.calls} calls between nodes`,
 );
-process.exit(violating.size > 0 ? 1 : 0);
+process.exit(sums.violating > 0 ? 1 : 0);
 
-function numberOf(name: "from" | "seeds" | "nodes" | "operations"): number {
+function numberOf(name: keyof typeof values): number | undefined {
+  if (values[name] === undefined) return undefined;
   const value = Number(values[name]);
   if (!Number.isSafeInteger(value) || value < 1)
     throw new Error(`--${name} is no positive number: ${values[name]}`);
   return value;
 }
 
-function oneOf<Value extends string>(
-  name: "write-copies" | "membership" | "weather" | "bounds",
+function oneOf<const Value extends string>(
+  name: keyof typeof values,
   known: readonly Value[],
-): Value {
+): Value | undefined {
+  if (values[name] === undefined) return undefined;
   const value = known.find((one) => one === values[name]);
   if (value === undefined) throw new Error(`--${name} is one of ${known.join(", ")}, not ${values[name]}`);
   return value;

@@ -23,14 +23,19 @@ export function emptyLedger(): Uint8Array {
 
 /** Returns an empty store: the real one, on a database in memory and the thread of the test. Stores that meet need an id each. */
 export function createMemoryStore(
-  nodeId: Uint8Array = new Uint8Array(16),
+  nodeId?: Uint8Array,
   createTables?: (db: Database) => TablesWriter,
 ): LastingStore {
+  return storeOn(createMemoryDatabase(nodeId), createTables);
+}
+
+/** Returns the database of an empty ledger, for {@link storeOn}. */
+export function createMemoryDatabase(nodeId: Uint8Array = new Uint8Array(16)): Database {
   const db = Database.deserialize(emptyLedger(), { safeIntegers: true, strict: true });
   prepareLazily(db);
   db.run("PRAGMA synchronous = OFF");
   db.run("UPDATE node SET id = ?, order_id = randomblob(8)", [nodeId]);
-  return storeOn(db, createTables);
+  return db;
 }
 
 /** Returns the store of a database in memory that reads integers as bigints. */

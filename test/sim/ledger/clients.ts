@@ -1,12 +1,10 @@
 import { kept } from "../../cluster/store/cluster-commit.ts";
 import { hex } from "../../../src/core/hex.ts";
-import { LedgerError } from "../../../src/core/errors.ts";
-import { encodeUtf8 } from "../../../src/core/utf8.ts";
 import type { Receipt } from "../../../src/record/ledger/append-unit.ts";
-import type { AppendInput } from "../../../src/core/validate.ts";
 import { copiesRequired } from "../../../src/core/write-copies.ts";
 import { hasBegun } from "../../../src/cluster/rules/terms.ts";
 import { SeededRandom } from "../harness/seeded-random.ts";
+import { append, askPatiently, isExpected } from "./client-calls.ts";
 import type { Running } from "./node.ts";
 import { pieces, theSnapshot } from "./prepared-snapshot.ts";
 import type { World } from "./world.ts";
@@ -29,13 +27,6 @@ export interface ClientOptions {
   readonly thinkMs: number;
 }
 
-/** What a client may be told while a cluster is in trouble. */
-const expectedCodes: ReadonlySet<string> = new Set([
-  ...["UNAVAILABLE", "DEADLINE_EXCEEDED", "FAILED_PRECONDITION", "RESOURCE_EXHAUSTED", "ABORTED"],
-]);
-class NoAnswer extends Error {}
-
-const patienceMs = 10_000;
 const deadlineMs = 6000;
 
 /** Clients that append, each one thing after the other, and try again with the same keys until they are answered. */
@@ -78,7 +69,7 @@ export class Clients {
       while (this.#isWriting) {
         try {
           const receipts = await this.#asked(random, (running) =>
-            append(running, contextId, keys, minCopies),
+            append(running, contextId, keys, { minCopies, timeoutMs: deadlineMs }),
           );
           for (const [index, { sequence, id, contentHash }] of receipts.entries())
             this.acks.push({
@@ -121,18 +112,13 @@ export class Clients {
 
   #failed(error: unknown): void {
     this.unknown += 1;
-    const isExpected =
-      error instanceof NoAnswer || (error instanceof LedgerError && expectedCodes.has(error.code));
-    if (!isExpected) this.#violated(`error: ${String(error)}`);
+    if (!isExpected(error)) this.#violated(`error: ${String(error)}`);
   }
 
   /** Asks any node, and gives up after a while. */
   async #asked<Answer>(random: SeededRandom, ask: (running: Running) => Promise<Answer>): Promise<Answer> {
     const { nodes, time } = this.#world;
-    const { running } = random.pick(nodes);
-    if (running === undefined) throw new NoAnswer();
-    const late = time.sleep(patienceMs).then(() => Promise.reject(new NoAnswer()));
-    return await Promise.race([ask(running), late]);
+    return await askPatiently(time, random.pick(nodes), ask);
   }
 
   /** As many disks as the answer says have the entry now, wherever that is. */
@@ -197,21 +183,4 @@ export class Clients {
       this.#failed(error);
     }
   }
-}
-
-async function append(
-  { cluster }: Running,
-  contextId: string,
-  keys: readonly string[],
-  minCopies: number,
-): Promise<readonly Receipt[]> {
-  const terms = { minCopies, timeoutMs: deadlineMs };
-  const [only] = keys;
-  if (keys.length === 1 && only !== undefined) return [await cluster.append(contextId, inputOf(only), terms)];
-  return await cluster.appendBatch(contextId, keys.map(inputOf), terms);
-}
-
-function inputOf(key: string): AppendInput {
-  const payload = encodeUtf8(key);
-  return { key: "k", metadata: [], receivedLamport: 0n, idempotencyKey: key, payload };
 }

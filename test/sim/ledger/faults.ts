@@ -1,4 +1,5 @@
 import { kept } from "../../cluster/store/cluster-commit.ts";
+import { Departures } from "./departures.ts";
 import type { SimulatedNode } from "./node.ts";
 import type { Weather, World } from "./world.ts";
 
@@ -13,21 +14,18 @@ export interface FaultOptions {
   readonly weather: Weather;
 }
 
-/** How often a node that is to leave looks whether it can. */
-const askMs = 500;
-
 /** Lets one thing after the other go wrong, each for a while. */
 export class Faults {
   readonly #world: World;
   readonly #options: FaultOptions;
   #joined: number;
   #isOneGone = false;
-  /** Those that were told to leave and have not left. */
-  readonly #leaving = new Set<SimulatedNode>();
+  readonly departures: Departures;
 
   constructor(world: World, options: FaultOptions) {
     this.#world = world;
     this.#options = options;
+    this.departures = new Departures(world);
     this.#joined = world.nodes.length;
   }
 
@@ -106,7 +104,7 @@ export class Faults {
     const { random, rules } = this.#world;
     const present = this.#world.present().length;
     if (this.#options.isShrinking) {
-      if (!this.#leaving.has(node) && present - this.#leaving.size > 1) this.#leave(node);
+      if (!node.isLeaving && present - this.departures.pending > 1) this.departures.begin(node);
       return;
     }
     if (this.#isOneGone || !this.#options.mayLoseDisks) return;
@@ -115,38 +113,9 @@ export class Faults {
     if (node.keepsAlone || (await this.#fewestHolders()) < rules.replicas) return;
     if (!isWipe && (node.running === undefined || present <= rules.replicas)) return;
     this.#isOneGone = true;
-    if (!isWipe) return this.#leave(node);
+    if (!isWipe) return this.departures.begin(node);
     node.isGone = true;
     node.crash();
     await this.#world.add().start();
-  }
-
-  #leave(node: SimulatedNode): void {
-    this.#leaving.add(node);
-    node.isLeaving = true;
-    this.#leaveOnceHandedOver(node);
-  }
-
-  #leaveOnceHandedOver(node: SimulatedNode): void {
-    const { membership, time } = this.#world;
-    time.after(askMs, () => {
-      if (!this.#leaving.has(node)) return;
-      // A process that ends answers nothing any more.
-      this.#leaveOnceHandedOver(node);
-      const life = node.running;
-      const leave = (isOver: boolean): void => {
-        if (!isOver || node.running !== life || !this.#leaving.delete(node)) return;
-        node.isGone = true;
-        membership.leave(node.machine);
-        time.after(1000, () => node.crash());
-      };
-      node.isHandedOver().then(leave, () => {});
-    });
-  }
-
-  /** Tells who could not leave in all the time there was. */
-  check(violated: (text: string) => void): void {
-    for (const { machine } of this.#leaving)
-      violated(`leave: machine ${machine} still has contexts to hand over`);
   }
 }

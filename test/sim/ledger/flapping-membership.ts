@@ -2,7 +2,7 @@ import { assert } from "../../../src/core/assert.ts";
 import type { Member } from "../../../src/cluster/membership/member.ts";
 import type { RosterMember } from "../../../src/cluster/store/tables.ts";
 import type { SeededRandom } from "../harness/seeded-random.ts";
-import { memberOf, type Membership, rosterMemberOf, type Said } from "./membership.ts";
+import { memberOf, type Membership, nothingSaid, rosterMemberOf, type Said } from "./membership.ts";
 
 interface Machine {
   readonly nodeId: string;
@@ -36,16 +36,17 @@ export class FlappingMembership implements Membership {
         isUp: false,
         isJoined: machine === 0,
         hasLeft: false,
-        said: { canWrite: true, keepsAlone: true, isLeaving: false, placedAmong: undefined },
+        said: nothingSaid,
       },
       ...{ alive: new Set([machine]), known: new Set([machine]), roster: [], changed: () => {} },
     });
     return machine;
   }
 
-  start(machine: number, changed: () => void): void {
+  start(machine: number, said: Said, changed: () => void): void {
     const self = this.#machine(machine);
     self.isUp = true;
+    self.said = said;
     self.changed = changed;
     this.#see(machine, this.#reachable(machine));
     for (const other of this.#reachable(machine))
@@ -91,6 +92,11 @@ export class FlappingMembership implements Membership {
 
   roster(machine: number): readonly RosterMember[] {
     return this.#machine(machine).roster;
+  }
+
+  /** Those that left stay members here. */
+  former(): ReadonlyMap<string, number> {
+    return new Map();
   }
 
   /** Who was told to join waits until it has met somebody who is part of the cluster. */

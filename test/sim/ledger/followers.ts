@@ -1,7 +1,7 @@
-import { LedgerError } from "../../../src/core/errors.ts";
 import { hex } from "../../../src/core/hex.ts";
 import type { FollowNews } from "../../../src/record/ledger/order/follow-port.ts";
 import { SeededRandom } from "../harness/seeded-random.ts";
+import { isLedgerError } from "./program.ts";
 import type { World } from "./world.ts";
 
 /** How a follower comes and goes: mean times, in milliseconds, on one connection and between two. */
@@ -55,8 +55,8 @@ export class Followers {
   }
 
   /** Tells what is wrong with what was seen of a context, now that `history` is what stands. */
-  check(contextId: string, history: readonly string[]): void {
-    for (const follower of this.#all) follower.check(contextId, history);
+  check(contextId: string, history: readonly string[], report: (text: string) => void): void {
+    for (const follower of this.#all) follower.check(contextId, history, report);
   }
 }
 
@@ -81,12 +81,12 @@ class RecordingFollower {
     this.#run().catch((error: unknown) => violated(`failed: ${String(error)}`));
   }
 
-  check(contextId: string, history: readonly string[]): void {
+  check(contextId: string, history: readonly string[], report: (text: string) => void): void {
     const seen = this.#seen.get(contextId) ?? [];
     const at = history.findIndex((hash, index) => hash !== seen[index]);
     if (at !== -1 || seen.length !== history.length)
-      this.#violated(
-        `has ${seen.length} of ${history.length} entries of ${contextId}, the first wrong one is ${at + 1}`,
+      report(
+        `follower: ${this.#habit.name} has ${seen.length} of ${history.length} entries of ${contextId}, the first wrong one is ${at + 1}`,
       );
   }
 
@@ -116,10 +116,8 @@ class RecordingFollower {
     };
     read()
       .catch((error: unknown) => {
-        if (!(error instanceof LedgerError) || error.code !== "UNAVAILABLE")
-          this.#violated(
-            `was refused: ${String(error instanceof LedgerError ? (error.cause ?? error) : error)}`,
-          );
+        if (!isLedgerError(error) || error.code !== "UNAVAILABLE")
+          this.#violated(`was refused: ${String(isLedgerError(error) ? (error.cause ?? error) : error)}`);
       })
       .finally(() => over.abort())
       .catch(reportError);

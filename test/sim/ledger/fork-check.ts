@@ -21,3 +21,10 @@ export async function checkForkRecords(
   const told = [...known].map(([keys, machines]) => `[${keys}] on ${machines.join(" and ")}`);
   violated(`fork records: of ${contextId} there are ${told.join(", ")}`);
 }
+
+/** Tells of every fork that a node has recorded. Only `--write-copies 1` allows any. */
+export async function checkNoForks(world: World, violated: (text: string) => void): Promise<void> {
+  for (const { disk, machine } of world.nodes)
+    for (const { contextId, after } of await kept(disk.contents).forks(undefined, 10))
+      violated(`fork: machine ${machine} has one of ${contextId} after ${after}`);
+}

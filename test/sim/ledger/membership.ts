@@ -1,5 +1,6 @@
 import type { JoinPhase, Member } from "../../../src/cluster/membership/member.ts";
 import type { RosterMember } from "../../../src/cluster/store/tables.ts";
+import { defined } from "../../../src/core/defined.ts";
 
 /** One machine of a simulated cluster: which number it has, and the id of the node whose disk is in it. */
 export interface Place {
@@ -13,14 +14,24 @@ export interface Said {
   readonly keepsAlone: boolean;
   readonly isLeaving: boolean;
   readonly placedAmong: string | undefined;
+  readonly protocolMax: number | undefined;
 }
+
+/** Of a node that has never run. */
+export const nothingSaid: Said = {
+  canWrite: true,
+  keepsAlone: true,
+  isLeaving: false,
+  placedAmong: undefined,
+  protocolMax: undefined,
+};
 
 /** Who takes part in the cluster, and who takes whom for alive. Machines are numbered from 0 in the order they are added. */
 export interface Membership {
   /** Adds a machine on which nothing runs. */
   add(nodeId: string): number;
   /** A process starts, and looks for those that run. `changed` is called whenever it sees something else. */
-  start(machine: number, changed: () => void): void;
+  start(machine: number, said: Said, changed: () => void): void;
   crash(machine: number): void;
   /** The node says good-bye for good. Its process goes on until it is crashed. */
   leave(machine: number): void;
@@ -33,6 +44,8 @@ export interface Membership {
   members(machine: number): readonly Member[];
   /** Everybody who joined and has not left, as the disk of the machine has it. Another array after each change. */
   roster(machine: number): readonly RosterMember[];
+  /** The nodes that the running process has taken off its roster. */
+  former(machine: number): ReadonlyMap<string, number>;
   hasExchanged(machine: number): boolean;
   /** What somebody sees may change for no good reason. */
   disturb(): void;
@@ -50,9 +63,7 @@ export function memberOf(
   }: Pick<Member, "state" | "isSelf"> & Said & { phase?: JoinPhase | undefined },
 ): Member {
   const name = `node-${machine}`;
-  const { placedAmong, ...always } = said;
-  const placed = placedAmong === undefined ? {} : { placedAmong };
-  const tags = { nodeId, phase, ...always, ...placed };
+  const tags = { nodeId, phase, ...defined(said) };
   const rest = { gossipAddress: name, incarnation: 0, stateSinceMs: 0, tags };
   return { name, state, isSelf, ...rest };
 }

@@ -1,13 +1,12 @@
-import { clusterTiming } from "../../../src/cluster/forwarding/cluster-parts.ts";
-import { ClusterLedger } from "../../../src/cluster/forwarding/cluster-ledger.ts";
+import type { ClusterLedger } from "../../../src/cluster/forwarding/cluster-ledger.ts";
+import type { SilenceDetector } from "../../../src/cluster/peers/silence-detector.ts";
 import type { AntiEntropyTiming } from "../../../src/cluster/replication/anti-entropy.ts";
-import { GossipView } from "../../../src/cluster/replication/gossip-view.ts";
 import type { ReplicationParts } from "../../../src/cluster/replication/parts.ts";
-import { copiesLeft, SoleCopies } from "../../../src/cluster/replication/placed-copies.ts";
+import type { SoleCopies } from "../../../src/cluster/replication/placed-copies.ts";
 import type { RebalancerTiming } from "../../../src/cluster/replication/rebalancer.ts";
-import { type PeerAnswers, Replication } from "../../../src/cluster/replication/replication.ts";
+import type { PeerAnswers, Replication } from "../../../src/cluster/replication/replication.ts";
 import type { CopyRules } from "../../../src/cluster/rules/view.ts";
-import { SharedLedger } from "../../../src/cluster/shared-ledger.ts";
+import type { SharedLedger } from "../../../src/cluster/shared-ledger.ts";
 
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
 import { createZstd, inflate } from "../../../src/system/decoders.ts";
@@ -17,6 +16,8 @@ import type { EpochBook } from "./epoch-book.ts";
 import type { Membership, Said } from "./membership.ts";
 import type { PeerServer, SimulatedPeers } from "./peer-network.ts";
 import { Process } from "./process.ts";
+import type { Program } from "./program.ts";
+import type { ReadBook } from "./read-book.ts";
 import type { VirtualTime } from "./virtual-time.ts";
 import { FakeSigner } from "../../support/fake-signer.ts";
 import { silentLog } from "../../support/silent-log.ts";
@@ -39,12 +40,17 @@ const rebalancer: RebalancerTiming = {
 export interface SimulatedNodeParts {
   readonly nodeId: string;
   readonly machine: number;
+  /** How many nodes there were before it. A replacement has the machine of the node that it replaces. */
+  readonly serial: number;
   readonly seed: number;
+  /** Returns the program of the next process. */
+  readonly nextProgram: () => Program;
   readonly time: VirtualTime;
   readonly network: SimulatedPeers;
   readonly membership: Membership;
   readonly rules: CopyRules;
   readonly epochs: EpochBook;
+  readonly reads: ReadBook;
   /** Copies are compared and moved after the waits of a server, not sooner. */
   readonly hasServerTiming: boolean;
 }
@@ -52,6 +58,8 @@ export interface SimulatedNodeParts {
 /** What runs on a machine: the parts of a server that keep and serve entries. */
 export interface Running {
   readonly process: Process;
+  readonly program: Program;
+  readonly detector: SilenceDetector | undefined;
   readonly ledger: SharedLedger;
   readonly replication: Replication;
   readonly soleCopies: SoleCopies;
@@ -80,7 +88,7 @@ export class SimulatedNode {
     this.nodeId = parts.nodeId;
     this.machine = parts.machine;
     this.#parts = parts;
-    this.disk = new Disk(parts.nodeId, new SeededRandom(parts.seed, 1000 + parts.machine));
+    this.disk = new Disk(parts.nodeId, new SeededRandom(parts.seed, 1000 + parts.serial));
   }
 
   /** Undefined while no process runs, or none has begun to work. */
@@ -94,49 +102,60 @@ export class SimulatedNode {
 
   async start(): Promise<void> {
     this.#life += 1;
-    this.#said = undefined;
     const { time, network, rules, seed, membership, machine, epochs, hasServerTiming } = this.#parts;
     const { nodeId } = this;
     const process = new Process(time);
-    const store = await this.disk.open(process);
-    const random = new SeededRandom(seed, 2000 + 100 * machine + this.#life);
+    const program = this.#parts.nextProgram();
+    const endpoint = { nodeId, process, program };
+    const store = await this.disk.open(process, program);
+    const random = new SeededRandom(seed, 2000 + 100 * this.#parts.serial + this.#life);
     const clock = process.clock();
-    const ledger = new SharedLedger({
+    const ledger = new program.SharedLedger({
       ...{ store, clock, random, hasher, zstd, inflate, scrubRate: 0, signer: new FakeSigner() },
       observer: { commit() {}, found() {}, healed() {}, scrubFailed() {} },
     });
-    const view = new GossipView({
+    const view = new program.GossipView({
       selfId: nodeId,
       members: () => membership.members(machine),
       roster: () => membership.roster(machine),
-      former: () => new Map(),
+      former: () => membership.former(machine),
       hasExchanged: () => membership.hasExchanged(machine),
       canWrite: () => !this.disk.isFull,
       monotonicMs: () => clock.monotonicMs(),
+      isSilent: (other): boolean => detector?.isSilent(other) === true,
     });
-    const peers = network.of(nodeId, process);
+    const direct = network.of(endpoint);
+    const isAlive = (other: string): boolean => view.isAlive(other);
+    const detector =
+      program.SilenceDetector && new program.SilenceDetector({ peers: direct, clock, isAlive });
+    const peers = detector ?? direct;
     const fraction = (): number => random.fraction();
     const base = { replicas: ledger.replicas, clock, hasher, rules, log: silentLog, view, peers };
     const shared = { ...base, random: fraction };
-    const replication = new Replication({
+    const replication = new program.Replication({
       ...shared,
       ...(hasServerTiming ? {} : { antiEntropy, rebalancer }),
       appendMoved: (contextId, lost) => ledger.appendMoved(contextId, lost),
+      checkSilence: async (other) => await detector?.check(other),
     });
-    const soleCopies = new SoleCopies(shared, { beginsMs: 1500 });
-    const local = epochs.watching(ledger, replication);
+    const soleCopies = new program.SoleCopies(shared, { beginsMs: 1500 });
+    const local = this.#parts.reads.watching(epochs.watching(ledger, replication), {
+      replication,
+      parts: shared,
+    });
     const parts = {
       ...{ local, routing: replication, peers, relays: peers },
       view,
       clock,
       hasher,
       random: fraction,
-      timing: clusterTiming,
+      timing: program.clusterTiming,
     };
-    const cluster = new ClusterLedger(parts);
-    this.#running = { process, ledger, replication, cluster, soleCopies, parts: shared };
-    network.serve(nodeId, process, serverOf(replication, cluster));
-    membership.start(machine, () => process.deliver(() => view.changed()));
+    const cluster = new program.ClusterLedger(parts);
+    this.#running = { process, program, detector, ledger, replication, cluster, soleCopies, parts: shared };
+    network.serve(endpoint, serverOf(replication, cluster));
+    this.#said = this.#toSay(this.#running);
+    membership.start(machine, this.#said, () => process.deliver(() => view.changed()));
     this.#say(process);
   }
 
@@ -154,22 +173,28 @@ export class SimulatedNode {
   /** Whether others have taken over all that it keeps, as the product asks before it leaves. */
   async isHandedOver(): Promise<boolean> {
     if (this.#running === undefined || this.#running.soleCopies.mayBe) return false;
-    return (await copiesLeft(this.#running.parts, 1)) === 0;
+    return (await this.#running.program.copiesLeft(this.#running.parts, 1)) === 0;
   }
 
   /** Says what it is able to do, again and again. */
   #say(process: Process): void {
     if (this.#running?.process !== process) return;
-    const { soleCopies, replication } = this.#running;
-    const said = {
-      ...{ canWrite: !this.disk.isFull, keepsAlone: soleCopies.mayBe, isLeaving: this.isLeaving },
-      placedAmong: replication.placedCopies.rosterMark,
-    };
+    const said = this.#toSay(this.#running);
     const { membership } = this.#parts;
     if (!Bun.deepEquals(this.#said, said)) membership.tell(this.machine, said);
     this.#said = said;
     this.#keptAlone = said.keepsAlone;
     this.#parts.time.after(sayMs, () => process.deliver(() => this.#say(process)));
+  }
+
+  #toSay({ soleCopies, replication, program }: Running): Said {
+    return {
+      canWrite: !this.disk.isFull,
+      keepsAlone: soleCopies.mayBe,
+      isLeaving: this.isLeaving,
+      placedAmong: replication.placedCopies.rosterMark,
+      protocolMax: program.peerProtocol.max,
+    };
   }
 
   crash(): void {
@@ -178,6 +203,7 @@ export class SimulatedNode {
     this.#parts.membership.crash(this.machine);
     this.#running?.replication.stop();
     this.#running?.soleCopies.stop();
+    this.#running?.detector?.stop();
     this.#running = undefined;
   }
 }
@@ -187,11 +213,9 @@ function serverOf(replication: Replication, cluster: ClusterLedger): PeerServer 
     ...replication.answers,
     forward: (request, _from, signal) => cluster.handleForward(request, signal),
   };
-  const answer: PeerServer = async (from, kind, request) => {
+  return async (from, kind, request) => {
     const known = answers[kind];
     if (known === undefined) throw new Error(`nobody answers ${kind}`);
     return await known(request, from, new AbortController().signal);
   };
-  // One turn more, on which the stories depend whose seeds are remembered.
-  return async (from, kind, request) => await answer(from, kind, request);
 }

@@ -1,16 +1,8 @@
 import type { PeerAnswer, PeerCallKind, PeerRequest } from "../../../src/cluster/peers/messages.ts";
-import { LedgerError } from "../../../src/core/errors.ts";
-import {
-  readAnswer,
-  readError,
-  readRequest,
-  writeAnswer,
-  writeError,
-  writeRequest,
-} from "../../../src/cluster/peers/codec.ts";
 import type { CallOptions, Peers } from "../../../src/cluster/peers/peers.ts";
 import type { SeededRandom } from "../harness/seeded-random.ts";
 import type { Process } from "./process.ts";
+import { isLedgerError, type Program } from "./program.ts";
 import type { StoryTrace } from "./story-trace.ts";
 import type { VirtualTime } from "./virtual-time.ts";
 
@@ -43,24 +35,42 @@ export type PeerServer = <Kind extends PeerCallKind>(
   request: PeerRequest<Kind>,
 ) => Promise<PeerAnswer<Kind>>;
 
-interface Serving {
-  readonly server: PeerServer;
+/** One end of a call. */
+interface Endpoint {
+  readonly nodeId: string;
   readonly process: Process;
+  readonly program: Program;
+}
+
+interface Serving extends Endpoint {
+  readonly server: PeerServer;
+}
+
+/** A request as it travels. */
+interface Sent {
+  readonly caller: Endpoint;
+  readonly kind: PeerCallKind;
+  readonly bytes: Uint8Array;
 }
 
 /** After so long without a sign of life a connection is taken for broken. */
 const silenceMs = 4000;
+const unknownReasons: readonly string[] = ["PEER_CALL_UNKNOWN", "FORWARD_UNKNOWN"];
 
 /** Calls between simulated nodes, in the encoding in which they travel in truth: each takes its time; requests and answers may be lost, late, and the former come twice. */
 export class SimulatedPeers {
   conditions: PeerConditions;
   calls = 0;
+  /** Those that arrived at another program than the caller's. */
+  callsAcrossVersions = 0;
   /** Messages that the other side could not have read, by kind. */
   readonly notUnderstood = new Set<string>();
   readonly #time: VirtualTime;
   readonly #random: SeededRandom;
   readonly #trace: StoryTrace;
   readonly #servers = new Map<string, Serving>();
+  /** The highest protocol version that each node has ever announced. */
+  readonly #announced = new Map<string, number>();
   readonly #cuts = new Map<string, number>();
 
   constructor(parts: {
@@ -75,8 +85,11 @@ export class SimulatedPeers {
     this.conditions = parts.conditions;
   }
 
-  serve(nodeId: string, process: Process, server: PeerServer): void {
-    this.#servers.set(nodeId, { server, process });
+  serve(endpoint: Endpoint, server: PeerServer): void {
+    const { nodeId, program } = endpoint;
+    this.#trace.note(this.#time.nowMs, nodeId, "starts with protocol", program.peerProtocol.max);
+    this.#servers.set(nodeId, { ...endpoint, server });
+    this.#announced.set(nodeId, Math.max(program.peerProtocol.max, this.#announced.get(nodeId) ?? 0));
   }
 
   crash(nodeId: string): void {
@@ -99,9 +112,9 @@ export class SimulatedPeers {
   }
 
   /** The peers of one process. */
-  of(from: string, process: Process): Peers {
+  of(caller: Endpoint): Peers {
     return {
-      call: (to, kind, request, options) => this.#call({ from, process, to, kind, request }, options),
+      call: (to, kind, request, options) => this.#call({ caller, to, kind, request }, options),
       open: () => {
         throw new Error("no streams in this simulation");
       },
@@ -120,16 +133,18 @@ export class SimulatedPeers {
 
   async #call<Kind extends PeerCallKind>(
     call: {
-      readonly from: string;
-      readonly process: Process;
+      readonly caller: Endpoint;
       readonly to: string;
       readonly kind: Kind;
       readonly request: PeerRequest<Kind>;
     },
     options: CallOptions,
   ): Promise<PeerAnswer<Kind>> {
-    const { from, process, to, kind } = call;
-    const sent = this.#read(kind, () => writeRequest(kind, call.request));
+    const { caller, to, kind } = call;
+    const { nodeId: from, process, program } = caller;
+    const { signal, connectMs, timeoutMs } = options;
+    if (signal?.aborted === true) throw program.cancelled();
+    const sent = { caller, kind, bytes: this.#read(kind, () => program.writeRequest(kind, call.request)) };
     this.calls += 1;
     return await new Promise((resolve, reject) => {
       let isOver = false;
@@ -138,27 +153,39 @@ export class SimulatedPeers {
           if (isOver) return;
           isOver = true;
           cancel();
+          signal?.removeEventListener("abort", abort);
           this.#trace.note(this.#time.nowMs, from, to, kind, what);
           settle();
         });
       // A connection on which nothing comes is cut.
-      const waitMs = Math.min(options.timeoutMs, silenceMs);
-      const cancel = this.#time.after(waitMs, () => end("late", () => reject(timedOut(to))));
+      const waitMs = Math.min(timeoutMs, silenceMs);
+      const cancel = this.#time.after(waitMs, () =>
+        end("late", () => reject(program.deadlineExceeded(waitMs))),
+      );
+      const abort = (): void => end("cancelled", () => reject(program.cancelled()));
+      signal?.addEventListener("abort", abort);
+      const down = (): void => end("down", () => reject(program.unreachable(to, "there is no connection")));
+      // The connection over a cut link may have broken already. Then the caller knows that nothing was sent.
+      if (connectMs !== undefined && this.isCut(from, to) && this.#random.chance(0.5)) {
+        this.#time.after(connectMs, down);
+        return;
+      }
       const arrive = (): void => {
         const target = this.#servers.get(to);
         if (target === undefined) {
-          this.#travel(to, from, () => end("down", () => reject(unreachable(to))));
+          this.#travel(to, from, down);
           return;
         }
         target.process.deliver(() => {
-          const request = this.#read(kind, () => readRequest(kind, sent));
-          target.server(from, kind, request).then(
-            (result) => {
-              const answer = this.#read(kind, () => readAnswer(kind, writeAnswer(kind, result)));
+          this.#answer(target, sent).then(
+            (bytes) => {
+              const answer = this.#read(kind, () => program.readAnswer(kind, bytes));
+              this.#trace.detail(this.#time.nowMs, from, to, kind, call.request, answer);
               this.#travel(to, from, () => end("answer", () => resolve(answer)));
             },
             (error: unknown) => {
-              const told = error instanceof LedgerError ? readError(writeError(error)) : error;
+              this.#trace.detail(this.#time.nowMs, from, to, kind, call.request, error);
+              const told = isLedgerError(error) ? program.readError(target.program.writeError(error)) : error;
               this.#travel(to, from, () => end("error", () => reject(told)));
             },
           );
@@ -171,18 +198,29 @@ export class SimulatedPeers {
     });
   }
 
+  async #answer(target: Serving, { caller, kind: sentKind, bytes }: Sent): Promise<Uint8Array> {
+    const { nodeId, program, server } = target;
+    if (program !== caller.program) this.callsAcrossVersions += 1;
+    const number = caller.program.callNumber(sentKind);
+    const kind = program.callOf(number);
+    try {
+      if (kind === undefined) throw program.unknownCall(number);
+      const request = this.#read(kind, () => program.readRequest(kind, bytes));
+      const answer = await server(caller.nodeId, kind, request);
+      return this.#read(kind, () => program.writeAnswer(kind, answer));
+    } catch (error) {
+      const isUnknown = isLedgerError(error) && unknownReasons.includes(error.facts.reason);
+      // After a downgrade, the caller may still go by the earlier announcement.
+      if (isUnknown && this.#announced.get(nodeId) === program.peerProtocol.max)
+        this.notUnderstood.add(`${sentKind}: sent to a node that never announced a version that knows it`);
+      throw error;
+    }
+  }
+
   #travel(from: string, to: string, arrived: () => void, isLate = false): void {
     const { lossRate, delayMsMin, delayMsTail, lateRate, lateMs } = this.conditions;
     if (this.isCut(from, to) || this.#random.chance(lossRate)) return;
     const late = isLate || this.#random.chance(lateRate) ? this.#random.between(0, lateMs) : 0;
     this.#time.after(delayMsMin + this.#random.exponential(delayMsTail) + late, arrived);
   }
-}
-
-function unreachable(to: string): LedgerError {
-  return new LedgerError("UNAVAILABLE", `node ${to} is not reached`, { reason: "PEER_UNREACHABLE" });
-}
-
-function timedOut(to: string): LedgerError {
-  return new LedgerError("DEADLINE_EXCEEDED", `node ${to} did not answer`, { reason: "PEER_TIMEOUT" });
 }

@@ -22,13 +22,14 @@ export class Readers {
           ...{ contextId, key: "", afterSequence: 0n, limit: 0, maxBytes: 0 },
           ...{ minSequence: 0n, resumeToken: new Uint8Array() },
         });
-        for (const { sequence, contentHash } of entries)
-          this.#see(`${contextId}@${sequence}`, hex(contentHash));
+        for (const { sequence, contentHash } of entries) this.see(contextId, sequence, hex(contentHash));
       }
     }
   }
 
-  #see(place: string, hash: string): void {
+  /** Notes an entry that was shown or acknowledged as committed. */
+  see(contextId: string, sequence: number, hash: string): void {
+    const place = `${contextId}@${sequence}`;
     const before = this.#seen.get(place);
     if (before === undefined) this.#seen.set(place, hash);
     else if (before !== hash) this.#violated(`reader: somebody saw ${place} change`);

@@ -1,5 +1,7 @@
 import type { WriteCopies } from "../../../src/core/write-copies.ts";
-import { story, type StoryOptions } from "./story.ts";
+import { shortStory } from "./short/story.ts";
+import { story, type StoryOptions, type StoryResult } from "./story.ts";
+import type { Versions } from "./versions.ts";
 import type { MembershipKind, Weather } from "./world.ts";
 
 /** Many stories that differ in their seed alone. */
@@ -11,6 +13,10 @@ export interface SeedRange {
   readonly writeCopies: WriteCopies;
   readonly membership: MembershipKind;
   readonly weather?: Weather;
+  /** A few long contexts, which is the default, or many short ones. */
+  readonly story?: "long" | "short";
+  readonly contexts?: number;
+  readonly versions?: Versions;
 }
 
 export interface SeedReport {
@@ -36,7 +42,7 @@ export async function runSeeds(
   const sums = { seeds: 0, acknowledged: 0, unknown: 0, calls: 0, resets: 0 };
   let generations = 1;
   for (let seed = range.from; seed < range.from + range.seeds; seed++) {
-    const { violations, ...told } = await story({ ...optionsOf(range, seed), isEnough });
+    const { violations, ...told } = await runSeed(range, seed, { isEnough });
     sums.seeds += 1;
     sums.acknowledged += told.acknowledged;
     sums.unknown += told.unknown;
@@ -49,16 +55,45 @@ export async function runSeeds(
   return { ...sums, generations, violating };
 }
 
+export function runSeed(
+  range: SeedRange,
+  seed: number,
+  hooks: Pick<StoryOptions, "isEnough" | "print"> = {},
+): Promise<StoryResult> {
+  const tell = range.story === "short" ? shortStory : story;
+  return tell({ ...optionsOf(range, seed), ...hooks });
+}
+
 export function optionsOf(range: SeedRange, seed: number): StoryOptions {
-  const { nodes, operations, writeCopies, membership, weather = "usual" } = range;
-  return { seed, nodes, operations, membership, weather, contexts: 2, rules: { replicas: 3, writeCopies } };
+  const {
+    nodes,
+    operations,
+    writeCopies,
+    membership,
+    weather = "usual",
+    contexts = 2,
+    versions = "current",
+  } = range;
+  return {
+    seed,
+    nodes,
+    operations,
+    membership,
+    weather,
+    contexts,
+    versions,
+    rules: { replicas: 3, writeCopies },
+  };
 }
 
 /** Returns the command that tells the story of one seed again. */
 export function commandOf(range: SeedRange, seed: number): string {
-  const { nodes, operations, writeCopies, membership, weather = "usual" } = range;
-  const cluster = `--nodes ${nodes} --operations ${operations} --write-copies ${writeCopies}`;
-  return `bun scripts/simulate.ts --from ${seed} --seeds 1 ${cluster} --membership ${membership} --weather ${weather}`;
+  const { nodes, operations, contexts, rules, membership, weather, versions } = optionsOf(range, seed);
+  return [
+    `bun scripts/simulate.ts --from ${seed} --seeds 1 --story ${range.story ?? "long"} --versions ${versions}`,
+    `--nodes ${nodes} --operations ${operations} --contexts ${contexts} --write-copies ${rules.writeCopies}`,
+    `--membership ${membership} --weather ${weather}`,
+  ].join(" ");
 }
 
 /** Returns the kinds of violations, each once. */

@@ -15,6 +15,7 @@ test.each(withRepeats(["majority"], ["1"]))(
       "small",
       "--membership",
       "flapping",
+      ...["--story", "long", "--versions", "current", "--nodes", "5", "--weather", "usual"],
     ];
     const child = Bun.spawn([bun, "scripts/simulate.ts", "--write-copies", writeCopies, ...options], {
       ...{ cwd: projectRoot, stdio: ["ignore", "pipe", "inherit"] },

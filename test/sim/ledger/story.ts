@@ -1,4 +1,3 @@
-import { kept } from "../../cluster/store/cluster-commit.ts";
 import type { CopyRules } from "../../../src/cluster/rules/view.ts";
 import { checkAcks } from "./check-acks.ts";
 import { checkCopies } from "./check-copies.ts";
@@ -6,9 +5,11 @@ import { CheckpointKeeper } from "./checkpoint-keeper.ts";
 import { Clients } from "./clients.ts";
 import { Faults } from "./faults.ts";
 import { type FollowedCounts, Followers } from "./followers.ts";
-import { checkForkRecords } from "./fork-check.ts";
+import { checkForkRecords, checkNoForks } from "./fork-check.ts";
 import { snapshotEntries, theSnapshot } from "./prepared-snapshot.ts";
 import { Readers } from "./readers.ts";
+import { comeToRest } from "./rest.ts";
+import { programsOf, type Versions } from "./versions.ts";
 import { Watchers } from "./watchers.ts";
 import { type MembershipKind, type Weather, World } from "./world.ts";
 
@@ -23,6 +24,9 @@ export interface StoryOptions {
   /** By the real protocol unless it says otherwise. */
   readonly membership?: MembershipKind;
   readonly weather?: Weather;
+  readonly versions?: Versions;
+  /** Is given each line of the trace. */
+  readonly print?: ((line: string) => void) | undefined;
   /** Clients follow all contexts too. Their calls make it another story than the same seed tells without them. */
   readonly hasFollowers?: boolean;
   /** Whether a violation is all that is to be told: the story ends with it. */
@@ -35,6 +39,7 @@ export interface StoryResult {
   readonly acknowledged: number;
   readonly unknown: number;
   readonly calls: number;
+  readonly callsAcrossVersions: number;
   /** Two runs of one seed have the same. */
   readonly trace: string;
   /** How often watchers were told to go back. */
@@ -44,14 +49,12 @@ export interface StoryResult {
   readonly followed: FollowedCounts | undefined;
 }
 
-const writers: Readonly<Record<Weather, number>> = { usual: 3, storm: 9 };
-const stepMs: Readonly<Record<MembershipKind, number>> = { swim: 150, flapping: 60 };
+const writers: Readonly<Record<Weather, number>> = { calm: 3, usual: 3, storm: 9 };
+const stepMs: Readonly<Record<MembershipKind, number>> = { swim: 150, "slow-swim": 150, flapping: 60 };
 /** How long nodes that are started at once take to know each other, at most. */
 const settleMs = 5000;
 /** How long what was begun may take to end. */
 const drainMs = 12_000;
-/** The bound for everything that is to come right by itself: long enough for every pair of nodes to be compared a few times. */
-const restMs = 120_000;
 
 /** Lets clients write to a cluster in which everything fails, heals it, and tells what is wrong with what is left. */
 export async function story(options: StoryOptions): Promise<StoryResult> {
@@ -64,7 +67,8 @@ export async function story(options: StoryOptions): Promise<StoryResult> {
     violations.push(text);
     isTold ||= isEnough?.(text) === true;
   };
-  const world = new World({ seed, rules, membership, weather });
+  const programs = await programsOf(options.versions ?? "current");
+  const world = new World({ seed, rules, membership, weather, programs, print: options.print });
   const { random, time } = world;
   const fewest = Math.min(nodes, rules.replicas);
   const founders = fewest + random.below(nodes - fewest + 1);
@@ -99,11 +103,21 @@ export async function story(options: StoryOptions): Promise<StoryResult> {
   for (const node of world.running()) node.crash();
   const { acks, unknown } = clients;
   const trace = world.trace.digest();
-  const { calls } = world.network;
+  const { calls, callsAcrossVersions } = world.network;
   const { resets } = watchers;
   const { generations } = auditor;
   const followed = followers?.counts;
-  return { violations, acknowledged: acks.length, unknown, calls, trace, resets, generations, followed };
+  return {
+    violations,
+    acknowledged: acks.length,
+    unknown,
+    calls,
+    callsAcrossVersions,
+    trace,
+    resets,
+    generations,
+    followed,
+  };
 
   /** Heals the cluster, and tells what does not come right. */
   async function comesRight(): Promise<void> {
@@ -113,37 +127,36 @@ export async function story(options: StoryOptions): Promise<StoryResult> {
     followers?.settle();
     await time.run(drainMs);
     // Nobody writes any more: what differs must be found and mended all the same.
-    await time.run(restMs);
+    await comeToRest(world, checkRest, violated);
     await time.meanwhile(readers.look(contexts));
-    faults.check(violated);
-    for (const contextId of contexts) {
-      const history = await checkCopies(world, contextId, violated);
-      const acks = clients.acks.filter((ack) => ack.contextId === contextId);
-      const batches = clients.batches.filter((batch) => batch.contextId === contextId);
-      checkAcks(world, { contextId, history, acks, batches }, violated);
-      await watchers.check(
-        contextId,
-        history.map(({ hash }) => hash),
-      );
-      followers?.check(
-        contextId,
-        history.map(({ hash }) => hash),
-      );
-      await checkForkRecords(world, contextId, violated);
-      world.trace.note(contextId, ...history.map(({ hash }) => hash));
-    }
-    for (const contextId of clients.loaded) {
-      const { length } = await checkCopies(world, contextId, violated);
-      if (length !== snapshotEntries) violated(`load: ${contextId} has ${length} entries`);
-    }
-    if (rules.writeCopies !== "1") await checkForks();
+    if (rules.writeCopies !== "1") await checkNoForks(world, violated);
     await auditor.check();
     for (const message of world.network.notUnderstood) violated(`message: ${message}`);
   }
 
-  async function checkForks(): Promise<void> {
-    for (const { disk, machine } of world.nodes)
-      for (const { contextId, after } of await kept(disk.contents).forks(undefined, 10))
-        violated(`fork: machine ${machine} has one of ${contextId} after ${after}`);
+  async function checkRest(report: (text: string) => void): Promise<void> {
+    faults.departures.check(report);
+    for (const contextId of contexts) {
+      const history = await checkCopies(world, contextId, report);
+      const acks = clients.acks.filter((ack) => ack.contextId === contextId);
+      const batches = clients.batches.filter((batch) => batch.contextId === contextId);
+      checkAcks(world, { contextId, history, acks, batches }, report);
+      await watchers.check(
+        contextId,
+        history.map(({ hash }) => hash),
+        report,
+      );
+      followers?.check(
+        contextId,
+        history.map(({ hash }) => hash),
+        report,
+      );
+      await checkForkRecords(world, contextId, report);
+      world.trace.note(contextId, ...history.map(({ hash }) => hash));
+    }
+    for (const contextId of clients.loaded) {
+      const { length } = await checkCopies(world, contextId, report);
+      if (length !== snapshotEntries) report(`load: ${contextId} has ${length} entries`);
+    }
   }
 }

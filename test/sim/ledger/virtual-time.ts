@@ -3,6 +3,11 @@ import { EventQueue } from "../harness/event-queue.ts";
 /** Unix time at the beginning. */
 const beginUnixMs = 1_750_000_000_000;
 
+interface Timer {
+  /** Undefined once it is cancelled. */
+  callback: (() => void) | undefined;
+}
+
 /** Something with events of its own, at the same times. */
 export interface Companion {
   /** When its next event is; infinity if there is none. */
@@ -16,7 +21,7 @@ export interface Companion {
  * can settle have settled, so a run follows from what was planned, and in which order.
  */
 export class VirtualTime {
-  readonly #events = new EventQueue<() => void>();
+  readonly #events = new EventQueue<Timer>();
   readonly #companions: Companion[] = [];
   #nowMs = 0;
 
@@ -36,11 +41,9 @@ export class VirtualTime {
 
   /** Calls back after a while, unless the returned function is called before. */
   after(delayMs: number, callback: () => void): () => void {
-    let isCancelled = false;
-    this.#events.push(this.#nowMs + Math.max(0, delayMs), () => {
-      if (!isCancelled) callback();
-    });
-    return () => (isCancelled = true);
+    const event: Timer = { callback };
+    this.#events.push(this.#nowMs + Math.max(0, delayMs), event);
+    return () => (event.callback = undefined);
   }
 
   sleep(delayMs: number): Promise<void> {
@@ -61,7 +64,9 @@ export class VirtualTime {
         continue;
       }
       this.#nowMs = ownMs;
-      this.#events.pop()?.();
+      const callback = this.#events.pop()?.callback;
+      if (callback === undefined) continue;
+      callback();
       await settled();
     }
     this.#nowMs = untilMs;

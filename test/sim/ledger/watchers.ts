@@ -1,10 +1,10 @@
 import { kept } from "../../cluster/store/cluster-commit.ts";
 import { hex } from "../../../src/core/hex.ts";
-import { LedgerError } from "../../../src/core/errors.ts";
 import type { Cursor } from "../../../src/core/cursor.ts";
 import type { Watcher, WatchSink } from "../../../src/record/ledger/watcher.ts";
 import type { SimulatedNode } from "./node.ts";
 import type { VirtualTime } from "./virtual-time.ts";
+import { isLedgerError } from "./program.ts";
 import type { World } from "./world.ts";
 
 const retryMs = 250;
@@ -44,10 +44,10 @@ export class Watchers {
   }
 
   /** Tells what is wrong with what was seen of a context, now that `history` is what stands. */
-  async check(contextId: string, history: readonly string[]): Promise<void> {
+  async check(contextId: string, history: readonly string[], report: (text: string) => void): Promise<void> {
     const isFinal = this.#world.rules.writeCopies !== "1";
     for (const watcher of this.#all)
-      if (watcher.contextId === contextId) await watcher.check(history, { isFinal });
+      if (watcher.contextId === contextId) await watcher.check(history, { isFinal }, report);
   }
 }
 
@@ -82,20 +82,24 @@ class RecordingWatcher {
   }
 
   /** Tells what is wrong with what was seen; if nothing `isFinal` ever goes, nobody is told to go back. */
-  async check(history: readonly string[], { isFinal }: { isFinal: boolean }): Promise<void> {
+  async check(
+    history: readonly string[],
+    { isFinal }: { isFinal: boolean },
+    report: (text: string) => void,
+  ): Promise<void> {
     const { node } = this.#parts;
-    if (isFinal && this.resets > 0) this.#violated(`was reset ${this.resets} times`);
+    if (isFinal && this.resets > 0) this.#violated(`was reset ${this.resets} times`, report);
     const { contents } = node.disk;
     const isLeaving = (await kept(contents).replica(this.contextId))?.leaving === true;
     if (node.isGone || isLeaving || (await contents.head(this.contextId)) === undefined) return;
     const at = this.#seen.findIndex((hash, index) => hash !== history[index]);
-    if (at !== -1) this.#violated(`has another entry ${at + 1} than what stands`);
+    if (at !== -1) this.#violated(`has another entry ${at + 1} than what stands`, report);
     else if (this.#seen.length !== history.length)
-      this.#violated(`has ${this.#seen.length} of ${history.length} entries`);
+      this.#violated(`has ${this.#seen.length} of ${history.length} entries`, report);
   }
 
-  #violated(text: string): void {
-    const { node, contextId, violated } = this.#parts;
+  #violated(text: string, violated = this.#parts.violated): void {
+    const { node, contextId } = this.#parts;
     violated(`watcher: of ${contextId} on machine ${node.machine} ${text}`);
   }
 
@@ -154,7 +158,7 @@ class RecordingWatcher {
     try {
       this.#watcher = await this.#ledger.watch(request, sink);
     } catch (error) {
-      const isBehind = error instanceof LedgerError && error.facts.reason === "SEQUENCE_ABOVE_HEAD";
+      const isBehind = isLedgerError(error) && error.facts.reason === "SEQUENCE_ABOVE_HEAD";
       if (!isBehind) throw error;
       // This copy does not reach so far yet; a facade would go to the home.
       over();

@@ -1,3 +1,4 @@
+import { assert } from "../../../src/core/assert.ts";
 import { hex } from "../../../src/core/hex.ts";
 import type { CopyRules } from "../../../src/cluster/rules/view.ts";
 import { SeededRandom } from "../harness/seeded-random.ts";
@@ -6,17 +7,20 @@ import { FlappingMembership } from "./flapping-membership.ts";
 import type { Membership } from "./membership.ts";
 import { SimulatedNode } from "./node.ts";
 import { goodPeerConditions, type PeerConditions, SimulatedPeers } from "./peer-network.ts";
+import { currentProgram, type Program } from "./program.ts";
+import { ReadBook } from "./read-book.ts";
 import { StoryTrace } from "./story-trace.ts";
 import { SwimMembership } from "./swim-membership.ts";
 import { VirtualTime } from "./virtual-time.ts";
 
-/** How nodes know of each other: by the real protocol, or by lot. */
-export type MembershipKind = "swim" | "flapping";
+/** How nodes know of each other: by the real protocol with short or long waits, or by lot. */
+export type MembershipKind = "swim" | "slow-swim" | "flapping";
 
-/** How bad things are: as they may be, or as bad as it takes to find what is found seldom. */
-export type Weather = "usual" | "storm";
+/** How bad things are: no message is lost by chance, as they may be, or as bad as it takes to find what is found seldom. */
+export type Weather = "calm" | "usual" | "storm";
 
 const conditions: Readonly<Record<Weather, PeerConditions>> = {
+  calm: goodPeerConditions,
   usual: {
     lossRate: 0.03,
     delayMsMin: 0.2,
@@ -42,13 +46,18 @@ interface WorldOptions {
   readonly weather: Weather;
   /** Copies are compared and moved after the waits of a server, not sooner. */
   readonly hasServerTiming?: boolean;
+  /** Each process runs one of them, by lot; this checkout unless given. */
+  readonly programs?: readonly Program[];
+  /** Is given each line of the trace. */
+  readonly print?: ((line: string) => void) | undefined;
 }
 
 /** A cluster of simulated machines, and all that is between them. */
 export class World {
   readonly time = new VirtualTime();
-  readonly trace = new StoryTrace();
+  readonly trace: StoryTrace;
   readonly epochs = new EpochBook();
+  readonly reads: ReadBook;
   readonly network: SimulatedPeers;
   readonly membership: Membership;
   readonly nodes: SimulatedNode[] = [];
@@ -57,10 +66,15 @@ export class World {
   /** For whoever decides what happens. */
   readonly random: SeededRandom;
   readonly #hasServerTiming: boolean;
+  readonly #nextProgram: () => Program;
   readonly #heals = new Set<() => void>();
 
   constructor(options: WorldOptions) {
-    const { seed, rules, membership, weather } = options;
+    const { seed, rules, membership, weather, programs = [currentProgram] } = options;
+    const versions = new SeededRandom(seed, 4);
+    this.#nextProgram = () => versions.pick(programs);
+    this.reads = new ReadBook(() => this.nodes.map(({ disk }) => disk));
+    this.trace = new StoryTrace(options.print && ((line) => options.print?.(this.#named(line))));
     this.seed = seed;
     this.rules = rules;
     this.#hasServerTiming = options.hasServerTiming ?? false;
@@ -70,9 +84,9 @@ export class World {
       conditions: conditions[weather],
     });
     this.membership =
-      membership === "swim"
+      membership !== "flapping"
         ? new SwimMembership(seed, this.time, {
-            ...{ lossRate: conditions[weather].lossRate },
+            ...{ lossRate: conditions[weather].lossRate, isSlow: membership === "slow-swim" },
             // Half of all clusters are begun by one node, the others by all at once.
             isFirstAlone: seed % 2 === 0,
           })
@@ -81,10 +95,35 @@ export class World {
 
   /** Adds a machine with an empty disk. */
   add(): SimulatedNode {
+    const nodeId = this.#newNodeId();
+    return this.#place(nodeId, this.membership.add(nodeId));
+  }
+
+  /** Adds a node with an empty disk, and the name and address of one that is gone. */
+  replace({ machine }: SimulatedNode): SimulatedNode {
+    const nodeId = this.#newNodeId();
+    this.swim.install(machine, nodeId);
+    return this.#place(nodeId, machine);
+  }
+
+  /** The membership, for what only the real protocol can do. */
+  get swim(): SwimMembership {
+    assert(this.membership instanceof SwimMembership, "the membership is swim or slow-swim");
+    return this.membership;
+  }
+
+  /** Replaces node ids by n0, n1 and so on, in the order in which the nodes were added. */
+  #named(line: string): string {
+    return this.nodes.reduce((text, { nodeId }, serial) => text.replaceAll(nodeId, `n${serial}`), line);
+  }
+
+  #newNodeId(): string {
     const bytes = new Uint8Array(16);
     this.random.fill(bytes);
-    const nodeId = hex(bytes);
-    const machine = this.membership.add(nodeId);
+    return hex(bytes);
+  }
+
+  #place(nodeId: string, machine: number): SimulatedNode {
     const { seed, time, network, membership, rules, epochs } = this;
     const node = new SimulatedNode({
       nodeId,
@@ -95,6 +134,9 @@ export class World {
       membership,
       rules,
       epochs,
+      reads: this.reads,
+      serial: this.nodes.length,
+      nextProgram: this.#nextProgram,
       hasServerTiming: this.#hasServerTiming,
     });
     this.nodes.push(node);
