@@ -5,7 +5,7 @@ import { packedHashes } from "./incoming-rows.ts";
 import type { LocalCopy } from "./local-copy.ts";
 import { fewEntries } from "./parts.ts";
 import { compareEpochs, type Epoch, sameEpoch } from "../rules/epoch.ts";
-import type { AdoptRequest, PeerRow } from "../rules/peer-messages.ts";
+import type { AdoptRequest, PeerRow, Position } from "../rules/peer-messages.ts";
 import type { ForkRecord, Replica } from "../store/tables.ts";
 import { LedgerError, quote } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
@@ -60,9 +60,22 @@ export async function adopt(copy: Follower, from: string, request: AdoptRequest)
     });
     return;
   }
+  const first = await pageAfter(copy, from, request, common);
+  if (await leadsTo(copy, target, common, first)) {
+    // All of it is one commit, which it shares with other contexts.
+    await turns
+      .run(async () => {
+        checkPromise(copy, epoch);
+        if (copy.latest !== common) throw moved(copy.contextId);
+        await parts.replicas.extend(state, first, written());
+      })
+      .catch((error: unknown) => rowsRefused(copy, from, error));
+    return;
+  }
+  if (copy.latest !== common) throw moved(copy.contextId);
   const staged = parts.replicas.stage(state);
   try {
-    for await (const rows of pages(copy, from, request, common))
+    for await (const rows of pages(copy, from, request, common, first))
       await staged.add(rows).catch((error: unknown) => rowsRefused(copy, from, error));
     const { frontier } = staged;
     if (frontier === undefined || !sameBytes(frontierRoot(frontier, "rfc6962", parts.hasher), target.root)) {
@@ -79,25 +92,38 @@ export async function adopt(copy: Follower, from: string, request: AdoptRequest)
   }
 }
 
+/** Tells if `rows`, after the first `common` entries of this copy, complete the history that ends at `target`. */
+async function leadsTo(
+  { parts: { hasher, replicas }, state }: LocalCopy,
+  target: Position,
+  common: number,
+  rows: readonly PeerRow[],
+): Promise<boolean> {
+  if (common + rows.length !== target.latest) return false;
+  const frontier = hasher.extend(await replicas.frontier(state, common), packedHashes(rows), "rfc6962");
+  return sameBytes(frontierRoot(frontier, "rfc6962", hasher), target.root);
+}
+
 const rowsMs = 10_000;
 /** How often a page is asked for again whose connection was lost: all that came before it is here, and would be copied again. */
 const pageRetriesMax = 5;
 const firstRetryMs = 100;
 
-/** Yields everything after `common`, page by page. */
+/** Yields everything after `common`, page by page, beginning with `first`. */
 async function* pages(
   copy: LocalCopy,
   from: string,
   request: AdoptRequest,
   common: number,
+  first: readonly PeerRow[],
 ): AsyncGenerator<readonly PeerRow[], void> {
   const { latest } = request.target;
   // If appends wait for the copy, no page is waited for that could be on its way.
   const isAwaited = latest - request.committed > fewEntries;
   let after = common;
-  let coming: Promise<readonly PeerRow[]> | undefined;
+  let coming: Promise<readonly PeerRow[]> | undefined = Promise.resolve(first);
   while (after < latest) {
-    const rows = await (coming ?? pageAfter(copy, from, request, after));
+    const rows: readonly PeerRow[] = await (coming ?? pageAfter(copy, from, request, after));
     checkPromise(copy, request.epoch);
     after += rows.length;
     coming = isAwaited && after < latest ? pageAfter(copy, from, request, after) : undefined;

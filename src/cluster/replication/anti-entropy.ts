@@ -2,8 +2,8 @@ import type { DigestEntry, PeerAnswer, PeerRequest } from "../peers/messages.ts"
 import { othersAlive } from "../rules/view.ts";
 import { logFailure, pageMax, type ReplicationInside, type ReplicationParts } from "./parts.ts";
 import { SerialQueue } from "../../system/tasks/serial.ts";
-import type { Digested } from "./context-replica.ts";
-import { bucketOf, differingBuckets, Digest } from "../rules/digest.ts";
+import type { ContextReplica, Digested } from "./context-replica.ts";
+import { bucketCount, bucketOf, differingBuckets, Digest } from "../rules/digest.ts";
 import { isHeld } from "../rules/terms.ts";
 import type { Replica } from "../store/tables.ts";
 import { compareCodePoints } from "../../core/entry.ts";
@@ -30,7 +30,9 @@ export type AntiEntropyTiming = typeof antiEntropyTiming;
 const askedMax = 256;
 /** Contexts that one comparison sees to; the next one goes on from there. */
 const nudgesMax = 1024;
-const nudgesAtOnce = 8;
+const nudgesAtOnce = 64;
+/** Under load the sums always differ, and a list reads every replica. So a node then rests at least so long for each of them. */
+const restPerContextMs = 2;
 
 /**
  * Compares what this node keeps with what others keep, one at a time: at intervals, and soon after one is back. Where two
@@ -44,6 +46,10 @@ export class AntiEntropy {
   readonly #returned = new Set<string>();
   /** Where the last comparison with a node ended, because more differed than it sees to. */
   readonly #seenThrough = new Map<string, string>();
+  /** Contexts that have changed here during this comparison. */
+  readonly #changing = new Set<string>();
+  /** How many contexts this comparison has had to look through. */
+  #listed = 0;
   #alive: ReadonlySet<string>;
   #isRunning = false;
   #isStopped = false;
@@ -65,6 +71,14 @@ export class AntiEntropy {
     if (this.#returned.size > 0 && !this.#isRunning) this.#arm(this.#timing.returnedMs);
   }
 
+  /**
+   * A context changes. During a comparison it differs for that reason, and has a leader that sees to its replicas. Where one copy is
+   * enough it may have two, which only a comparison tells.
+   */
+  changing(contextId: string): void {
+    if (this.#isRunning && this.#parts.rules.writeCopies !== "1") this.#changing.add(contextId);
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#cancel?.();
@@ -81,6 +95,7 @@ export class AntiEntropy {
 
   async #round(): Promise<void> {
     this.#isRunning = true;
+    this.#listed = 0;
     const others = [...othersAlive(this.#parts.view)];
     const [returned] = this.#returned;
     const nodeId = returned ?? others[Math.floor(this.#parts.random() * others.length)];
@@ -93,7 +108,9 @@ export class AntiEntropy {
       logFailure(log, "a comparison with another node failed", error, { node: view.nameOf(nodeId ?? "") });
     } finally {
       this.#isRunning = false;
-      this.#arm(this.#returned.size > 0 ? this.#timing.returnedMs : this.#timing.intervalMs);
+      this.#changing.clear();
+      const restMs = Math.max(this.#timing.intervalMs, this.#listed * restPerContextMs);
+      this.#arm(this.#returned.size > 0 ? this.#timing.returnedMs : restMs);
     }
   }
 
@@ -104,7 +121,7 @@ export class AntiEntropy {
     const unequal = new Set([...found, ...[...digests.unsettled].slice(0, nudgesMax)]);
     let repaired = 0;
     await inLanes([...unequal], nudgesAtOnce, async (contextId) => {
-      if (this.#isStopped) return;
+      if (this.#isStopped || this.#changing.has(contextId)) return;
       this.counts.differing += 1;
       try {
         await nudge(contextId);
@@ -134,6 +151,8 @@ export class AntiEntropy {
       range,
       this.#timing.askMs,
     )) {
+      this.#listed += bucketCount / buckets.length;
+      if (this.#changing.has(contextId)) continue;
       if (own !== undefined && theirs !== undefined && sameBytes(own.item, theirs.item)) continue;
       if (found.push(contextId) < nudgesMax) continue;
       this.#seenThrough.set(nodeId, contextId);
@@ -145,6 +164,8 @@ export class AntiEntropy {
 
 /** After so many an answer says how far it has come. */
 const pagesPerAnswerMax = 64;
+/** Digests that are computed at the same time share a commit. */
+const digestsAtOnce = 256;
 const noItem = new Uint8Array();
 
 type DigestKeeperParts = Omit<ReplicationInside, "locations" | "counts">;
@@ -192,23 +213,34 @@ export class DigestKeeper {
 
   async #settle(): Promise<void> {
     await (this.#scanning ??= this.#scan());
-    for (const [contextId, counted] of [...this.#dirty]) {
-      const replica = await this.#parts.contexts.open(contextId);
-      if (replica.isBusy) continue;
-      if (counted !== undefined) this.#change(contextId, counted, "subtract");
-      this.#dirty.delete(contextId);
-      const now = await replica.digested().catch((error: unknown) => {
-        // It could not be written, and is not in the sums any more.
-        this.#dirty.set(contextId, undefined);
-        throw error;
-      });
-      // It has changed again before it was counted.
-      if (this.#dirty.has(contextId)) this.#dirty.set(contextId, undefined);
-      if (now === undefined || this.#dirty.has(contextId)) continue;
-      if (replica.isUnsettled) this.unsettled.add(contextId);
-      this.#change(contextId, now, "add");
-      if (!now.isSaved) this.#unsaved.set(contextId, now);
+    const { contexts, clock } = this.#parts;
+    const dirty = [...this.#dirty.keys()];
+    for (let at = 0; at < dirty.length; at += digestsAtOnce) {
+      if (at > 0) await clock.yield();
+      await inLanes(dirty.slice(at, at + digestsAtOnce), digestsAtOnce, (contextId) =>
+        contexts.use(contextId, (replica) => this.#count(replica)),
+      );
     }
+  }
+
+  /** Puts a context into the sums as it is now, if it is at rest. */
+  async #count(replica: ContextReplica): Promise<void> {
+    if (replica.isBusy) return;
+    const { contextId } = replica;
+    const counted = this.#dirty.get(contextId);
+    if (counted !== undefined) this.#change(contextId, counted, "subtract");
+    this.#dirty.delete(contextId);
+    const now = await replica.digested().catch((error: unknown) => {
+      // It could not be written, and is not in the sums any more.
+      this.#dirty.set(contextId, undefined);
+      throw error;
+    });
+    // It has changed again before it was counted.
+    if (this.#dirty.has(contextId)) this.#dirty.set(contextId, undefined);
+    if (now === undefined || this.#dirty.has(contextId)) return;
+    if (replica.isUnsettled) this.unsettled.add(contextId);
+    this.#change(contextId, now, "add");
+    if (!now.isSaved) this.#unsaved.set(contextId, now);
   }
 
   /** Contexts that are in no sum, because they have not come to rest since they began. */
@@ -273,15 +305,16 @@ export class DigestKeeper {
 
   /** Adds up what is stored. */
   async #scan(): Promise<void> {
-    const { replicas, clock, log } = this.#parts;
+    const { replicas, clock, log, view } = this.#parts;
     try {
       for (;;) {
         const page = await replicas.replicas(this.#scannedThrough ?? "", pageMax);
-        for (const { contextId, holders, digestItem } of page) {
+        for (const replica of page) {
+          const { contextId, holders, digestItem } = replica;
           this.#scannedThrough = contextId;
           if (this.#dirty.has(contextId)) continue;
-          if (digestItem === undefined) this.#dirty.set(contextId, undefined);
-          else this.#change(contextId, { holders, item: digestItem }, "add");
+          if (digestItem !== undefined) this.#change(contextId, { holders, item: digestItem }, "add");
+          else if (isHeld(replica, view.selfId)) this.#dirty.set(contextId, undefined);
         }
         if (page.length < pageMax) break;
         await clock.yield();

@@ -143,7 +143,9 @@ export class HolderSwitch {
     await untilTold(holders);
     if (change.kind === "remove") tell(change.nodeId);
     await untilTold(lead.holders, holders);
-    await copy.holdPromise(epoch, async () => leader.begin(epoch, holders, position, lead.committed));
+    await copy.holdPromise(epoch, async () => {
+      leader.begin(epoch, holders, position, lead.committed, [...told]);
+    });
   }
 
   /** Waits until enough old and new holders have everything. */
@@ -158,10 +160,12 @@ export class HolderSwitch {
       nodeId === view.selfId || lead.ackedBy(nodeId) === lead.latest;
     const staying = holders.filter((nodeId) => lead.holders.includes(nodeId));
     const required = promisesRequired(rules.writeCopies, holders.length) - (kind === "add" ? 1 : 0);
+    let waitMs = replicationTiming.markMs;
     while (!isEnough(lead.holders, hasAll) || staying.filter(hasAll).length < required) {
       if (this.#copy.leader.lead !== lead) throw deposed(this.#copy.contextId);
       if (clock.monotonicMs() >= giveUpMs) throw this.#notEnough({ holders });
-      await delay(clock, replicationTiming.markMs);
+      await delay(clock, waitMs);
+      waitMs = Math.min(2 * waitMs, replicationTiming.retryMsMin);
     }
   }
 

@@ -98,8 +98,14 @@ export class Leader {
     this.#heard = laterEpoch(this.#heard, epoch);
   }
 
-  /** Begins to lead under an epoch that enough replicas have promised, with the history that stands. */
-  begin(epoch: Epoch, holders: readonly string[], start: Position, committed: number): void {
+  /** Begins to lead under an epoch that enough replicas have promised, with the history that stands. `informed` have accepted both. */
+  begin(
+    epoch: Epoch,
+    holders: readonly string[],
+    start: Position,
+    committed: number,
+    informed: readonly string[] = [],
+  ): void {
     const { view, rules } = this.#copy.parts;
     const required = copiesRequired(rules.writeCopies, holders.length);
     const lead = new Lead({
@@ -112,6 +118,9 @@ export class Leader {
       committed,
       bufferBytesMax: limits.leadBufferBytesMax,
     });
+    for (const nodeId of informed) lead.adopted(nodeId, { kind: "stored", latest: start.latest });
+    for (const nodeId of this.#lead?.followers() ?? [])
+      if (!holders.includes(nodeId)) this.#uses.pipeTo(nodeId).forget(this);
     this.#lead = lead;
     this.#isStalled = false;
     const { shared } = this.#copy;

@@ -1,5 +1,7 @@
 import type { KnownContext } from "./replicas.ts";
 import { placementOrder } from "../rules/placement.ts";
+import { limits } from "../../core/limits.ts";
+import { inLanes } from "../../system/in-lanes.ts";
 import { copiesRequired } from "../../core/write-copies.ts";
 import { type DigestKeeper, pairsWith } from "./anti-entropy.ts";
 import {
@@ -134,11 +136,12 @@ export class PlacedCopies extends RetriedWork {
     const { digests, contexts } = this.#parts;
     const { replicateMs: timeoutMs } = replicationTiming;
     // Those that are written to all the time are in no digest.
-    for (const contextId of digests.uncounted()) {
+    const heard = await inLanes(digests.uncounted(), limits.peerSetCallsMax, async (contextId) => {
       const { terms, isHolder } = await contexts.open(contextId);
       const isShared = isHolder && terms?.holders.includes(nodeId) === true;
-      if (isShared && !(await this.#hasHeardOf(nodeId, contextId))) return false;
-    }
+      return !isShared || (await this.#hasHeardOf(nodeId, contextId));
+    });
+    if (heard.includes(false)) return false;
     // What differs is about to be repaired where somebody has just come back.
     if (round.waits < fewWaits) {
       if (await digests.areEqual(nodeId, timeoutMs)) return true;

@@ -2,13 +2,15 @@ import type { ContextReplica } from "./context-replica.ts";
 import { commonPrefix } from "./difference.ts";
 import type { Locations } from "./locations.ts";
 import { askHolding, logFailure, pagesOf, type ReplicationInside } from "./parts.ts";
+import type { KnownContext } from "./replicas.ts";
 import { compareEpochs, noEpoch } from "../rules/epoch.ts";
-import { nextHolderChange } from "../rules/holder-change.ts";
+import { type HolderChange, nextHolderChange } from "../rules/holder-change.ts";
 import type { Holding } from "../rules/peer-messages.ts";
 import { placementOrder } from "../rules/placement.ts";
 import { compareHistories } from "../rules/takeover.ts";
-import { hasBegun, type Terms } from "../rules/terms.ts";
-import { type ClusterView, homeOf, stayingNodes } from "../rules/view.ts";
+import { hasBegun, isHeld, type Terms } from "../rules/terms.ts";
+import { type ClusterView, homeOf, othersAlive, stayingNodes } from "../rules/view.ts";
+import { limits } from "../../core/limits.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { delay } from "../../system/tasks/delay.ts";
 
@@ -29,6 +31,9 @@ export type RebalancerTiming = typeof rebalancerTiming;
 
 /** Contexts whose holders change at the same time: what they write to disk goes there together. */
 const contextsAtOnce = 32;
+/** Likewise for small contexts, where every node takes their calls in sets. */
+const smallContextsAtOnce = limits.peerSetCallsMax;
+const smallContextBytes = 32 * 1024;
 const nudgeMs = 5000;
 /** Contexts to look at that are remembered; if more change, all are looked through. */
 const dueMax = 4096;
@@ -76,8 +81,7 @@ export class Rebalancer {
 
   /** The holders of one context are others. */
   holdersChanged(contextId: string): void {
-    if (this.#due.size < dueMax) this.#due.add(contextId);
-    else this.#isStale = true;
+    this.#keepDue(contextId);
     if (!this.#isRunning && this.#cancel === undefined) this.#arm(this.#timing.settleMs);
   }
 
@@ -139,7 +143,8 @@ export class Rebalancer {
     this.#walked = { contexts: 0, givenUp: this.#givenUpCount };
     for await (const page of pagesOf(this.#parts, (...range) => replicas.contexts(...range))) {
       this.#walked.contexts += page.length;
-      await this.#seeAll(page.map(({ contextId }) => contextId));
+      if (this.#isStopped) return;
+      await this.#seeAll(page.filter((known) => this.#mayNeedWork(known)).map(({ contextId }) => contextId));
     }
   }
 
@@ -166,22 +171,57 @@ export class Rebalancer {
     return [...this.#deadSinceMs.keys()].filter((nodeId) => this.#isGivenUp(nodeId)).length;
   }
 
-  /** Looks at contexts, a few at a time; those that need something more stay due. */
+  /** Judges a context by its stored row, so that those which are in their place are not opened. */
+  #mayNeedWork({ contextId, hasEntries, replica }: KnownContext): boolean {
+    const { view } = this.#parts;
+    if (replica === undefined || this.#newcomersSinceMs.has(contextId)) return true;
+    const { holders, leaving } = replica;
+    const isLeftover = hasEntries || (!leaving && hasBegun(replica)) || isAbandoned(view, replica);
+    if (!isHeld(replica, view.selfId)) return isLeftover;
+    if (holders.length === 1 || view.isLeaving(view.selfId)) return true;
+    return homeOf(holders, view) === view.selfId && this.#nextChange(contextId, holders) !== undefined;
+  }
+
+  #nextChange(contextId: string, holders: readonly string[]): HolderChange | undefined {
+    const { view, rules, hasher } = this.#parts;
+    const placed = placementOrder(contextId, stayingNodes(view), hasher);
+    return nextHolderChange({ holders, placed, rules, view, isGivenUp: (nodeId) => this.#isGivenUp(nodeId) });
+  }
+
+  /** Looks at contexts, the small ones many at a time; those that need something more stay due. */
   async #seeAll(contextIds: readonly string[]): Promise<void> {
-    await inLanes(contextIds, contextsAtOnce, async (contextId) => {
+    const { view } = this.#parts;
+    const hasSets = othersAlive(view).every((nodeId) => view.knowsSets(nodeId));
+    const rest = hasSets
+      ? await this.#seeUpTo(smallContextBytes, contextIds, smallContextsAtOnce)
+      : contextIds;
+    await this.#seeUpTo(Number.POSITIVE_INFINITY, rest, contextsAtOnce);
+  }
+
+  /** Looks at the contexts that have at most `bytesMax`, and returns the others. */
+  async #seeUpTo(bytesMax: number, contextIds: readonly string[], atOnce: number): Promise<string[]> {
+    const larger: string[] = [];
+    const see = async (replica: ContextReplica, contextId: string): Promise<void> => {
+      if ((replica.state.local?.bytes ?? 0) > bytesMax) larger.push(contextId);
+      else if (!(await this.#seeTo(replica))) this.#keepDue(contextId);
+    };
+    await inLanes(contextIds, atOnce, async (contextId) => {
       if (this.#isStopped) return;
       this.#due.delete(contextId);
-      if (await this.#parts.contexts.use(contextId, (replica) => this.#seeTo(replica))) return;
-      if (this.#due.size < dueMax) this.#due.add(contextId);
-      else this.#isStale = true;
+      await this.#parts.contexts.use(contextId, (replica) => see(replica, contextId));
     });
+    return larger;
+  }
+
+  #keepDue(contextId: string): void {
+    if (this.#due.size < dueMax) this.#due.add(contextId);
+    else this.#isStale = true;
   }
 
   /** Returns if the context needs nothing more from this node. */
   async #seeTo(replica: ContextReplica): Promise<boolean> {
-    const { view, rules, hasher, clock, log } = this.#parts;
+    const { view, clock, log } = this.#parts;
     const { contextId, terms } = replica;
-    const placed = placementOrder(contextId, stayingNodes(view), hasher);
     if (terms === undefined) return true;
     try {
       if (!replica.isHolder && isAbandoned(view, terms)) return await takeUp(replica, this.#parts.locations);
@@ -191,11 +231,9 @@ export class Rebalancer {
       this.#newcomersSinceMs.delete(contextId);
       const leader = homeOf(terms.holders, view);
       if (leader !== view.selfId) return leader === undefined || (await this.#hearFrom(leader, replica));
-      const isGivenUp = (nodeId: string): boolean => this.#isGivenUp(nodeId);
       for (;;) {
         const { holders = terms.holders } = replica.terms ?? {};
-        const options = { holders, placed, rules, view, isGivenUp };
-        const change = nextHolderChange(options);
+        const change = this.#nextChange(contextId, holders);
         if (change === undefined) {
           // Nobody compares copies with the only holder: it has to see by itself that all it has is committed.
           if (holders.length === 1 && replica.isUnsettled)
@@ -205,8 +243,8 @@ export class Rebalancer {
         if (!(await replica.changeHolders(change))) continue;
         this.counts[change.kind === "add" ? "added" : "removed"] += 1;
         await delay(clock, this.#timing.pauseMs);
-        // Whoever is placed better may be the leader now, and goes on.
-        if (homeOf(change.holders, view) !== view.selfId) return true;
+        // Whoever is placed better goes on, once it has taken over. Until then this node saves it the takeover.
+        if (replica.lead === undefined && homeOf(change.holders, view) !== view.selfId) return true;
       }
     } catch (error) {
       this.#hasFailed = true;

@@ -32,15 +32,15 @@ export function bucketOf(contextId: string, hasher: SingleHasher): number {
  * whatever order contexts came and changed.
  */
 export class Digest {
-  readonly #sums = new BigUint64Array(bucketCount * wordsPerSum);
+  readonly #sums = new Uint32Array(bucketCount * wordsPerSum);
 
   add(bucket: number, item: Uint8Array): void {
-    this.#change(bucket, item, 1n);
+    this.#change(bucket, item, 1);
   }
 
   /** Takes out what was added. */
   subtract(bucket: number, item: Uint8Array): void {
-    this.#change(bucket, item, -1n);
+    this.#change(bucket, item, -1);
   }
 
   /** Returns the sums of all buckets, packed, 32 bytes each. */
@@ -53,19 +53,19 @@ export class Digest {
     return hasher.sha256(this.sums());
   }
 
-  #change(bucket: number, item: Uint8Array, sign: 1n | -1n): void {
+  #change(bucket: number, item: Uint8Array, sign: 1 | -1): void {
     const view = new DataView(item.buffer, item.byteOffset);
-    let carry = 0n;
+    let carry = 0;
     for (let word = 0; word < wordsPerSum; word += 1) {
       const at = bucket * wordsPerSum + word;
-      const next = (this.#sums[at] ?? 0n) + sign * view.getBigUint64(8 * word, true) + carry;
-      this.#sums[at] = BigInt.asUintN(64, next);
-      carry = next >> 64n;
+      const next = (this.#sums[at] ?? 0) + sign * view.getUint32(4 * word, true) + carry;
+      this.#sums[at] = next >>> 0;
+      carry = Math.floor(next / 2 ** 32);
     }
   }
 }
 
-const wordsPerSum = 4;
+const wordsPerSum = 8;
 
 /** Returns the buckets in which two packed lists of sums differ. */
 export function differingBuckets(own: Uint8Array, other: Uint8Array): number[] {
