@@ -297,6 +297,7 @@ export class ClusterNode {
       relocate: unavailable,
       lead: unavailable,
       readable: unavailable,
+      isConfirmed: unavailable,
       mustAwaitLeader: unavailable,
     };
   }

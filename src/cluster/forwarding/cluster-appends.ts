@@ -93,8 +93,7 @@ export class ClusterAppends {
   }
 
   #mayRepeat({ inputs }: Pick<Write<never, never>, "inputs">, error: unknown): boolean {
-    const isIdempotent = inputs.every(({ idempotencyKey }) => idempotencyKey !== "");
-    return mayAppendAgain(error, isIdempotent, this.#parts);
+    return mayAppendAgain(error, haveKeys(inputs), this.#parts);
   }
 
   async #atHome<Input, Output>(write: Write<Input, Output>): Promise<Output> {
@@ -113,6 +112,7 @@ export class ClusterAppends {
         input: { contextId, given, minCopies, salt: terms.salt === true, author: terms.author },
         terms,
         writes: true,
+        isIdempotent: haveKeys(inputs),
         retryMs: this.#parts.timing.appendRetryMs,
         answerMs: this.#parts.timing.forwardMs,
         mayRepeat: (error) => this.#mayRepeat(write, error),
@@ -156,6 +156,10 @@ export class ClusterAppends {
       throw afterAppend(error);
     }
   }
+}
+
+function haveKeys(inputs: readonly AppendInput[]): boolean {
+  return inputs.every(({ idempotencyKey }) => idempotencyKey !== "");
 }
 
 function tooFewHolders(contextId: string, minCopies: number, holders: number): LedgerError {

@@ -66,7 +66,7 @@ export class ClusterCopies {
     checkContextId(contextId);
     const { routing, view, peers } = this.#parts;
     const route = await routing.route(contextId).catch(() => undefined);
-    const isHere = route?.kind === "here" && (await routing.readable(contextId));
+    const isHere = route?.kind === "here" && (await routing.readable(contextId)) !== "missing";
     if (isHere && !routing.isUnsure(contextId)) return yield* local();
     const holders = await routing.keepers(contextId);
     if (holders.includes(view.selfId) && !routing.isUnsure(contextId)) return yield* local();

@@ -156,7 +156,7 @@ export class ClusterErasures implements Erasures {
         const { routing } = this.#parts;
         const unwritten = (error: unknown): Promise<never> => Promise.reject(beforeAppend(contextId, error));
         // To lead a context that does not exist would begin it.
-        if (await routing.readable(contextId).catch(unwritten))
+        if ((await routing.readable(contextId).catch(unwritten)) !== "missing")
           await this.#local
             .describe(contextId)
             .catch((error: unknown) =>

@@ -37,6 +37,7 @@ export type ContextRouting = Pick<
   | "relocate"
   | "lead"
   | "readable"
+  | "isConfirmed"
   | "mustAwaitLeader"
   | "copiesOf"
   | "copied"

@@ -139,8 +139,11 @@ export class ClusterReads {
             return clock.monotonicMs() - beganMs < this.#parts.timing.readRetryMs;
           return isHomeless(error) && !hasReason(error, "NO_HOME");
         },
+        fromCopy: needsLatest ? async () => await reading.local() : undefined,
         here: async () => {
-          if (!(await routing.readable(contextId))) throw notHome(contextId);
+          const copy = await routing.readable(contextId);
+          if (copy === "current") return await reading.local();
+          if (copy === "missing") throw notHome(contextId);
           // The takeover may have failed, or still be under way.
           if (needsLatest && (await routing.mustAwaitLeader(contextId))) throw notCurrent(undefined);
           return await this.#here(reading);

@@ -96,8 +96,8 @@ export class ClusterWatches {
   async #atHome(request: WatchRequest, sink: WatchSink): Promise<Watching> {
     const { contextId } = request;
     const { routing, local } = this.#parts;
-    await routing.readable(contextId);
-    return await asHome(routing.isCurrent(contextId), () => local.watch(request, sink));
+    const copy = await routing.readable(contextId);
+    return await asHome(copy === "current", () => local.watch(request, sink));
   }
 
   async #proxy(request: WatchRequest, sink: WatchSink, nodes: readonly string[]): Promise<Watching> {

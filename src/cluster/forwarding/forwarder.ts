@@ -6,6 +6,7 @@ import { hasReason } from "../rules/failures.ts";
 import { othersAlive } from "../rules/view.ts";
 import type { AskedCall } from "./call-codecs.ts";
 import { afterAttempts, askAgain, callFailure, disputed, isMisrouted, isUnreachable } from "./outcomes.ts";
+import { hedged } from "./hedge.ts";
 import { LinkShares } from "./link-shares.ts";
 import { type CallTerms, type ClusterParts, forwardsMax } from "./cluster-parts.ts";
 
@@ -36,6 +37,10 @@ export interface HomeCall<Input, Output> {
   readonly here: () => Promise<Output>;
   /** Tells if it may be tried again after an error. */
   readonly mayRepeat: (error: unknown) => boolean;
+  /** True if it may go to a second node while a silent one has it. */
+  readonly isIdempotent?: boolean;
+  /** Answers it from this node's copy, if the home is silent and other replicas confirm that copy. */
+  readonly fromCopy?: (() => Promise<Output>) | undefined;
 }
 
 /** As much of it as another node is sent. */
@@ -101,20 +106,40 @@ export class Forwarder {
   }
 
   async #once<Input, Output>(asked: HomeCall<Input, Output>, beganMs: number): Promise<Output> {
-    const { routing, view } = this.#parts;
-    const { contextId, terms } = asked;
+    const { routing } = this.#parts;
+    const { contextId, writes, isIdempotent = !writes, fromCopy } = asked;
     const route = await routing.route(contextId);
     if (route.kind === "here") return await asked.here();
-    const own = `${view.nameOf(view.selfId)} takes ${view.nameOf(route.nodeId)} for its leader`;
-    if (terms.hops >= forwardsMax) throw disputed(contextId, own);
+    const { nodeId } = route;
+    const ask = (): Promise<Output> => this.#there(nodeId, asked, beganMs);
+    const mayMove = route.isProvisional === true && isIdempotent;
+    if (!mayMove && fromCopy === undefined) return await ask();
+    const findOtherWay = async (): Promise<(() => Promise<Output>) | undefined> => {
+      const now = await routing.route(contextId);
+      if (now.kind === "here") return asked.here;
+      if (now.nodeId !== nodeId) return () => this.#there(now.nodeId, asked, beganMs);
+      return fromCopy !== undefined && (await routing.isConfirmed(contextId)) ? fromCopy : undefined;
+    };
+    return await hedged(this.#parts, { nodeId, writes, ask, findOtherWay });
+  }
+
+  async #there<Input, Output>(
+    home: string,
+    asked: HomeCall<Input, Output>,
+    beganMs: number,
+  ): Promise<Output> {
+    const { view } = this.#parts;
+    const { contextId, terms } = asked;
+    const own = (): string => `${view.nameOf(view.selfId)} takes ${view.nameOf(home)} for its leader`;
+    if (terms.hops >= forwardsMax) throw disputed(contextId, own());
     const mayGoAround = terms.hops + 2 <= forwardsMax;
     try {
-      return await this.#send(route.nodeId, asked, beganMs, mayGoAround ? { connectMs: aroundMs } : {});
+      return await this.#send(home, asked, beganMs, mayGoAround ? { connectMs: aroundMs } : {});
     } catch (error) {
       if (hasReason(error, "HOME_DISPUTED") && error instanceof LedgerError)
-        throw disputed(contextId, `${own}, ${String(error.facts.value)}`);
+        throw disputed(contextId, `${own()}, ${String(error.facts.value)}`);
       if (!isUnreachable(error) || !mayGoAround) throw error;
-      return await this.#around(route.nodeId, asked, beganMs, error);
+      return await this.#around(home, asked, beganMs, error);
     }
   }
 

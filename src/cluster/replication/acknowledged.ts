@@ -6,8 +6,12 @@
 
 import type { LocalCopy } from "./local-copy.ts";
 import { askHolding, type ReplicationParts } from "./parts.ts";
+import { sameEpoch } from "../rules/epoch.ts";
+import type { Holding } from "../rules/peer-messages.ts";
 import { sameHolders } from "../rules/terms.ts";
-import { copiesRequired } from "../../core/write-copies.ts";
+import { othersAlive } from "../rules/view.ts";
+import { sameBytes } from "../../core/same-bytes.ts";
+import { copiesRequired, promisesRequired } from "../../core/write-copies.ts";
 
 /** Tells if enough replicas are alive and can write for a leader to commit the history that it takes over. */
 export function canHaveLeader({ view, rules }: ReplicationParts, holders: readonly string[]): boolean {
@@ -26,7 +30,7 @@ export async function acknowledgedAtMost(copy: LocalCopy, holders: readonly stri
   const ofSilent = rules.writeCopies === "1" ? 0 : Infinity;
   const latestAt = async (nodeId: string): Promise<number> => {
     if (nodeId === view.selfId) return copy.latest;
-    if (!view.isAlive(nodeId)) return ofSilent;
+    if (!view.isAlive(nodeId) || view.isSilent(nodeId)) return ofSilent;
     const holding = await askHolding(parts, nodeId, contextId);
     if (holding === undefined) return 0;
     // Other replicas than these may have acknowledged entries.
@@ -35,4 +39,44 @@ export async function acknowledgedAtMost(copy: LocalCopy, holders: readonly stri
   const latest = await Promise.all(holders.map((nodeId) => latestAt(nodeId).catch(() => ofSilent)));
   const required = copiesRequired(rules.writeCopies, holders.length);
   return Math.max(...latest.filter((one) => latest.filter((other) => other >= one).length >= required));
+}
+
+/**
+ * Tells if this node's copy shows every entry that was acknowledged before this call: a majority of the replicas has exactly its
+ * history, under its epoch. One of them would have any further entry, and would have promised any later leader. Writes nothing.
+ */
+export async function isConfirmed(copy: LocalCopy): Promise<boolean> {
+  const { contextId, parts } = copy;
+  const { view, rules } = parts;
+  if (!view.hasExchanged || !copy.isHolder || copy.isUnsettled) return false;
+  const own = await copy.holding().catch(() => undefined);
+  if (own === undefined || own.latest !== copy.committed || !agrees(own, own)) return false;
+  const others = [...othersAlive(view, own.holders)].filter((nodeId) => !view.isSilent(nodeId));
+  // Where one copy is enough, any replica may have an entry alone.
+  const needed =
+    rules.writeCopies === "1"
+      ? [...othersAlive(view, own.holders)].length
+      : promisesRequired(rules.writeCopies, own.holders.length) - 1;
+  if (needed === 0 || others.length < needed) return needed === 0;
+  const verdict = Promise.withResolvers<boolean>();
+  let agreeing = 0;
+  const asked = others.map(async (nodeId) => {
+    const theirs = await askHolding(parts, nodeId, contextId).catch(() => undefined);
+    if (theirs !== undefined && agrees(own, theirs)) agreeing += 1;
+    if (agreeing >= needed) verdict.resolve(true);
+  });
+  const isAgreed = await Promise.race([verdict.promise, Promise.all(asked).then(() => false)]);
+  // The copy may have been given up meanwhile.
+  return isAgreed && copy.isHolder && copy.committed >= own.latest;
+}
+
+function agrees(own: Holding, theirs: Holding): boolean {
+  return (
+    !theirs.leaving &&
+    sameEpoch(theirs.accepted, own.accepted) &&
+    sameEpoch(theirs.promised, own.accepted) &&
+    sameHolders(theirs.holders, own.holders) &&
+    theirs.latest === own.latest &&
+    sameBytes(theirs.root, own.root)
+  );
 }

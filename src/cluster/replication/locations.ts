@@ -44,7 +44,7 @@ export class Locations {
 
   /**
    * Asks every other node who keeps a context. Resolves with what the newest history is, and who did not answer; those that
-   * are taken for dead are not asked, and are among them. Tells `answered` what each says.
+   * are not worth asking are among them. Tells `answered` what each says.
    */
   async find(
     contextId: string,
@@ -55,8 +55,11 @@ export class Locations {
     let newest: Holding | undefined;
     await Promise.all(
       view.roster().map(async (nodeId) => {
-        if (!view.isAlive(nodeId)) silent.push(nodeId);
-        if (!view.isAlive(nodeId) || nodeId === view.selfId) return;
+        if (nodeId === view.selfId) return;
+        if (!isWorthAsking(this.#parts, nodeId)) {
+          silent.push(nodeId);
+          return;
+        }
         try {
           const holding = await askHolding(this.#parts, nodeId, contextId);
           const isKept = holding !== undefined && !holding.leaving && hasBegun(holding);
@@ -139,9 +142,19 @@ export function claimOf(
 
 /**
  * Returns who would keep a context that began now: the best placed nodes, or, if too many of these are dead for anything to be
- * committed, the best placed that are alive. Those move to where they belong once the others are back.
+ * committed, the best placed that are alive. Those move to where they belong once the others are back. A silent node comes last, so that
+ * another one leads.
  */
-export function placedHolders({ view, rules, hasher }: PlacementParts, contextId: string): readonly string[] {
+export function placedHolders(parts: PlacementParts, contextId: string): readonly string[] {
+  const holders = bestPlaced(parts, contextId);
+  const silent = holders.filter((nodeId) => parts.view.isSilent(nodeId));
+  if (silent.length === 0 || !canBeginWithout(parts, silent)) return holders;
+  const answering = holders.filter((nodeId) => !silent.includes(nodeId));
+  const isEnough = answering.length >= copiesRequired(parts.rules.writeCopies, holders.length);
+  return isEnough ? [...answering, ...silent] : holders;
+}
+
+function bestPlaced({ view, rules, hasher }: PlacementParts, contextId: string): readonly string[] {
   const placed = placementOrder(contextId, stayingNodes(view), hasher);
   const best = placed.slice(0, rules.replicas);
   const alive = placed.filter((nodeId) => view.isAlive(nodeId) && view.canWrite(nodeId));
@@ -151,15 +164,37 @@ export function placedHolders({ view, rules, hasher }: PlacementParts, contextId
 }
 
 /**
- * Throws UNAVAILABLE if a context may not begin without nodes that have not promised it: those that are alive, or that
- * {@link mayHave} it. Where one copy is enough it may.
+ * Tells if a new context may treat live nodes like dead ones when they do not answer: they are a minority, and each has reported
+ * being balanced among today's nodes, so that others know of every context that it has. Where one copy is enough, nobody promises a
+ * new context, and a second creator would fork it.
  */
+export function canBeginWithout({ view, rules, hasher }: PlacementParts, silent: readonly string[]): boolean {
+  const roster = view.roster();
+  if (rules.writeCopies === "1" || silent.length * 2 >= roster.length) return false;
+  const mark = rosterMark(roster, hasher);
+  return silent.every((nodeId) => view.placedAmong(nodeId) === mark && !view.mayKeepAlone(nodeId));
+}
+
+/** False for a dead node, and for a silent one whose answer a new context does not need. */
+export function isWorthAsking(parts: PlacementParts, nodeId: string): boolean {
+  const { view, rules } = parts;
+  if (!view.isSilent(nodeId)) return view.isAlive(nodeId);
+  return rules.writeCopies !== "1" && !canBeginWithout(parts, [nodeId]);
+}
+
+/** Tells if a context must wait for nodes that have not promised it: they are alive and needed, or {@link mayHave} it. */
+export function mustWaitFor(parts: PlacementParts, contextId: string, silent: readonly string[]): boolean {
+  const { view } = parts;
+  // One whose disk is full can promise nothing; it is as if it were dead.
+  const isAmongAlive = silent.some((nodeId) => view.isAlive(nodeId) && view.canWrite(nodeId));
+  return (isAmongAlive && !canBeginWithout(parts, silent)) || mayHave(parts, contextId, silent);
+}
+
+/** Throws UNAVAILABLE if a context {@link mustWaitFor} nodes. Where one copy is enough it need not. */
 export function checkNobodyHas(parts: PlacementParts, contextId: string, silent: readonly string[]): void {
   const { view, rules } = parts;
   if (rules.writeCopies === "1") return;
-  // One whose disk is full can promise nothing; it is as if it were dead.
-  const isAmongAlive = silent.some((nodeId) => view.isAlive(nodeId) && view.canWrite(nodeId));
-  if (isAmongAlive || mayHave(parts, contextId, silent)) throw unheard(contextId, silent, view);
+  if (mustWaitFor(parts, contextId, silent)) throw unheard(contextId, silent, view);
 }
 
 /**

@@ -1,12 +1,14 @@
 import { compareEpochs, type Epoch } from "../rules/epoch.ts";
+import type { LedgerError } from "../../core/errors.ts";
 import { promisesRequired } from "../../core/write-copies.ts";
-import { checkNobodyHas, Locations } from "./locations.ts";
+import { isWorthAsking, Locations, mustWaitFor } from "./locations.ts";
 import { type ReplicationParts, replicationTiming } from "./parts.ts";
 import { deposed, notHome, tooFewHolders, unheard } from "./refusals.ts";
+import type { PrepareResult } from "../rules/peer-messages.ts";
 import { bestCandidate, type Candidate, PromiseCount } from "../rules/takeover.ts";
 import { hasBegun, sameHolders, type Terms } from "../rules/terms.ts";
 import { homeOf } from "../rules/view.ts";
-import { delay } from "../../system/tasks/delay.ts";
+import { within } from "../../system/tasks/within.ts";
 
 /** Changes of holders that one round follows. */
 const changesMax = 4;
@@ -53,7 +55,12 @@ export async function askForPromises(
       }
     });
     if (!isEnough() && next.length > 0)
-      await Promise.race([enough.promise, Promise.all(asked), delay(clock, replicationTiming.askMs)]);
+      await within(
+        clock,
+        replicationTiming.askMs,
+        Promise.race([enough.promise, Promise.all(asked)]),
+        () => {},
+      );
     if (compareEpochs(count.refusedBy, epoch) > 0) throw deposed(contextId);
     if (count.isEnough) {
       // The latest of them may know of holders that were not asked.
@@ -74,26 +81,45 @@ export interface Answers {
   readonly silent: readonly string[];
 }
 
-/** Asks everybody to promise an epoch, those as well that are not to keep the context. Rejects with DEPOSED if somebody has promised a later one. */
+/** A round that lacks answers looks so often whether it can do without them. */
+const stragglersMs = 100;
+
+/**
+ * Asks everybody to promise an epoch, those as well that are not to keep the context. Waits for all, or only briefly once the answers
+ * so far `suffice`. Rejects with DEPOSED if somebody has promised a later epoch.
+ */
 export async function askAll(
-  { peers, view }: ReplicationParts,
-  { contextId, epoch, holders, own, seen }: PromiseRound,
+  parts: ReplicationParts,
+  round: PromiseRound,
+  suffice: (answers: Answers) => boolean = () => false,
 ): Promise<Answers> {
-  const others = view.roster().filter((nodeId) => nodeId !== view.selfId);
+  const { peers, view, clock } = parts;
+  const { contextId, epoch, holders } = round;
   const claim = { contextId, epoch, holders };
-  const answers = await Promise.all(
-    others.map(async (nodeId) => {
-      if (!view.isAlive(nodeId)) return { nodeId };
-      const answer = await peers
-        .call(nodeId, "prepare", claim, { timeoutMs: replicationTiming.askMs })
-        .catch(() => undefined);
-      return { nodeId, answer };
+  const others = view.roster().filter((nodeId) => nodeId !== view.selfId);
+  const results = new Map<string, PrepareResult | undefined>(others.map((nodeId) => [nodeId, undefined]));
+  const asked = others.filter((nodeId) => isWorthAsking(parts, nodeId));
+  const all = Promise.allSettled(
+    asked.map(async (nodeId) => {
+      results.set(nodeId, await peers.call(nodeId, "prepare", claim, { timeoutMs: replicationTiming.askMs }));
     }),
   );
+  for (;;) {
+    const isOver = (await within(clock, stragglersMs, all, () => undefined)) !== undefined;
+    const answers = answersOf(round, results);
+    if (isOver || suffice(answers)) return answers;
+  }
+}
+
+/** Throws DEPOSED if somebody has refused. */
+function answersOf(
+  { contextId, own, seen }: PromiseRound,
+  results: ReadonlyMap<string, PrepareResult | undefined>,
+): Answers {
   const candidates = [own];
   const former: { readonly holders: readonly string[] }[] = [];
   const silent: string[] = [];
-  for (const { nodeId, answer } of answers) {
+  for (const [nodeId, answer] of results) {
     if (answer?.kind === "refused") {
       seen(answer.promised);
       throw deposed(contextId);
@@ -111,20 +137,30 @@ export async function askAll(
  * Rejects with UNAVAILABLE if somebody has the context, or too many do not answer.
  */
 export async function askEverybody(parts: ReplicationParts, round: PromiseRound): Promise<Promises> {
+  const answers = await askAll(parts, round, (soFar) => whyNotBegin(parts, round, soFar) === undefined);
+  const refusal = whyNotBegin(parts, round, answers);
+  if (refusal !== undefined) throw refusal;
+  return { holders: round.holders, candidates: answers.candidates };
+}
+
+/** Returns why a context cannot begin with these answers; undefined if it can. */
+function whyNotBegin(
+  parts: ReplicationParts,
+  { contextId, holders }: PromiseRound,
+  { candidates, former, silent }: Answers,
+): LedgerError | undefined {
   const { view, rules } = parts;
-  const { contextId, holders } = round;
-  const { candidates, former, silent } = await askAll(parts, round);
-  if (former.length > 0 || candidates.some(hasBegun)) throw notHome(contextId);
-  checkNobodyHas(parts, contextId, silent);
+  if (former.length > 0 || candidates.some(hasBegun)) return notHome(contextId);
+  if (mustWaitFor(parts, contextId, silent)) return unheard(contextId, silent, view);
   const enough = promisesRequired(rules.writeCopies, holders.length);
   const have = new Set(candidates.map(({ nodeId }) => nodeId));
   // Whoever was promised it before may have begun it with others that do not answer either, or that this node has not heard of.
   const named = new Set(candidates.flatMap((one) => one.holders));
   const unknown = [...named].filter((nodeId) => !have.has(nodeId) && !view.isGone(nodeId));
-  if (unknown.length >= enough) throw unheard(contextId, unknown, view);
+  if (unknown.length >= enough) return unheard(contextId, unknown, view);
   if (holders.filter((nodeId) => have.has(nodeId)).length < enough)
-    throw tooFewHolders(contextId, holders, rules, view);
-  return { holders, candidates };
+    return tooFewHolders(contextId, holders, rules, view);
+  return undefined;
 }
 
 /**

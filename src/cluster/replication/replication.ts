@@ -1,12 +1,12 @@
 import { frontierRoot } from "../../core/merkle/frontier.ts";
 import { answerSet, CallSets, type SetKind } from "../peers/call-sets.ts";
 import type { PeerAnswer, PeerCallKind, PeerRequest } from "../peers/messages.ts";
-import { acknowledgedAtMost, canHaveLeader } from "./acknowledged.ts";
+import { acknowledgedAtMost, canHaveLeader, isConfirmed } from "./acknowledged.ts";
 import { AntiEntropy, DigestKeeper } from "./anti-entropy.ts";
 import { ArchiveKeeper, type ArchiveKeeperParts } from "./archive-keeper.ts";
 import { ContextReplica, learnFrom } from "./context-replica.ts";
 import { ForkExchange } from "./fork-exchange.ts";
-import { claimOf, Locations, placedHolders } from "./locations.ts";
+import { canBeginWithout, claimOf, Locations, placedHolders } from "./locations.ts";
 import { MarkSweeps } from "./mark-sweeps.ts";
 import { OpenContexts, ReplicationCounts } from "./open-contexts.ts";
 import { askHolding, logFailure, type ReplicationParts, replicationTiming } from "./parts.ts";
@@ -18,6 +18,7 @@ import { RepairKeeper } from "./repair-keeper.ts";
 import { CopyPace, servedRows } from "./served-history.ts";
 import { sharedOf } from "./shared-context.ts";
 import type { ReplicateItem, ReplicateResult } from "../rules/peer-messages.ts";
+import { hasReason } from "../rules/failures.ts";
 import { hasBegun } from "../rules/terms.ts";
 import { homeOf } from "../rules/view.ts";
 import { LedgerError } from "../../core/errors.ts";
@@ -26,7 +27,23 @@ import type { StoredEntry } from "../../record/ledger/store-port.ts";
 import { delay } from "../../system/tasks/delay.ts";
 
 /** Where the entries of a context get their place, as this node sees it. */
-export type Route = { readonly kind: "here" } | { readonly kind: "there"; readonly nodeId: string };
+export type Route =
+  | { readonly kind: "here" }
+  | {
+      readonly kind: "there";
+      readonly nodeId: string;
+      /** True if the context is not known to exist: another node may begin it, should this one be silent. */
+      readonly isProvisional?: true;
+    };
+
+/** What this node's copy of a context is good for. */
+export type CopyState =
+  /** It shows every entry that was acknowledged before the question. */
+  | "current"
+  /** It may lack some; or nobody has the context. */
+  | "unconfirmed"
+  /** This node has nothing of the context, and others do. */
+  | "missing";
 
 /** How a node answers others, by what they ask. */
 export type PeerAnswers<Kinds extends PeerCallKind = PeerCallKind> = {
@@ -131,7 +148,10 @@ export class Replication {
     this.#repairs = new RepairKeeper(inside, parts.repairs);
     parts.replicas.observe({
       stored: (state, rows) => this.#stored(state, rows),
-      replacing: (contextId, before) => this.#digests.changing(contextId, before),
+      replacing: (contextId, before) => {
+        this.#antiEntropy.changing(contextId);
+        this.#digests.changing(contextId, before);
+      },
     });
     this.#unsubscribe = parts.view.onChange(() => {
       for (const [nodeId, pipe] of this.#pipes) if (parts.view.isAlive(nodeId)) pipe.revive();
@@ -164,6 +184,16 @@ export class Replication {
 
   /** Returns where the entries of a context get their place. Rejects with UNAVAILABLE if nobody can. */
   async route(contextId: string): Promise<Route> {
+    const route = await this.#routeAsKnown(contextId);
+    if (route.kind === "here" || this.#isKnown(contextId)) return route;
+    if (!canBeginWithout(this.#parts, [route.nodeId])) return route;
+    // An append without an idempotency key cannot be taken back from a node that turns out to hang.
+    await this.#parts.checkSilence?.(route.nodeId);
+    const checked = this.#parts.view.isSilent(route.nodeId) ? await this.#routeAsKnown(contextId) : route;
+    return checked.kind === "here" ? checked : { ...checked, isProvisional: true };
+  }
+
+  async #routeAsKnown(contextId: string): Promise<Route> {
     const { view } = this.#parts;
     if (!view.hasExchanged) throw notExchanged();
     const holders = await this.holdersOf(contextId);
@@ -219,6 +249,7 @@ export class Replication {
     const { terms } = replica;
     if (terms !== undefined && replica.isHolder)
       return await replica.ensureLead({ holders: terms.holders, isNew: false });
+    if (terms === undefined && (await this.#createUnasked(replica))) return;
     const found = await this.#locations.find(contextId);
     // It may have left meanwhile, and has nobody on its roster then.
     if (!this.#parts.view.hasExchanged) throw notExchanged();
@@ -226,13 +257,30 @@ export class Replication {
   }
 
   /**
-   * Tries for a short while to lead a context before it is read, and to have what its epoch begins with
-   * committed, so that what was acknowledged is seen. Returns false if this node has nothing of it, and others do. Rejects
-   * with UNAVAILABLE if others may.
+   * Prepares a read of this node's copy, so that what was acknowledged is seen. Where the replicas agree, that writes nothing.
+   * Rejects with UNAVAILABLE if this node has nothing of the context, and nodes that do not answer may.
    */
-  async readable(contextId: string): Promise<boolean> {
+  async readable(contextId: string): Promise<CopyState> {
+    return await this.#contexts.use(contextId, async (replica) => {
+      if (replica.lead === undefined && (await isConfirmed(replica))) return "current";
+      if (!(await this.#leadForRead(replica))) return "missing";
+      return replica.isCurrent ? "current" : "unconfirmed";
+    });
+  }
+
+  /** True if this node is sound, and other replicas confirm that its copy shows every acknowledged entry. */
+  async isConfirmed(contextId: string): Promise<boolean> {
+    const { view } = this.#parts;
+    return view.canWrite(view.selfId) && (await this.#contexts.use(contextId, isConfirmed));
+  }
+
+  /**
+   * Tries for a short while to lead a context, and to have what its epoch begins with committed. Returns false if this node has
+   * nothing of it, and others do.
+   */
+  async #leadForRead(replica: ContextReplica): Promise<boolean> {
     const { view, clock } = this.#parts;
-    const replica = await this.open(contextId);
+    const { contextId } = replica;
     await replica.settled();
     if (replica.lead !== undefined) return true;
     const { terms } = replica;
@@ -256,10 +304,7 @@ export class Replication {
   async mustAwaitLeader(contextId: string): Promise<boolean> {
     const replica = await this.open(contextId);
     if (replica.isCurrent) return false;
-    const { terms } = replica;
-    const isKnown =
-      (terms !== undefined && hasBegun(terms)) || this.#locations.known(contextId) !== undefined;
-    if (!isKnown) return false;
+    if (!this.#isKnown(contextId, replica)) return false;
     const holders = await this.holdersOf(contextId);
     if (!canHaveLeader(this.#parts, holders)) return false;
     if (!replica.isHolder) return true;
@@ -343,6 +388,32 @@ export class Replication {
     this.#contexts.stop();
   }
 
+  /** True if a context is known to exist. */
+  #isKnown(contextId: string, replica = this.#contexts.get(contextId)): boolean {
+    const terms = replica?.terms;
+    return (terms !== undefined && hasBegun(terms)) || this.#locations.known(contextId) !== undefined;
+  }
+
+  /**
+   * Creates a context without asking first who has it: the promises tell the same. Only the best placed node of a balanced cluster
+   * does, which hardly ever lacks an existing context. Returns false if the others have to be asked after all.
+   */
+  async #createUnasked(replica: ContextReplica): Promise<boolean> {
+    const { view, rules } = this.#parts;
+    const { contextId } = replica;
+    if (rules.writeCopies === "1" || !view.hasExchanged || this.#isKnown(contextId)) return false;
+    if (this.placedCopies.nodesPlaced < view.roster().length) return false;
+    const holders = placedHolders(this.#parts, contextId);
+    if (holders[0] !== view.selfId) return false;
+    try {
+      await replica.ensureLead({ holders, isNew: true, isUnasked: true });
+      return true;
+    } catch (error) {
+      if (hasReason(error, "NOT_HOME", "DEPOSED", "NO_HOME")) return false;
+      throw error;
+    }
+  }
+
   /** Brings the replicas of a context to one history, if this node leads it; whoever asks and is none is told so. */
   async #nudge(fromNodeId: string, contextId: string): Promise<void> {
     const isOther = fromNodeId !== this.#parts.view.selfId;
@@ -381,6 +452,7 @@ export class Replication {
 
   #stored(state: ContextState, rows: readonly StoredEntry[] | undefined): void {
     this.#copyPace.stored();
+    this.#antiEntropy.changing(state.id);
     this.#parts.acted?.();
     const replica = this.#contexts.get(state.id);
     if (replica?.lead !== undefined) this.#digests.changing(state.id, sharedOf(state)?.replica);

@@ -32,6 +32,8 @@ export interface NewContext {
   readonly holders: readonly string[];
   /** True if nobody who was asked has it. */
   readonly isNew: boolean;
+  /** True if nobody was asked. Then only the first epoch is tried, which deposes no leader if the context exists. */
+  readonly isUnasked?: boolean;
 }
 
 /** Makes this node the leader of a context. Rejects with UNAVAILABLE if it is not to be, or not enough replicas promise. */
@@ -41,14 +43,17 @@ export async function takeOver(copy: Follower, claim: NewContext): Promise<void>
     try {
       return await tryTakeover(copy, claim);
     } catch (error) {
-      if (!hasReason(error, "DEPOSED") || attempt >= attemptsMax) throw error;
+      if (!hasReason(error, "DEPOSED") || attempt >= attemptsMax || claim.isUnasked === true) throw error;
     }
     await delay(clock, replicationTiming.retryMsMin * attempt * (0.5 + random()));
   }
 }
 
 /** With the history and the holders that stand among those of enough holders. */
-async function tryTakeover(copy: Follower, { holders: newHolders, isNew }: NewContext): Promise<void> {
+async function tryTakeover(
+  copy: Follower,
+  { holders: newHolders, isNew, isUnasked = false }: NewContext,
+): Promise<void> {
   const { contextId, terms, isHolder, leader, parts } = copy;
   const { view, rules } = parts;
   const { selfId } = view;
@@ -60,7 +65,10 @@ async function tryTakeover(copy: Follower, { holders: newHolders, isNew }: NewCo
   if (!known.includes(selfId) || !isLeader) throw notHome(contextId);
   if (!leader.seesPromises(known)) throw tooFewHolders(contextId, known, rules, view);
   if (left !== undefined && terms !== undefined) await checkLost(parts, contextId, terms);
-  const isCreation = isNew && terms === undefined && known[0] === selfId;
+  // A silent node may have begun under the first epoch, and follows only a later one.
+  const standsIn = rules.writeCopies !== "1" && known.some((nodeId) => view.isSilent(nodeId));
+  const isCreation = isNew && terms === undefined && known[0] === selfId && !standsIn;
+  if (isUnasked && !isCreation) throw notHome(contextId);
   const { promised = noEpoch, accepted = noEpoch } = terms ?? {};
   const epoch = isCreation
     ? { counter: 1, nodeId: selfId }

@@ -82,8 +82,13 @@ export function stayingNodes(view: Pick<ClusterView, "roster" | "isLeaving">): r
 /** Bytes of a digest that tell two rosters of one cluster apart. */
 const markBytes = 4;
 
+/** Every new context needs the mark, and a roster is the same array until it changes. */
+const marks = new WeakMap<readonly string[], string>();
+
 /** Returns a short name of a set of nodes, the same for the same nodes in any order: 8 hexadecimal digits. */
 export function rosterMark(nodeIds: readonly string[], hasher: SingleHasher): string {
-  const all = encodeUtf8(nodeIds.toSorted().join(" "));
-  return hex(hasher.sha256(all).subarray(0, markBytes));
+  return marks.getOrInsertComputed(nodeIds, () => {
+    const all = encodeUtf8(nodeIds.toSorted().join(" "));
+    return hex(hasher.sha256(all).subarray(0, markBytes));
+  });
 }

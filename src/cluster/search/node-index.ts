@@ -45,7 +45,7 @@ export class NodeIndex {
   }
 
   async find({ nodes, asLeader, ...query }: FindQuestion, signal: AbortSignal): Promise<FindAnswer> {
-    if (asLeader) await this.#requireLead(query.contexts[0]?.id ?? "");
+    if (asLeader) await this.#requireCurrent(query.contexts[0]?.id ?? "");
     const answer = await this.#index.find({ ...query, share: this.#shareAmong(nodes, "candidates") }, signal);
     return { ...answer, assignment: this.#shares.version };
   }
@@ -60,10 +60,9 @@ export class NodeIndex {
     return { located, assignment: this.#shares.version };
   }
 
-  async #requireLead(contextId: string): Promise<void> {
+  async #requireCurrent(contextId: string): Promise<void> {
     const { routing } = this.#parts;
-    if (!routing.isCurrent(contextId)) await routing.readable(contextId);
-    if (!routing.isCurrent(contextId)) throw notHome(contextId);
+    if ((await routing.readable(contextId)) !== "current") throw notHome(contextId);
   }
 
   #shareAmong(nodes: readonly string[], purpose: SharePurpose): ContextShare | undefined {

@@ -8,7 +8,7 @@ import {
   type ContextRouting,
 } from "../../../src/cluster/forwarding/cluster-parts.ts";
 import type { Peers } from "../../../src/cluster/peers/peers.ts";
-import type { Route } from "../../../src/cluster/replication/replication.ts";
+import type { CopyState, Route } from "../../../src/cluster/replication/replication.ts";
 import type { ClusterView } from "../../../src/cluster/rules/view.ts";
 import type { SharedLedger } from "../../../src/cluster/shared-ledger.ts";
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";
@@ -82,9 +82,13 @@ export class FakeRouting implements ContextRouting {
     this.isLeading = true;
   }
 
-  async readable(): Promise<boolean> {
+  async readable(): Promise<CopyState> {
     this.asked.push("readable");
-    return true;
+    return this.isCurrent() ? "current" : "unconfirmed";
+  }
+
+  async isConfirmed(): Promise<boolean> {
+    return false;
   }
 
   async mustAwaitLeader(): Promise<boolean> {

@@ -272,8 +272,8 @@ export const mutants: readonly Mutant[] = [
     rule: "A context is begun when nobody who may have it is silent",
     edits: [
       {
-        find: `if (rules.writeCopies === "1") return;`,
-        replace: "if (contextId.length > 0) return;",
+        find: "return (isAmongAlive && !canBeginWithout(parts, silent)) || mayHave(parts, contextId, silent);",
+        replace: "return false;",
       },
     ],
     finds: [...unfaithful, "load"],
