@@ -46,6 +46,8 @@ export interface CatalogSource {
   readonly parts: Pick<CatalogParts, "feed" | "ledger" | "isPaused">;
   /** Takes the catalog that was made of `parts`, before the server starts. */
   attach(catalog: Catalog): void;
+  /** As in `PaceParts`. */
+  appendWaitMs(): number;
   /** Starts to follow the feed. */
   start(): BackgroundJob;
   /** Calls `listener` when the catalog may have new marks, until the returned function is called. */

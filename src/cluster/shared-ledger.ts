@@ -2,7 +2,7 @@ import { causesOf } from "../core/causes.ts";
 import { GossipIncarnation, Roster } from "./membership/roster.ts";
 import { commonAfterForks } from "./replication/fork-records.ts";
 import { Replicas } from "./replication/replicas.ts";
-import { committedHead, visibleHead } from "./replication/shared-context.ts";
+import { committedHead, type PlainTail, sharedOf, visibleHead } from "./replication/shared-context.ts";
 import { ClusterReader } from "./store/tables.ts";
 import { type Entry, entryBytes, movedMetadata } from "../core/entry.ts";
 import { type Erasure, erasureRecord, recordedErasure } from "../core/erasure.ts";
@@ -74,9 +74,19 @@ export class SharedLedger extends Ledger {
     await this.inside.appender.append(contextId, inputs);
   }
 
+  /** As `Committer.appendWaitMs`. */
+  get appendWaitMs(): number {
+    return this.inside.committer.appendWaitMs;
+  }
+
   /** True if a context that is in memory was ever kept with other nodes. */
   isShared(contextId: string): boolean {
     return this.inside.contexts.peek(contextId)?.shared !== undefined;
+  }
+
+  /** Returns what is known of a context's newest entries without a read. */
+  plainTailOf(contextId: string): PlainTail | undefined {
+    return sharedOf(this.inside.contexts.peek(contextId))?.plainTail;
   }
 
   /** Returns what changes in a superseded record, so that it names only entries that both histories have. Behind them are other entries now. */

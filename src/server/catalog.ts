@@ -48,6 +48,7 @@ export function catalogFeature(server: Foundation): CatalogFeature {
     hasOthers: postgres !== undefined,
     isOnDuty: () => postgres?.doesUpkeep !== false,
     entries: async () => (await storage.store.order()).end,
+    appendWaitMs: cluster && (() => cluster.appendWaitMs()),
     notices,
     cpuMs,
     cores: availableParallelism(),

@@ -232,3 +232,26 @@ test("an entry that PostgreSQL cannot decompress is left out", async () => {
   await server.catchUp();
   expect([await indexedEntries(server), (await server.manifest())?.lacksDamaged]).toEqual([2, true]);
 });
+
+test("at a low rate the load follows the mean number of appends that wait", () => {
+  let [nowMs, waitMs] = [0, 0];
+  const pace = new Pace({
+    clock: { monotonicMs: () => nowMs },
+    cpuMs: () => 0,
+    cores: 2,
+    appendWaitMs: () => waitMs,
+  });
+  pace.observe(0);
+  const loads = [1, 3, 20, 0].map((waiting) => {
+    nowMs += 1000;
+    waitMs += 1000 * waiting;
+    pace.observe(nowMs / 10);
+    return [pace.isBusy, pace.isFull];
+  });
+  expect(loads).toEqual([
+    [false, false],
+    [true, false],
+    [true, true],
+    [false, false],
+  ]);
+});

@@ -15,6 +15,7 @@ import { type Answer, on } from "../forwarding/cluster-ledger.ts";
 import type { SharedLedger } from "../shared-ledger.ts";
 import { ClusterFeed } from "./cluster-feed.ts";
 import { CompleteReads, type CompleteReadsParts } from "./complete-reads.ts";
+import { InertVerdicts } from "./inert-verdicts.ts";
 import { forwardedNodeChanges, type NodeChanges, nodeChanges, type NodePlace } from "./node-changes.ts";
 import { NodeContacts } from "./node-contacts.ts";
 import { OwedWipe } from "./owed-wipe.ts";
@@ -39,6 +40,7 @@ export class ClusterCatalog implements CatalogSource {
   readonly parts: CatalogSource["parts"];
   readonly #parts: ClusterCatalogParts;
   readonly #wipe: OwedWipe;
+  readonly #verdicts = new InertVerdicts();
   readonly #listeners = new Set<() => void>();
   #catalog: Catalog | undefined;
   #seed: number | undefined;
@@ -67,6 +69,10 @@ export class ClusterCatalog implements CatalogSource {
   onNews(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
+  }
+
+  appendWaitMs(): number {
+    return this.#parts.local.appendWaitMs;
   }
 
   start(): BackgroundJob {
@@ -141,7 +147,11 @@ export class ClusterCatalog implements CatalogSource {
   #ownChanges(place: NodePlace): Promise<NodeChanges> {
     const { cluster, local, store } = this.#parts;
     const { clock, hasher } = cluster;
-    return nodeChanges({ local, store, clock, hasher, others: undefined, hasRemovals: true }, place);
+    const verdicts = this.#verdicts;
+    return nodeChanges(
+      { local, verdicts, store, clock, hasher, others: undefined, hasRemovals: true },
+      place,
+    );
   }
 
   #tell(): void {

@@ -5,7 +5,6 @@
  * @module
  */
 
-import { inertContexts } from "../../indexes/catalog/inert-changes.ts";
 import { catalogRevision } from "../../indexes/catalog/manifest.ts";
 import { changesAfter } from "../../indexes/catalog/store-feed.ts";
 import { erasureKey } from "../../core/erasure.ts";
@@ -13,11 +12,12 @@ import { refused } from "../../core/reasons.ts";
 import { isRemoval } from "../../indexes/derived/change-ranges.ts";
 import { orDamaged } from "../../indexes/derived/entry-reader.ts";
 import type { IndexSource } from "../../indexes/derived/index-parts.ts";
-import type { SequenceRange } from "../../indexes/derived/segments.ts";
 import { timeSlices } from "../../indexes/derived/time-slices.ts";
 import { NodeChangesSchema, NodePlaceSchema } from "../../gen/converge/peer/v1/forward_pb.ts";
 import { type ForwardedCall, plain } from "../forwarding/call-codecs.ts";
+import type { PlainTail } from "../replication/shared-context.ts";
 import type { SharedLedger } from "../shared-ledger.ts";
+import type { AddedRange, InertVerdicts } from "./inert-verdicts.ts";
 
 /** A context with entries that the node does not know to be committed, or with an erasure that it has yet to carry out. */
 export interface UnsettledContext {
@@ -46,15 +46,18 @@ export interface NodeChanges extends NodePlace {
 }
 
 export interface NodeChangesParts extends IndexSource {
-  readonly local: Pick<SharedLedger, "visible">;
+  readonly local: Pick<SharedLedger, "visible" | "plainTailOf" | "readableSizeOf">;
+  readonly verdicts: InertVerdicts;
 }
 
 interface Settlement {
   readonly hasErasure: boolean;
   /** Undefined if the context is settled. */
   readonly unsettledAfter: number | undefined;
-  /** The last sequence on the disk. */
+  /** The last sequence that was looked at. */
   readonly latest: number;
+  /** Set if it has all the entries in question. */
+  readonly tail?: PlainTail | undefined;
 }
 
 export const forwardedNodeChanges: ForwardedCall<NodePlace, NodeChanges> = {
@@ -83,17 +86,18 @@ export async function nodeChanges(parts: NodeChangesParts, place: NodePlace): Pr
   for (const { contextId, after, through } of page.changes)
     settled.set(contextId, Math.min(settled.get(contextId) ?? after, after, through));
   const unsettled: UnsettledContext[] = [];
-  const added: SequenceRange[] = [];
+  const added: AddedRange[] = [];
+  const ends = new Map(page.changes.map(({ contextId, through }) => [contextId, through]));
   const pause = timeSlices(parts.clock, sliceMs);
   for (const [contextId, after] of settled) {
     await pause();
     const damaged: Settlement = { hasErasure: false, unsettledAfter: after, latest: 0 };
-    const { hasErasure, unsettledAfter, latest } = await orDamaged(
-      settlementOf(parts, contextId, after),
-      damaged,
-    );
+    const end = erased.has(contextId) ? undefined : ends.get(contextId);
+    const { hasErasure, unsettledAfter, latest, tail } =
+      (end === undefined ? undefined : knownSettlement(parts, { contextId, after, end })) ??
+      (await orDamaged(settlementOf(parts, contextId, after), damaged));
     if (hasErasure) erased.add(contextId);
-    if (!erased.has(contextId)) added.push({ contextId, from: after + 1, through: latest });
+    if (!erased.has(contextId)) added.push({ contextId, from: after + 1, through: latest, tail });
     if (unsettledAfter !== undefined) unsettled.push({ contextId, after: unsettledAfter });
   }
   if (unsettled.length > unsettledMax)
@@ -104,21 +108,32 @@ export async function nodeChanges(parts: NodeChangesParts, place: NodePlace): Pr
     unsettled,
     changed: [...settled.keys()],
     erased: [...erased],
-    inert: await inertContexts(parts, added, sliceMs),
+    inert: await parts.verdicts.inertAmong(parts, added, sliceMs),
     catalogRevision,
     behind,
     isReplaced: false,
   };
 }
 
-async function settlementOf(
-  { store, local }: NodeChangesParts,
-  contextId: string,
-  after: number,
-): Promise<Settlement> {
+/** Answers from memory, unless the entries after `after` may have an erasure record, or the commit of `end` is not yet announced. */
+function knownSettlement(
+  { local }: NodeChangesParts,
+  { contextId, after, end }: UnsettledContext & { readonly end: number },
+): Settlement | undefined {
+  const tail = local.plainTailOf(contextId);
+  if (tail === undefined || after < tail.after || end > tail.through) return undefined;
+  const through = Math.max(after, local.readableSizeOf(contextId) ?? 0);
+  // Entries after `end` are on a later page.
+  return { hasErasure: false, unsettledAfter: through < end ? through : undefined, latest: end, tail };
+}
+
+async function settlementOf(parts: NodeChangesParts, contextId: string, after: number): Promise<Settlement> {
+  const { store, local } = parts;
   const head = await store.head(contextId);
   if (head === undefined) return { hasErasure: false, unsettledAfter: undefined, latest: 0 };
   const { log, latest } = head;
+  const known = knownSettlement(parts, { contextId, after, end: latest });
+  if (known !== undefined) return known;
   const [visible] = await local.visible([{ contextId, head }]);
   const through = Math.max(after, visible?.head.latest ?? 0);
   const firstRecord = { log, after, through, key: erasureKey, entriesMax: 1, bytesMax: 1 };

@@ -128,7 +128,7 @@ export class Replicas {
     if (keepsReplica) this.#observer.replacing(state.id, shared.replica);
     else this.#replacing(state, replica);
     this.share(state, replica);
-    const extras = keepsReplica ? {} : { also: [written(replica)] };
+    const extras = keepsReplica ? undefined : { also: [written(replica)] };
     const plan = (): Planned => {
       moveHead(state, { base, to }, () => headMoved(state.id));
       return { rows: newRows, to };

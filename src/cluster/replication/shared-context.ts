@@ -3,12 +3,13 @@ import { ofContext } from "../rules/failures.ts";
 import { assignsAlike } from "../rules/search-share.ts";
 import { sameHolders } from "../rules/terms.ts";
 import type { Replica } from "../store/tables.ts";
+import { erasureKey } from "../../core/erasure.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import type { Unit } from "../../record/ledger/commit-unit.ts";
 import type { ContextState } from "../../record/ledger/context-state.ts";
 import type { SharedState } from "../../record/ledger/sharing.ts";
-import type { Head, StoredEntry } from "../../record/ledger/store-port.ts";
+import type { Head, NewRow, StoredEntry } from "../../record/ledger/store-port.ts";
 import { withSameKey } from "./refusals.ts";
 
 /** Entries that are stored here and not yet committed, as far as they are kept for watchers. */
@@ -33,6 +34,12 @@ export interface SharedContextObserver {
   cut(state: ContextState, after: number): void;
   /** The context has another leader or other holders. `before` is undefined if it has just been read, or was not shared. */
   reassigned(before: Replica | undefined, after: Replica): void;
+}
+
+/** The newest entries of a context, which this process has appended, and among which is no erasure record. It only ever grows. */
+export interface PlainTail {
+  readonly after: number;
+  readonly through: number;
 }
 
 interface Held {
@@ -60,6 +67,7 @@ export class SharedContext implements SharedState {
   /** Entries that follow `state.head`, without gaps, if they are all known. */
   #fresh: StoredEntry[] | undefined = [];
   #freshBytes = 0;
+  #plainTail: { readonly after: number; through: number } | undefined;
   readonly #settling: (() => void)[] = [];
   /** What could be seen before entries were hidden that are about to be taken out. */
   #hidden: number | undefined;
@@ -84,6 +92,11 @@ export class SharedContext implements SharedState {
     if (!assignsAlike(before, replica)) this.#observer.reassigned(before, replica);
   }
 
+  /** Another object after each erasure record, and whenever entries were removed or replaced. */
+  get plainTail(): PlainTail | undefined {
+    return this.#plainTail;
+  }
+
   /** Throws UNAVAILABLE unless this node decides what comes next. */
   checkWritable(): void {
     if (this.isWritable && this.pausedBy.size === 0) return;
@@ -95,7 +108,8 @@ export class SharedContext implements SharedState {
   }
 
   /** The local head has moved; `rows` are the entries in between, unless the log was replaced or cut. */
-  stored(rows: readonly StoredEntry[] | undefined): void {
+  stored(rows: readonly NewRow[] | undefined): void {
+    this.#growPlainTail(rows);
     if (rows === undefined) this.#fresh = undefined;
     else this.#keep(rows);
     const { local, head } = this.#state;
@@ -144,6 +158,7 @@ export class SharedContext implements SharedState {
    * anybody could.
    */
   hide(after: number): boolean {
+    this.#plainTail = undefined;
     const { head, local } = this.#state;
     if (head === undefined || head.latest <= after) return false;
     this.#hidden ??= head.latest;
@@ -165,6 +180,7 @@ export class SharedContext implements SharedState {
 
   /** The entries after `after` are gone from the disk. They were never seen, unless a fork took them. */
   cut(after: number): void {
+    this.#plainTail = undefined;
     this.#fresh = undefined;
     this.#freshBytes = 0;
     const { head, local } = this.#state;
@@ -232,6 +248,15 @@ export class SharedContext implements SharedState {
     if (this.replica.committed > latest)
       this.replica = { ...this.replica, committed: latest, digestItem: undefined };
     this.cut(latest);
+  }
+
+  #growPlainTail(rows: readonly NewRow[] | undefined): void {
+    if (rows === undefined) this.#plainTail = undefined;
+    for (const { sequence, key } of rows ?? []) {
+      if (key === erasureKey) this.#plainTail = undefined;
+      else if (this.#plainTail?.through === sequence - 1) this.#plainTail.through = sequence;
+      else this.#plainTail = { after: sequence - 1, through: sequence };
+    }
   }
 
   #keep(rows: readonly StoredEntry[]): void {

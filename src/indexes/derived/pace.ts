@@ -15,6 +15,11 @@ export interface PaceParts {
   readonly entryBytes?: number;
   /** True if the steps run on the threads that answer and commit appends. They then delay appends long before the cores are full. */
   readonly sharesThreads?: boolean;
+  /**
+   * The time that all appends so far have waited for their commits. Its growth gives the mean number that wait. A cluster needs
+   * this: it is saturated at a low rate, and the job's own work lowers that further.
+   */
+  readonly appendWaitMs?: (() => number) | undefined;
 }
 
 /** Appends a second from which the job works half the time at most. An entry counts once more for each `bytesPerAppend`. */
@@ -24,6 +29,8 @@ const bytesPerAppend = 2048;
 const busyLoad = 750;
 /** Cores that the process uses while the job rests, from which a heavy load counts as full. */
 const fullCores = 0.5;
+/** The mean number of waiting appends from which a load is busy or full, whatever its rate. */
+const waitingAppends = { busy: 2, full: 4 } as const;
 const rateMsMin = 200;
 const timerSlackMs = 10;
 const cpuMsMin = 30;
@@ -35,7 +42,8 @@ const doublingMs = 120_000;
 export class Pace {
   readonly #parts: PaceParts;
   #rate = 0;
-  #rateFrom: { readonly end: number; readonly atMs: number } | undefined;
+  #waiting = 0;
+  #rateFrom: { readonly end: number; readonly waitMs: number; readonly atMs: number } | undefined;
   #restingCores = 0;
   #restFrom: { readonly cpuMs: number; readonly atMs: number };
   #busySinceMs: number | undefined;
@@ -73,26 +81,29 @@ export class Pace {
   /** Measures the load; `end` is the newest position of the commit order. */
   observe(end: number): void {
     const atMs = this.#parts.clock.monotonicMs();
-    const from = (this.#rateFrom ??= { end, atMs });
+    const waitMs = this.#parts.appendWaitMs?.() ?? 0;
+    const from = (this.#rateFrom ??= { end, waitMs, atMs });
     if (atMs - from.atMs >= rateMsMin) {
       this.#rate = (1000 * (end - from.end)) / (atMs - from.atMs);
-      this.#rateFrom = { end, atMs };
+      this.#waiting = (waitMs - from.waitMs) / (atMs - from.atMs);
+      this.#rateFrom = { end, waitMs, atMs };
     }
     if (atMs - this.#restFrom.atMs >= cpuMsMin) {
       const cpuMs = this.#parts.cpuMs();
       this.#restingCores = (cpuMs - this.#restFrom.cpuMs) / (atMs - this.#restFrom.atMs);
       this.#restFrom = { cpuMs, atMs };
     }
-    this.#busySinceMs =
-      this.#parts.sharesThreads === true && this.#rate >= busyLoad ? (this.#busySinceMs ?? atMs) : undefined;
-    this.#fullSinceMs =
-      this.#isHeavy && this.#restingCores >= fullCores ? (this.#fullSinceMs ?? atMs) : undefined;
+    const isBusy =
+      this.#waiting >= waitingAppends.busy || (this.#parts.sharesThreads === true && this.#rate >= busyLoad);
+    const isFull = this.#waiting >= waitingAppends.full || (this.#isHeavy && this.#restingCores >= fullCores);
+    this.#busySinceMs = isBusy ? (this.#busySinceMs ?? atMs) : undefined;
+    this.#fullSinceMs = isFull ? (this.#fullSinceMs ?? atMs) : undefined;
   }
 
   /** Makes the next measurement cover only the time from now on. Returns the milliseconds that it needs. */
   restartMeasurement(end: number): number {
     const atMs = this.#parts.clock.monotonicMs();
-    this.#rateFrom = { end, atMs };
+    this.#rateFrom = { end, waitMs: this.#parts.appendWaitMs?.() ?? 0, atMs };
     this.#restFrom = { cpuMs: this.#parts.cpuMs(), atMs };
     return rateMsMin + timerSlackMs;
   }

@@ -36,7 +36,7 @@ export interface Unit {
   /** The context's head after this unit; undefined if it does not move it. */
   headAfter(): Head | undefined;
   /** What else to write; called once the unit is in a batch. */
-  extras?(): CommitExtras;
+  extras?(): CommitExtras | undefined;
   /**
    * The sequence that must be committed before the unit is answered, for contexts that other nodes keep too; undefined if
    * this node's disk is enough.
@@ -63,7 +63,7 @@ export interface Write extends Partial<
 > {
   /** As {@link Unit.plan}. */
   readonly plan?: () => Planned;
-  readonly extras?: CommitExtras;
+  readonly extras?: CommitExtras | undefined;
   /** As {@link Unit.answeredAt}. */
   readonly answeredAt?: number | undefined;
 }
@@ -112,7 +112,8 @@ export function gather(batch: readonly Unit[]): Gathered {
   const changes = new Map<ContextState, Change>();
   const all: CommitExtras[] = [];
   for (const unit of batch) {
-    if (unit.extras !== undefined) all.push(unit.extras());
+    const own = unit.extras?.();
+    if (own !== undefined) all.push(own);
     const added = unit.rows();
     for (const row of added) rows.push(row);
     const to = unit.headAfter();

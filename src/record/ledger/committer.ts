@@ -82,6 +82,7 @@ export class Committer {
   #queue: Unit[] = [];
   #queuedEntries = 0;
   #queuedBytes = 0;
+  #appendWaitMs = 0;
   #refused: LedgerError | undefined;
   #refusedMs = Number.NEGATIVE_INFINITY;
   /** True from a refusal for lack of room until a commit needs no reserve. Units that may use it get commits of their own. */
@@ -124,6 +125,11 @@ export class Committer {
     return { entries: this.#queuedEntries, bytes: this.#queuedBytes };
   }
 
+  /** The time of all commits so far, each counted once for every context that it appended to. */
+  get appendWaitMs(): number {
+    return this.#appendWaitMs;
+  }
+
   /** Plans the unit and queues it. Throws what its plan throws, or UNAVAILABLE if the queue is full. */
   enqueue(unit: Unit): void {
     if (
@@ -160,7 +166,7 @@ export class Committer {
         },
         rows: () => planned.rows ?? [],
         headAfter: () => planned.to,
-        extras: () => extras ?? {},
+        extras: () => extras,
         answeredAt: () => answeredAt,
         committed: resolve,
         failed: reject,
@@ -336,10 +342,11 @@ export class Committer {
     return { ...commit, subtrees: [...(commit.subtrees ?? []), ...completed] };
   }
 
-  #measure({ rows }: Commit, syncMicros: number, startMs: number): void {
+  #measure({ rows, heads }: Commit, syncMicros: number, startMs: number): void {
     let bytes = 0;
     for (const row of rows) bytes += row.wire.length;
     const totalSeconds = (this.#clock.monotonicMs() - startMs) / 1000;
+    this.#appendWaitMs += 1000 * totalSeconds * heads.length;
     this.#observer.measured({
       entries: rows.length,
       bytes,

@@ -7,7 +7,7 @@
 
 import type { Unit } from "./commit-unit.ts";
 import type { ContextState } from "./context-state.ts";
-import type { StoredContext, StoredEntry } from "./store-port.ts";
+import type { NewRow, StoredContext } from "./store-port.ts";
 
 export interface Sharing {
   /** Called for a context that comes into memory, before anybody else has it. Rejects with StoreError. */
@@ -36,7 +36,7 @@ export interface SharedState {
   /** Throws UNAVAILABLE unless new entries get their place here. */
   checkWritable(): void;
   /** `state.local` has moved; `rows` are the entries in between, unless the log was replaced or cut. */
-  stored(rows: readonly StoredEntry[] | undefined): void;
+  stored(rows: readonly NewRow[] | undefined): void;
   /** Answers a unit that is on this node's disk once enough others have the entry at `through`. */
   hold(unit: Unit, through: number): void;
   /** What is on the disk is certain again after a commit that failed. */

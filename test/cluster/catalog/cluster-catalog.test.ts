@@ -258,3 +258,42 @@ test("a catalog that cannot follow on a full disk is emptied", async () => {
   await using _ = outsider.runJob();
   await untilWiped(outsider);
 });
+
+test.each([
+  ["inert", "paid", [2, 3]],
+  ["not inert", JSON.stringify({ role: "user", content: "Hello" }), []],
+])("a node reads entries that are %s at most once for all catalogs", async (_, payload, readLater) => {
+  using cluster = new CatalogCluster();
+  await cluster.begin();
+  const [first] = await cluster.world.ordered("orders");
+  const leader = cluster.nodes.find(({ nodeId }) => nodeId === first?.nodeId) ?? expect.unreachable();
+  using reads = spyOn(leader.store, "read");
+  for (let entry = 0; entry < 3; entry += 1) {
+    await leader.ledger.append("orders", input({ payload }), { minCopies: 3 });
+    await Promise.all(cluster.nodes.map(({ catalog }) => catalog.writer.follow()));
+  }
+  const head = await leader.store.head("orders");
+  const ranges = reads.mock.calls.map(([range]) => range).filter(({ log }) => log === head?.log);
+  expect(ranges.map(({ through }) => through)).toEqual([1, ...readLater]);
+});
+
+test("a catalog that lags finds a message behind entries that were judged inert for another", async () => {
+  using cluster = new CatalogCluster();
+  const { second, outsider } = await cluster.begin();
+  await second.ledger.append("orders", input({ payload: "paid" }), { minCopies: 3 });
+  await second.catalog.writer.follow();
+  await second.say("orders", "user-2");
+  expect(await outsider.users()).toEqual(["user-1", "user-2"]);
+});
+
+test("the feed reports an erasure whose record has newer entries behind it", async () => {
+  using cluster = new CatalogCluster();
+  const { leader, outsider } = await cluster.begin();
+  await untilQuiet(outsider);
+  await leader.local.erasures.record(firstEntry);
+  await leader.local.erasures.finishPending();
+  await leader.say("chat", "user-2");
+  expect(await outsider.storedUsers()).toEqual(["user-1"]);
+  await outsider.catalog.writer.follow();
+  expect(await outsider.storedUsers()).toEqual([]);
+});
