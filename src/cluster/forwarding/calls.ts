@@ -23,7 +23,6 @@ import {
   ListContextsResponseSchema,
 } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import {
-  AppendAnswerSchema,
   GetAnswerSchema,
   LoadStepAnswerSchema,
   LoadStepSchema,
@@ -38,15 +37,8 @@ import { writeAppendAnswer, writeBatchAnswer, writeGetAnswer } from "../../api/r
 import { type PlainBatch, readAppend, readBatch } from "../../api/rpc/fast/plain-requests.ts";
 import { appendInput, contextInfoMessage } from "../../api/rpc/messages.ts";
 import type { LoadInput, LoadResult } from "../../record/snapshots/loader.ts";
+import { type AppendCall, decodeAppendAnswer, encodeSimpleAppend } from "./append-wire.ts";
 import { type Codec, type ForwardedCall, mapped, plain, type Plain } from "./call-codecs.ts";
-
-export interface AppendCall<Inputs> {
-  readonly contextId: string;
-  readonly given: Inputs;
-  readonly minCopies: number;
-  readonly salt: boolean;
-  readonly author?: string | undefined;
-}
 
 /** Field 2047 of a request, which only nodes read from each other. A node of a version without authors skips it. */
 const authorField = 2047;
@@ -72,7 +64,8 @@ function authored<Inputs>({ encode, decode }: Codec<AppendCall<Inputs>>): Codec<
 export const forwardedAppend: ForwardedCall<AppendCall<AppendInput>, Appended> = {
   method: "append",
   question: authored({
-    encode: ({ given, ...rest }) => plain(AppendRequestSchema).encode({ ...rest, ...inputFields(given) }),
+    encode: (call) =>
+      encodeSimpleAppend(call) ?? plain(AppendRequestSchema).encode({ ...call, ...inputFields(call.given) }),
     decode(body) {
       const read = readAppend(body);
       if (read !== undefined)
@@ -85,11 +78,12 @@ export const forwardedAppend: ForwardedCall<AppendCall<AppendInput>, Appended> =
   answer: {
     encode: (appended) => writeAppendAnswer(appended, 0),
     decode(body) {
-      const { entry: bytes, duplicate, durability } = fromBinary(AppendAnswerSchema, body);
+      const { entry: bytes, duplicate, durability } = decodeAppendAnswer(body);
       const { stored, entry } = storedEntry(bytes);
       const { id, appendedAtNs, lamport } = entry;
       const { copies = 1, holders = 1 } = durability ?? {};
-      return { ...stored, id, appendedAtNs, lamport, duplicate, copies, holders };
+      const { sequence, wire, contentHash } = stored;
+      return { sequence, wire, contentHash, id, appendedAtNs, lamport, duplicate, copies, holders };
     },
   },
 };

@@ -6,6 +6,9 @@ const beatMs = 1000;
 /** After a stall the event loop reads for so long what has come meanwhile, before a timer rings. */
 const restMs = 20;
 
+/** Cancelled timers are removed together, once they are so many and outnumber the others. */
+const cancelledMin = 64;
+
 interface Entry {
   readonly dueMs: number;
   /** How many were set before it. */
@@ -21,7 +24,9 @@ interface Entry {
 export class Timers {
   readonly #clock: StallClock;
   /** By their times, and those of one time in the order in which they were set. */
-  readonly #entries: Entry[] = [];
+  #entries: Entry[] = [];
+  /** Cancellations since cancelled entries were last removed. */
+  #cancelled = 0;
   #order = 0;
   #timeout: ReturnType<typeof setTimeout> | undefined;
   /** When the timeout rings; on the clock. */
@@ -43,9 +48,7 @@ export class Timers {
     const later = firstIndexWhere(entries.length, (index) => (entries[index]?.dueMs ?? 0) > entry.dueMs);
     entries.splice(later, 0, entry);
     if (!this.#isResting && entry.dueMs < this.#wakeMs) this.#arm();
-    return () => {
-      entry.ring = undefined;
-    };
+    return () => this.#cancel(entry);
   }
 
   /** Nothing rings any more. */
@@ -53,6 +56,15 @@ export class Timers {
     this.#isClosed = true;
     this.#entries.length = 0;
     this.#sleep(Number.POSITIVE_INFINITY);
+  }
+
+  /** Most timeouts of calls are cancelled long before they are due, and each shorter one would be inserted before them all. */
+  #cancel(entry: Entry): void {
+    entry.ring = undefined;
+    this.#cancelled += 1;
+    if (this.#cancelled < Math.max(cancelledMin, this.#entries.length / 2)) return;
+    this.#cancelled = 0;
+    this.#entries = this.#entries.filter(({ ring }) => ring !== undefined);
   }
 
   #arm(): void {

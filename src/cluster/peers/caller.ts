@@ -47,9 +47,9 @@ export class Caller {
     const { kind, body } = asked.options;
     const id = (this.#lastId += 1);
     this.#entries.set(id, { asked, assembly: undefined, assembles: undefined });
-    const prefix = new Uint8Array(5);
-    prefix[0] = kind;
-    new DataView(prefix.buffer).setUint32(1, Math.min(0xffff_ffff, asked.term));
+    const term = Math.min(0xffff_ffff, asked.term);
+    // A DataView would give the small array a buffer outside the heap.
+    const prefix = Uint8Array.of(kind, term >>> 24, term >>> 16, term >>> 8, term);
     const frame = asked.isStream ? frameKind.open : frameKind.request;
     this.connection.send({ kind: frame, id, prefix, bytes: body });
     return id;

@@ -166,7 +166,7 @@ export class SendQueue {
     if (message === undefined) throw new Error("a lane that has a turn has a message");
     const { id, bytes = none } = message;
     const from = lane.sentBytes ?? 0;
-    const part = bytes.subarray(from, from + bytesMax);
+    const part = from === 0 && bytes.length <= bytesMax ? bytes : bytes.subarray(from, from + bytesMax);
     const isFirst = lane.sentBytes === undefined;
     const total = isFirst && message.bytes !== undefined ? bytes.length : undefined;
     const kind = isFirst ? message.kind : frameKind.more;

@@ -37,6 +37,7 @@ import {
   list,
   message,
   optional,
+  recurring,
   text,
   uint,
   Unfit,
@@ -48,7 +49,7 @@ export const runBytes = 8;
 const nsPerSecond = 1_000_000_000n;
 
 const hash = bytes(hashBytes, hashBytes);
-const nodeId = digits(16);
+const nodeId = recurring(digits(16));
 const holders = (number: number): Field<readonly string[]> => list(number, nodeId, limits.holdersMax);
 export const number = (at: number, max?: number): Field<number> => field(at, uint(max), 0);
 export const nothing = message<object>({});

@@ -49,10 +49,21 @@ export class Unfit extends Error {
   }
 }
 
+/** A value, and where its bytes are in the message. */
+interface Recurring {
+  readonly wire: Wire<string>;
+  readonly value: string;
+  readonly start: number;
+  readonly end: number;
+}
+
+const recurringMax = 16;
+
 class Reader extends BinaryReader {
   /** Elements that are counted in the whole message. */
   counted = 0;
   readonly #bytes: Uint8Array;
+  #recurring: Recurring[] | undefined;
 
   constructor(bytes: Uint8Array) {
     super(bytes);
@@ -61,10 +72,35 @@ class Reader extends BinaryReader {
 
   /** Most integers are small, and need no bigint. */
   uint(): number {
-    const byte = this.#bytes[this.pos] ?? 0x80;
-    if (byte >= 0x80) return Number(this.uint64());
-    this.pos += 1;
-    return byte;
+    for (let index = 0, value = 0; index < 4; index += 1) {
+      const byte = this.#bytes[this.pos + index] ?? 0x80;
+      value |= (byte & 0x7f) << (7 * index);
+      if (byte >= 0x80) continue;
+      this.pos += index + 1;
+      return value;
+    }
+    return Number(this.uint64());
+  }
+
+  /** Reads a value, or returns the one that the same bytes gave earlier in this message. */
+  recurring(wire: Wire<string>, end: number): string {
+    const start = this.pos;
+    for (const known of (this.#recurring ??= [])) {
+      if (known.wire !== wire || !this.#repeats(known, end)) continue;
+      this.pos = end;
+      return known.value;
+    }
+    const value = wire.read(this, end);
+    if (this.#recurring.length < recurringMax) this.#recurring.push({ wire, value, start, end });
+    return value;
+  }
+
+  #repeats(known: Recurring, end: number): boolean {
+    const length = end - this.pos;
+    if (known.end - known.start !== length) return false;
+    for (let at = 0; at < length; at += 1)
+      if (this.#bytes[known.start + at] !== this.#bytes[this.pos + at]) return false;
+    return true;
   }
 
   /** Reads the tag at `start` again, for whoever skips its field. */
@@ -84,11 +120,16 @@ class Reader extends BinaryReader {
 
 /** Lengths of messages take so many bytes, so that they can be filled in afterwards; readers of protobuf take them so. */
 const lengthBytes = 4;
+/** Room for a short message, and for the short fields after a long one. */
+const spareBytes = 256;
+/** Below this size a buffer grows fourfold, because allocating costs more than the room. */
+const quickGrowthBytes = 64 * 1024;
 
 /** The writer of protobuf-es copies long bytes several times. */
 class Writer {
-  #bytes = new Uint8Array(256);
+  #bytes = new Uint8Array(spareBytes);
   #at = 0;
+  #recurring: Recurring[] | undefined;
 
   /** Writes a safe integer that is not negative. */
   uint(value: number): void {
@@ -117,6 +158,20 @@ class Writer {
     this.#at = writeUtf8(this.#bytes, this.#at, value);
   }
 
+  /** Writes a value, or copies the bytes that it has earlier in this message. */
+  recurring(wire: Wire<string>, value: string): void {
+    const start = this.#at;
+    for (const known of (this.#recurring ??= [])) {
+      if (known.wire !== wire || known.value !== value) continue;
+      this.#grow(known.end - known.start);
+      this.#bytes.copyWithin(start, known.start, known.end);
+      this.#at += known.end - known.start;
+      return;
+    }
+    wire.write(this, value);
+    if (this.#recurring.length < recurringMax) this.#recurring.push({ wire, value, start, end: this.#at });
+  }
+
   /** Writes what `write` writes, behind its length. */
   message(write: () => void): void {
     this.#grow(lengthBytes);
@@ -132,14 +187,17 @@ class Writer {
 
   /** Returns the one message that was written, without its length. */
   finish(): Uint8Array {
+    // A view of a small array costs more than a copy.
+    if (this.#at <= spareBytes) return this.#bytes.slice(lengthBytes, this.#at);
     return this.#bytes.subarray(lengthBytes, this.#at);
   }
 
   #grow(more: number): void {
     const needed = this.#at + more;
     if (needed <= this.#bytes.length) return;
-    const bytes = new Uint8Array(Math.max(needed, this.#bytes.length * 2));
-    bytes.set(this.#bytes.subarray(0, this.#at));
+    const { length } = this.#bytes;
+    const bytes = new Uint8Array(Math.max(needed + spareBytes, length * (length < quickGrowthBytes ? 4 : 2)));
+    bytes.set(this.#bytes);
     this.#bytes = bytes;
   }
 }
@@ -231,6 +289,16 @@ export function checked<T>(wire: Wire<T>, check: (value: T) => void): Wire<T> {
     return value;
   };
   return convert(wire, read, (value) => value);
+}
+
+/** For the few values that a message repeats many times: each is converted once. */
+export function recurring(wire: Wire<string>): Wire<string> {
+  assert(wire.type === WireType.LengthDelimited, "a recurring value has a length");
+  return {
+    type: wire.type,
+    write: (writer, value) => writer.recurring(wire, value),
+    read: (reader, end) => reader.recurring(wire, end),
+  };
 }
 
 /** At most `max` of these come in one message, wherever they are in it. */

@@ -6,14 +6,7 @@
  */
 
 import { assert } from "../assert.ts";
-import {
-  type Frontier,
-  type Hash,
-  hashBytes,
-  type Hasher,
-  type ProfileName,
-  unpackHashes,
-} from "../hasher.ts";
+import { type Frontier, type Hash, hashBytes, type Hasher, type ProfileName } from "../hasher.ts";
 import { nodeHash, rootRef } from "./node-ref.ts";
 
 export const emptyFrontier: Frontier = { size: 0, subtrees: new Uint8Array(0) };
@@ -23,8 +16,10 @@ export function frontierRoot(frontier: Frontier, profile: ProfileName, hasher: H
   const { size, subtrees } = frontier;
   assert(subtrees.length === hashBytes * oneBits(size), "a frontier has one subtree per 1-bit of its size");
   if (size === 0) return hasher.sha256(subtrees);
-  // The root of a complete tree would be a view of the frontier.
-  return nodeHash(rootRef(size, profile), size, unpackHashes(subtrees), profile, hasher).slice();
+  // Copies: a view of a small array costs more, and the root of a complete tree would be one.
+  const parts: Hash[] = [];
+  for (let at = 0; at < subtrees.length; at += hashBytes) parts.push(subtrees.slice(at, at + hashBytes));
+  return nodeHash(rootRef(size, profile), size, parts, profile, hasher);
 }
 
 /** Returns how many 1-bits a whole number has. */

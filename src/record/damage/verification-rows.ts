@@ -60,7 +60,7 @@ export function judgeRows(contextId: string, rows: readonly StoredEntry[], hashe
     const stored = isHash(row.contentHash) ? row.contentHash : noHash;
     const isErased =
       readable[i]?.content.erased !== undefined && stored !== noHash && hasChecksum(row, hasher);
-    const actual = isErased ? stored : hashes.subarray(hashBytes * i, hashBytes * (i + 1));
+    const actual = isErased ? stored : hashes.slice(hashBytes * i, hashBytes * (i + 1));
     const problem = problemOf(row, readable[i], actual);
     return { sequence: row.sequence, stored, actual, problem, content: readable[i]?.content };
   });
@@ -99,7 +99,7 @@ function readEntries(
       messages.push(asLeaf(rows[i]?.wire));
       return undefined;
     }
-    const payloadHash = payloads.subarray(hashBytes * i, hashBytes * (i + 1));
+    const payloadHash = payloads.slice(hashBytes * i, hashBytes * (i + 1));
     writeRecord(scratch.reset().u8(0), contextId, entry, payloadHash);
     messages.push(scratch.copy());
     const { sequence, key, lamport, appendedAtNs, erased } = entry;

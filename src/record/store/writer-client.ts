@@ -242,11 +242,16 @@ function hasLog<Logged extends Partial<Mark>>(logged: Logged): logged is Logged 
 /** Returns a value whose arrays of bytes have a buffer of their own: a view takes all of its buffer along to another thread. */
 function owning<Value>(value: Value): Value;
 function owning(value: unknown): unknown {
-  if (value instanceof Uint8Array)
-    return value.length === value.buffer.byteLength ? value : new Uint8Array(value);
+  if (!hasView(value)) return value;
+  if (value instanceof Uint8Array) return new Uint8Array(value);
   if (Array.isArray(value)) return value.map(owning);
-  if (typeof value !== "object" || value === null) return value;
   return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, owning(field)]));
+}
+
+function hasView(value: unknown): value is object {
+  if (typeof value !== "object" || value === null) return false;
+  if (value instanceof Uint8Array) return value.length !== value.buffer.byteLength;
+  return (Array.isArray(value) ? value : Object.values(value)).some(hasView);
 }
 
 /** Returns one line of what Bun tells of a mistake in a Worker: without the program's text, which it puts first. */

@@ -246,3 +246,15 @@ describe("StallClock", () => {
     expect([clock.nowMs(), clock.takeStalledMs(), clock.stoodMs]).toEqual([200, 1500, 1500]);
   });
 });
+
+test("Timers ring in order although a ringing one cancels most others", async () => {
+  const timers = new Timers(new StallClock(() => performance.now()));
+  const rung: number[] = [];
+  timers.after(1, () => {
+    for (const [number, cancel] of cancels.entries()) if (number % 100 !== 0) cancel();
+  });
+  const cancels = Array.from({ length: 300 }, (_, number) => timers.after(1, () => rung.push(number)));
+  await new Promise<void>((resolve) => timers.after(1, resolve));
+  timers.close();
+  expect(rung).toEqual([0, 100, 200]);
+});
