@@ -57,7 +57,11 @@ export function erasureFeature(
   return {
     conversations,
     services: [
-      erasureService(withAttachments(notingEraser(eraseEntries, notes, log), readers), conversations, local),
+      erasureService(
+        withAttachments(notingEraser(eraseEntries, notes, log), { ...readers, notes }),
+        conversations,
+        local,
+      ),
     ],
     early: [
       {

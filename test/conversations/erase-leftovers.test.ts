@@ -10,6 +10,7 @@ import { filesWith } from "../support/file-contents.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
 import { cli, turnOf } from "./erasing.ts";
+import { behindExceptIn } from "./lagging-copies.ts";
 
 setDefaultTimeout(patienceMs);
 const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url), {});
@@ -54,6 +55,22 @@ test("a user's repeated erasure is incomplete until the pending node has confirm
   expect((await erase("user-1")).code).toBe(0);
   const notes = await Array.fromAsync(client.get(halvesContextId));
   expect(notes.filter(({ key }) => key.startsWith("unconfirmed:"))).toEqual([]);
+});
+
+test("a conversation's repeated erasure is incomplete until its traces are confirmed too", async () => {
+  await send(server.url, turnOf({ trace: "slow", conversation: "slow", word: "slowword" }));
+  const id = "otel/shop/slow";
+  const command = ["erase", "--conversation", id];
+  {
+    using _ = behindExceptIn(id);
+    expect((await cli(server.url, command)).code).toBe(1);
+    expect(await cli(server.url, command)).toMatchObject({
+      code: 1,
+      err: expect.stringContaining("has not finished an earlier attempt"),
+    });
+  }
+  expect((await cli(server.url, command)).code).toBe(0);
+  expect(filesWith(server.data, "slowword")).toEqual([]);
 });
 
 test("a user's erasure finishes an attempt that broke off before the wipe", async () => {

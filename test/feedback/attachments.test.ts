@@ -9,6 +9,7 @@ import { feedbackKey } from "../../src/readers/feedback/contexts.ts";
 import { ScanPool } from "../../src/answers/scan/scan-pool.ts";
 import { startWithTokens } from "../console/signed-in.ts";
 import { cli, type Ran, store, traceContext, turnOf } from "../conversations/erasing.ts";
+import { behindExceptIn } from "../conversations/lagging-copies.ts";
 import { patienceMs } from "../support/until.ts";
 
 setDefaultTimeout(patienceMs);
@@ -60,6 +61,17 @@ test("the scope to erase the conversation is enough", async () => {
   await storeNotedChat("chats/2");
   expect((await run(["erase", "chats/2@2"], ["erase:chats/2"])).code).toBe(0);
   expect(await notesOf("chats/2")).toEqual(["on 1", "on 3"]);
+});
+
+test("a repetition is incomplete until the erasure of the notes is confirmed too", async () => {
+  await storeNotedChat("chats/behind");
+  const erase = (): Promise<Ran> => run(["erase", "chats/behind@2"], ["erase:chats/behind"]);
+  {
+    using _ = behindExceptIn("chats/behind");
+    expect((await erase()).code).toBe(1);
+    expect(await erase()).toMatchObject({ code: 1, err: expect.stringContaining("an earlier attempt") });
+  }
+  expect((await erase()).code).toBe(0);
 });
 
 test("a range leaves the notes, and a later erasure of the entry takes them", async () => {

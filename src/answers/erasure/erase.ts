@@ -44,13 +44,14 @@ export async function* eraseConversations(
   const request = await withListedPrefix(port, given);
   requireReadablePrefix(port, request.prefix);
   const { user, prefix = "" } = request;
+  const subject = user ?? `conversation:${request.conversationId}`;
   const erasure: Erasure = {
     port,
     request,
     notices: new Set(),
     tracedOutside: new Set(),
     async notePending(record) {
-      if (user !== undefined) await port.unconfirmed?.add(user, { ...record, prefix });
+      await port.unconfirmed?.add(subject, { ...record, prefix });
     },
   };
   const chats = await withStrayTraces(erasure, withoutErasedStays(yield* planChats(erasure)));
@@ -85,9 +86,9 @@ export async function* eraseConversations(
     if (user !== undefined)
       for (const id of yield* leftChats(erasure, user))
         port.gaps.add(`${id} still names this user; repeat the erasure`);
-    // No list has the chats of an earlier attempt, and a node that has missed it still has their contents.
-    if (user !== undefined && isFinished) {
-      await port.unconfirmed?.confirm(user, prefix);
+    // No list has the chats of an earlier attempt, nor a chat its traces. A node that has missed it still has their contents.
+    if (isFinished) await port.unconfirmed?.confirm(subject, { prefix, awaitsOthers: user !== undefined });
+    if (isFinished && user !== undefined) {
       for (const node of (await port.silentNodes?.()) ?? []) port.gaps.add(unansweredGap(node));
     }
   }

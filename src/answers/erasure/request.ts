@@ -41,7 +41,7 @@ export interface Erasure {
   readonly discloses?: boolean;
   /** The plan adds the user's traced conversations and lone traces that lack the prefix, and are no half of a chat. */
   readonly tracedOutside?: Set<string>;
-  /** Notes a record that a node has not confirmed, for the repetition of a user's erasure. */
+  /** Notes a record that a node has not confirmed, for the repetition of the erasure. */
   readonly notePending?: (record: EntryReference) => Promise<void>;
 }
 

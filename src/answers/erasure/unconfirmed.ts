@@ -1,5 +1,5 @@
 /**
- * Notes on the parts of a user's erasure that a node has not confirmed. No list has an erased chat, so a repeated erasure finds them
+ * Notes on the parts of an erasure that a node has not confirmed. No list has an erased chat, so a repeated erasure finds them
  * only here. They lie beside the notes on halves, where every server reads them, also after a restart.
  *
  * @module
@@ -9,10 +9,11 @@ import type { Pass } from "../../record/access/pass.ts";
 import { onContext } from "../../record/access/scopes.ts";
 import type { EntryReference } from "../../core/causes.ts";
 import { causeOf } from "../../record/erasure/erasures.ts";
+import { feedbackOwnerOf } from "../../readers/feedback/contexts.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { NoteStore } from "./halves/note-store.ts";
 import type { NoteParts } from "./halves/note-taker.ts";
-import type { UnconfirmedErasures, UnconfirmedRecord } from "./port.ts";
+import type { Confirmation, UnconfirmedErasures, UnconfirmedRecord } from "./port.ts";
 
 const lanes = 16;
 
@@ -31,9 +32,9 @@ export class ServerUnconfirmedErasures implements UnconfirmedErasures {
     this.#gaps = gaps;
   }
 
-  async add(user: string, record: UnconfirmedRecord): Promise<void> {
+  async add(subject: string, record: UnconfirmedRecord): Promise<void> {
     try {
-      await this.#notes.addUnconfirmed(user, record);
+      await this.#notes.addUnconfirmed(subject, record);
     } catch {
       this.#gaps.add(
         "the server could not note what is pending; repeat the erasure by the ids in this report",
@@ -41,14 +42,12 @@ export class ServerUnconfirmedErasures implements UnconfirmedErasures {
     }
   }
 
-  async confirm(user: string, prefix: string): Promise<void> {
+  async confirm(subject: string, { prefix, awaitsOthers }: Confirmation): Promise<void> {
     try {
       // An attempt that broke off has no note. Its chats may be off the lists, and still in an index or a file.
-      await this.#parts.erasures.finishEarlier(this.#signal);
-      const notes = await this.#notes.unconfirmedOf(user);
-      const own = notes.filter(
-        ({ record }) => mayCover(prefix, record) && this.#pass.may(onContext("erase", record.contextId)),
-      );
+      if (awaitsOthers) await this.#parts.erasures.finishEarlier(this.#signal);
+      const notes = await this.#notes.unconfirmedOf(subject);
+      const own = notes.filter(({ record }) => mayCover(prefix, record) && this.#mayErase(record));
       const confirmed: bigint[] = [];
       let isPending = false;
       await inLanes(own, lanes, async ({ record, sequence }) => {
@@ -62,6 +61,13 @@ export class ServerUnconfirmedErasures implements UnconfirmedErasures {
       this.#signal.throwIfAborted();
       this.#gaps.add(`earlier attempts could not be checked (${causeOf(error)}); repeat the erasure`);
     }
+  }
+
+  /** The scope to erase a conversation is enough for its feedback. */
+  #mayErase({ contextId }: EntryReference): boolean {
+    return [contextId, feedbackOwnerOf(contextId) ?? contextId].some((id) =>
+      this.#pass.may(onContext("erase", id)),
+    );
   }
 
   async #isConfirmed(record: EntryReference): Promise<boolean> {

@@ -8,6 +8,7 @@
 import { create } from "@bufbuild/protobuf";
 import type { Pass } from "../../../record/access/pass.ts";
 import { onContext } from "../../../record/access/scopes.ts";
+import type { EntryReference } from "../../../core/causes.ts";
 import { LedgerError } from "../../../core/errors.ts";
 import { refused } from "../../../core/reasons.ts";
 import { feedbackOwnerOf } from "../../../readers/feedback/contexts.ts";
@@ -16,18 +17,20 @@ import {
   ErasedAttachmentSchema,
   type EraseResponse,
   type PendingNode,
+  PendingNodeSchema,
 } from "../../../gen/converge/ledger/v1/erasure_pb.ts";
 import { noPrices } from "../../../readers/prices/pricer.ts";
 import { patiently } from "../../export/patience.ts";
 import { ScanReader } from "../../scan-reader.ts";
 import type { EraseEntries, ServerPortParts } from "../server-port.ts";
+import { ServerUnconfirmedErasures } from "../unconfirmed.ts";
 import { answerBatchesOf } from "./answer-batches.ts";
 import type { Attachment, Subject } from "./attachment.ts";
 import { longOutputsOf } from "./long-outputs.ts";
 import { feedbackOf } from "./message-feedback.ts";
 
 type Input = Parameters<EraseEntries>[1];
-type Readers = Pick<ServerPortParts, "scans" | "searcher" | "catalog">;
+type Readers = Pick<ServerPortParts, "scans" | "searcher" | "catalog" | "notes">;
 
 /** Like `EraseEntries`. `attachmentsOf` is a sequence of the same context. */
 export type EraseWithAttachments = (
@@ -48,7 +51,12 @@ export function withAttachments(eraseEntries: EraseEntries, readers: Readers): E
   return async (pass, { attachmentsOf: sequence, ...input }, signal) => {
     if (sequence === undefined) return await eraseEntries(pass, input, signal);
     checkRange(input, sequence);
-    const sweep = new Sweep({ eraseEntries, readers, pass, signal, reason: input.reason });
+    const gaps = new Set<string>();
+    const unconfirmed = new ServerUnconfirmedErasures(readers.notes, pass, signal, gaps);
+    const name = `entry:${input.contextId}@${sequence}`;
+    const notePending: SweepParts["notePending"] = (record) =>
+      unconfirmed.add(name, { ...record, prefix: "" });
+    const sweep = new Sweep({ eraseEntries, readers, pass, signal, notePending, reason: input.reason });
     const subject = { contextId: input.contextId, sequence };
     await sweep.run(subject);
     const result = await eraseEntries(pass, input, signal);
@@ -56,6 +64,9 @@ export function withAttachments(eraseEntries: EraseEntries, readers: Readers): E
     await sweep.run(subject);
     for (const pending of sweep.pending)
       if (!result.pending.some(({ node }) => node === pending.node)) result.pending.push(pending);
+    // No search finds the attachments that an earlier attempt has erased, and a node that has missed it still has them.
+    if (result.pending.length === 0) await unconfirmed.confirm(name, { prefix: "", awaitsOthers: false });
+    for (const why of gaps) result.pending.push(create(PendingNodeSchema, { why }));
     return { ...result, attachments: sweep.attachments };
   };
 }
@@ -76,6 +87,7 @@ interface SweepParts {
   readonly pass: Pass;
   readonly signal: AbortSignal;
   readonly reason: string;
+  readonly notePending: (record: EntryReference) => Promise<void>;
 }
 
 class Sweep {
@@ -129,7 +141,7 @@ class Sweep {
 
   /** As for a whole context, the scope to erase a conversation is enough for its feedback. */
   async #erase({ kind, contextId, from, to, whyStays }: Attachment): Promise<void> {
-    const { eraseEntries, pass, signal, reason } = this.#parts;
+    const { eraseEntries, pass, signal, reason, notePending } = this.#parts;
     const place = { kind, contextId, fromSequence: from, toSequence: to };
     if (whyStays !== undefined) return this.#note({ ...place, whyStays });
     const ids = [contextId, feedbackOwnerOf(contextId) ?? contextId];
@@ -140,6 +152,7 @@ class Sweep {
       });
     const input = { contextId, from, to, reason, idempotencyKey: crypto.randomUUID() };
     const { recordSequence, pending } = await eraseEntries(pass, input, signal);
+    if (pending.length > 0) await notePending({ contextId, sequence: Number(recordSequence) });
     this.pending.push(...pending);
     this.#note({ ...place, recordSequence });
   }

@@ -39,8 +39,8 @@ export class NoteStore {
     return { ...note, sequence: await this.#append(keysOf(sealed), sealed) };
   }
 
-  async addUnconfirmed(user: string, record: UnconfirmedRecord): Promise<void> {
-    await this.#append([unconfirmedKeyOf(await this.#seal.seal(digestOf(user)))], record);
+  async addUnconfirmed(subject: string, record: UnconfirmedRecord): Promise<void> {
+    await this.#append([unconfirmedKeyOf(await this.#seal.seal(digestOf(subject)))], record);
   }
 
   /** Returns the sequence of the first entry. */
@@ -69,9 +69,9 @@ export class NoteStore {
     return notes.flat().toSorted((a, b) => a.sequence - b.sequence);
   }
 
-  async unconfirmedOf(user: string): Promise<{ record: UnconfirmedRecord; sequence: number }[]> {
+  async unconfirmedOf(subject: string): Promise<{ record: UnconfirmedRecord; sequence: number }[]> {
     const notes = [];
-    for (const form of await this.#formsOf(user))
+    for (const form of await this.#formsOf(subject))
       for await (const { value, sequence } of this.#read(unconfirmedKeyOf(form)))
         notes.push({ record: value as UnconfirmedRecord, sequence });
     return notes;
