@@ -91,6 +91,7 @@ export class ClusterNode {
       hasher,
       random: Math.random,
       timing: clusterTiming,
+      rules: server.config,
       stored: (range) => listStored(server.ledgerParts.store, range),
       get routing() {
         return routing();

@@ -292,7 +292,8 @@ export class ServerErasurePort implements ErasurePort {
   }
 
   async silentNodes(): Promise<readonly string[]> {
-    const { unanswered = [] } = await this.#parts.notes.ledger.list({ prefix: "", startAfter: "", limit: 1 });
+    const range = { prefix: "", startAfter: "", limit: 1, asksAllNodes: true };
+    const { unanswered = [] } = await this.#parts.notes.ledger.list(range);
     return unanswered;
   }
 

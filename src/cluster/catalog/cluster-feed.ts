@@ -11,7 +11,7 @@ import { copiesRequired } from "../../core/write-copies.ts";
 import { getDefaults, type LedgerApi } from "../../record/ledger/ledger-api.ts";
 import type { Store } from "../../record/ledger/store-port.ts";
 import { inLanes } from "../../system/in-lanes.ts";
-import { canDoWithout } from "../forwarding/cluster-census.ts";
+import { canDoWithout } from "../forwarding/missing-nodes.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import type { CopyRules } from "../rules/view.ts";

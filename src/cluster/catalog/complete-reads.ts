@@ -8,7 +8,7 @@
 import type { ContextPage, GetRequest, LedgerApi } from "../../record/ledger/ledger-api.ts";
 import type { GetResult } from "../../record/ledger/reader.ts";
 import type { ListRange } from "../../record/ledger/store-port.ts";
-import { canDoWithout } from "../forwarding/cluster-census.ts";
+import { canDoWithout } from "../forwarding/missing-nodes.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import type { CopyRules } from "../rules/view.ts";

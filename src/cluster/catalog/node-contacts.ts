@@ -8,6 +8,7 @@ import type { LedgerError } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import { askNode } from "../forwarding/call-codecs.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
+import { skippableNode } from "../forwarding/missing-nodes.ts";
 import { type ClusterView, othersAlive } from "../rules/view.ts";
 import { forwardedNodeChanges, type NodeChanges, type NodePlace } from "./node-changes.ts";
 
@@ -27,16 +28,19 @@ export class NodeContacts {
     this.#ownChanges = ownChanges;
   }
 
-  /** The nodes that have not answered although they count as alive. Reads are still sent to them. */
+  /** The nodes that have not answered although they count as alive, and that reads would wait for. */
   get unresponsive(): string[] {
-    return [...othersAlive(this.#parts.view, this.#retryAtMs.keys())];
+    const { view, rules } = this.#parts;
+    return [...othersAlive(view, this.#retryAtMs.keys())].filter(
+      (nodeId) => nodeId !== skippableNode(view, rules),
+    );
   }
 
   /** Returns undefined if another node does not answer. Rejects with StoreError or LedgerError if this one fails. */
   async changesOf(nodeId: string, place: NodePlace): Promise<NodeChanges | undefined> {
-    const { view, relays, clock, timing } = this.#parts;
+    const { view, rules, relays, clock, timing } = this.#parts;
     if (nodeId === view.selfId) return await this.#ownChanges(place);
-    if (!view.isAlive(nodeId)) {
+    if (!view.isAlive(nodeId) || nodeId === skippableNode(view, rules)) {
       this.#retryAtMs.delete(nodeId);
       return undefined;
     }

@@ -20,13 +20,13 @@ import {
   GetContextRequestSchema,
   GetContextResponseSchema,
   ListContextsRequestSchema,
-  ListContextsResponseSchema,
 } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import {
   GetAnswerSchema,
   LoadStepAnswerSchema,
   LoadStepSchema,
   StoredKeysSchema,
+  ListAnswerSchema,
 } from "../../gen/converge/peer/v1/forward_pb.ts";
 import type { Appended, Receipt } from "../../record/ledger/append-unit.ts";
 import { decodeStored } from "../../record/ledger/data-loss.ts";
@@ -39,6 +39,7 @@ import { appendInput, contextInfoMessage } from "../../api/rpc/messages.ts";
 import type { LoadInput, LoadResult } from "../../record/snapshots/loader.ts";
 import { type AppendCall, decodeAppendAnswer, encodeSimpleAppend } from "./append-wire.ts";
 import { type Codec, type ForwardedCall, mapped, plain, type Plain } from "./call-codecs.ts";
+import type { TailReport } from "./node-lists.ts";
 
 /** Field 2047 of a request, which only nodes read from each other. A node of a version without authors skips it. */
 const authorField = 2047;
@@ -173,13 +174,13 @@ export const forwardedStoredKeys: ForwardedCall<
 };
 
 /** Asks a node for the contexts that it keeps itself. */
-export const forwardedList: ForwardedCall<ListRange, ContextPage> = {
+export const forwardedList: ForwardedCall<ListRange, ContextPage & TailReport> = {
   method: "list",
   question: plain(ListContextsRequestSchema),
   answer: mapped(
-    ListContextsResponseSchema,
-    ({ contexts, more }) => ({ contexts: contexts.map(contextInfoMessage), more }),
-    ({ contexts, more }) => ({ contexts: contexts.map(contextInfo), more }),
+    ListAnswerSchema,
+    ({ contexts, more, report }) => ({ contexts: contexts.map(contextInfoMessage), more, report }),
+    ({ contexts, more, report }) => ({ contexts: contexts.map(contextInfo), more, report }),
   ),
 };
 

@@ -1,13 +1,13 @@
-import { copiesRequired } from "../../core/write-copies.ts";
 import type { ContextPage } from "../../record/ledger/ledger-api.ts";
 import { checkListLimit } from "../../record/ledger/request-checks.ts";
 import type { ListRange } from "../../record/ledger/store-port.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { hasReason } from "../rules/failures.ts";
-import type { ClusterView, CopyRules } from "../rules/view.ts";
-import { type AskedCall, askNode } from "./call-codecs.ts";
+import type { CopyRules } from "../rules/view.ts";
+import { askNode } from "./call-codecs.ts";
 import { forwardedList } from "./calls.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
+import { canDoWithout } from "./missing-nodes.ts";
 
 /** Unlike a list it counts entries that a node does not know to be committed, as after a crash. */
 export const forwardedCensus: typeof forwardedList = { ...forwardedList, method: "census" };
@@ -15,28 +15,6 @@ export const forwardedCensus: typeof forwardedList = { ...forwardedList, method:
 export function ownCensus({ stored, local }: ClusterParts, range: ListRange): Promise<ContextPage> {
   checkListLimit(range.limit);
   return stored?.(range) ?? local.list(range);
-}
-
-/** Returns a page of this node's contexts, then one of each other node of the roster, and the names of those that gave none. */
-export async function pagesOfAll<Range, Page>(
-  { view, relays, timing }: ClusterParts,
-  call: AskedCall<Range, Page>,
-  range: Range,
-  ownPage: () => Promise<Page>,
-): Promise<{ pages: Page[]; unanswered: string[] }> {
-  const others = view.roster().filter((nodeId) => nodeId !== view.selfId);
-  // It has left, or has not found its cluster yet: nobody says here what there is.
-  if (!view.hasExchanged && others.length === 0) throw notExchanged();
-  const pageOf = async (nodeId: string): Promise<Page | undefined> =>
-    view.isAlive(nodeId)
-      ? await askNode(relays, nodeId, call, range, { timeoutMs: timing.listMs }).catch(() => undefined)
-      : undefined;
-  const [own, pages] = await Promise.all([ownPage(), Promise.all(others.map(pageOf))]);
-  const silent = others.filter((_, index) => pages[index] === undefined);
-  return {
-    pages: [own, ...pages.filter((page) => page !== undefined)],
-    unanswered: silent.map((nodeId) => view.nameOf(nodeId)).sort(),
-  };
 }
 
 /** Returns pages of what the nodes store, and the names of those that are missed. */
@@ -66,16 +44,4 @@ export async function censusPages(
   const pages = [await round(), await round()].flat(2);
   const missed = canDoWithout([...silent], view, rules) ? [] : [...silent];
   return { pages, unanswered: missed.map((nodeId) => view.nameOf(nodeId)).sort() };
-}
-
-/** One node at most: a context may have only two replicas while it is being placed. */
-export function canDoWithout(
-  [nodeId, ...more]: readonly string[],
-  view: ClusterView,
-  rules: CopyRules,
-): boolean {
-  if (nodeId === undefined) return true;
-  if (more.length > 0 || copiesRequired(rules.writeCopies, rules.replicas) < 2) return false;
-  const wasHeard = view.placedAmong(nodeId) !== undefined;
-  return wasHeard && !view.mayKeepAlone(nodeId) && view.leftWith([nodeId]).length === 0;
 }

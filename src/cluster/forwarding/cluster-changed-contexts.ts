@@ -5,6 +5,7 @@ import {
 import type { ChangedRange, ChangeReport } from "../../record/ledger/ledger-api.ts";
 import { askNode, type ForwardedCall, mapped, plain } from "./call-codecs.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
+import { skippableNode } from "./missing-nodes.ts";
 
 /** Asks a node which of its own contexts have changed. Nodes of version 0.2.0 do not know the method. */
 export const forwardedChangedContexts: ForwardedCall<ChangedRange, ChangeReport> = {
@@ -23,7 +24,8 @@ const unknown: ChangeReport = { mark: "", changed: undefined, unsettled: [] };
 
 /** Joins the reports of all nodes. The mark is JSON with the mark of each node. */
 export async function changedOnAllNodes(parts: ClusterParts, range: ChangedRange): Promise<ChangeReport> {
-  const { local, view, relays, timing } = parts;
+  const { local, view, relays, rules, timing } = parts;
+  const skipped = skippableNode(view, rules);
   const marks = new Map(JSON.parse(range.since || "[]") as [string, string][]);
   const nodeIds = [...new Set([view.selfId, ...view.roster()])];
   const reportOf = async (nodeId: string): Promise<ChangeReport> => {
@@ -31,6 +33,8 @@ export async function changedOnAllNodes(parts: ClusterParts, range: ChangedRange
     if (nodeId === view.selfId) return await local.changedContexts(own);
     if (!view.isAlive(nodeId))
       return { mark: down, changed: own.since === down ? [] : undefined, unsettled: [] };
+    // The other replicas report the same changes.
+    if (nodeId === skipped) return { mark: own.since, changed: [], unsettled: [] };
     return await askNode(relays, nodeId, forwardedChangedContexts, own, { timeoutMs: timing.listMs }).catch(
       () => unknown,
     );

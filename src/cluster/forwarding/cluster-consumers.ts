@@ -150,13 +150,19 @@ export class ClusterConsumers implements ConsumerTable {
       else if (view.isAlive(nodeId))
         answers.set(nodeId, await askNode(relays, nodeId, call, input, { timeoutMs: answerMs }));
     };
-    const outcomes = await Promise.allSettled(roster.map(ask));
+    const { silent = [], others = [] } = Object.groupBy(roster, (nodeId) =>
+      view.isSilent(nodeId) ? "silent" : "others",
+    );
+    const [ofSilent, ofOthers] = [Promise.allSettled(silent.map(ask)), Promise.allSettled(others.map(ask))];
+    const outcomes = await ofOthers;
     const required = promisesRequired(this.#writeCopies, roster.length);
-    if (answers.size >= required) return answers;
-    const silent = roster.filter((nodeId) => !answers.has(nodeId)).map((nodeId) => view.nameOf(nodeId));
+    // Where one copy is enough, the last save may be on any node.
+    if (answers.size < required || this.#writeCopies === "1") outcomes.push(...(await ofSilent));
+    if (answers.size >= required) return new Map(answers);
+    const missing = roster.filter((nodeId) => !answers.has(nodeId)).map((nodeId) => view.nameOf(nodeId));
     throw refused(
       "TOO_FEW_COPIES",
-      `consumers need ${required} of ${roster.length} nodes, and these are down, cannot write or are of an older version: ${silent.join(", ")}`,
+      `consumers need ${required} of ${roster.length} nodes, and these are down, cannot write or are of an older version: ${missing.join(", ")}`,
       { value: answers.size, limit: required, remedy: "start or upgrade these nodes, or try again" },
       { cause: outcomes.find((outcome) => outcome.status === "rejected")?.reason },
     );

@@ -19,7 +19,7 @@ import {
   forwardedStoredKeys,
 } from "./calls.ts";
 import { ClusterAppends } from "./cluster-appends.ts";
-import { censusPages, forwardedCensus, ownCensus, pagesOfAll } from "./cluster-census.ts";
+import { censusPages, forwardedCensus, ownCensus } from "./cluster-census.ts";
 import { changedOnAllNodes, forwardedChangedContexts } from "./cluster-changed-contexts.ts";
 import { ClusterCopies, ClusterLoads } from "./cluster-copies.ts";
 import { ClusterIntegrity, forwardedProve, forwardedTile, prove, proverNames } from "./cluster-integrity.ts";
@@ -28,6 +28,7 @@ import { ClusterReads } from "./cluster-reads.ts";
 import { forwardedRecentList, listAllRecent } from "./cluster-recent-lists.ts";
 import { ClusterWatches } from "./cluster-watches.ts";
 import { anyCopySuffix, Forwarder } from "./forwarder.ts";
+import { listsOfAll, withReport } from "./node-lists.ts";
 import { toldToPeer } from "./outcomes.ts";
 import { decodeWatchOpen, snapshotParts, verifySteps, watchMessages } from "./streams.ts";
 import { ClusterFollowing } from "../following/cluster-following.ts";
@@ -146,11 +147,11 @@ export class ClusterLedger implements LedgerApi {
   }
 
   list(range: ListRange): Promise<ContextPage> {
-    return listAll(this.#parts, range);
+    return listAll(this.#parts, range, (contextId) => this.describe(contextId));
   }
 
   listRecent(range: LastChangedRange): Promise<RecentPage> {
-    return listAllRecent(this.#parts, range);
+    return listAllRecent(this.#parts, range, (contextId) => this.describe(contextId));
   }
 
   changedContexts(range: ChangedRange): Promise<ChangeReport> {
@@ -250,8 +251,10 @@ export class ClusterLedger implements LedgerApi {
       on(forwardedGet, (request, terms) => this.#reads.get(request, terms)),
       on(forwardedDescribe, ({ contextId }, terms) => this.#reads.describe(contextId, terms)),
       on(forwardedStoredKeys, ({ contextId, keys }, terms) => this.#reads.storedKeys(contextId, keys, terms)),
-      on(forwardedList, (range) => this.#parts.local.list(range)),
-      on(forwardedRecentList, (range) => this.#parts.local.listRecent(range)),
+      on(forwardedList, async (range) => withReport(this.#parts, await this.#parts.local.list(range))),
+      on(forwardedRecentList, async (range) =>
+        withReport(this.#parts, await this.#parts.local.listRecent(range)),
+      ),
       on(forwardedChangedContexts, (range) => this.#parts.local.changedContexts(range)),
       on(forwardedCensus, (range) => ownCensus(this.#parts, range)),
       on(forwardedOrderStart, (from) => this.#following.own.start(from)),
@@ -290,11 +293,21 @@ function unknownMethod(method: string): LedgerError {
   });
 }
 
-/** Lists the contexts of all nodes: asks every node of the roster, and says which were not heard. */
-export async function listAll(parts: ClusterParts, range: ListRange): Promise<ContextPage> {
+/** Lists the contexts of all nodes, and says which were not heard. */
+export async function listAll(
+  parts: ClusterParts,
+  range: ListRange,
+  describe: LedgerApi["describe"],
+): Promise<ContextPage> {
   checkListRange(range);
-  const { pages, unanswered } = await pagesOfAll(parts, forwardedList, range, () => parts.local.list(range));
-  return { ...mergedList(pages, range), unanswered };
+  const { pages, described, unanswered } = await listsOfAll(parts, {
+    ...range,
+    call: forwardedList,
+    range,
+    ownPage: () => parts.local.list(range),
+    describe,
+  });
+  return { ...mergedList([...pages, { contexts: described, more: false }], range), unanswered };
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { Peers } from "../peers/peers.ts";
 import type { Replication } from "../replication/replication.ts";
-import type { ClusterView } from "../rules/view.ts";
+import type { ClusterView, CopyRules } from "../rules/view.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import type { Clock } from "../../core/ports.ts";
 import type { Holder } from "../../core/shared-pool.ts";
@@ -18,6 +18,7 @@ export interface ClusterParts {
   /** Likewise, and round cut links. */
   readonly relays: Peers;
   readonly view: ClusterView;
+  readonly rules: CopyRules;
   readonly clock: Clock;
   readonly hasher: Hasher;
   /** Returns a number from 0 to below 1. */

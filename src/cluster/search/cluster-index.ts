@@ -19,7 +19,7 @@ import type {
   WordStatistics,
 } from "../../indexes/search/index-port.ts";
 import { askNode, type ForwardedCall } from "../forwarding/call-codecs.ts";
-import { canDoWithout } from "../forwarding/cluster-census.ts";
+import { canDoWithout, skippableNode } from "../forwarding/missing-nodes.ts";
 import { type Answer, on } from "../forwarding/cluster-ledger.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
@@ -44,6 +44,8 @@ interface Search {
   readonly signal: AbortSignal;
   /** The errors of nodes that are not asked again. */
   readonly failed: Map<string, unknown>;
+  /** A silent node, which is asked only if the answer is incomplete without it. */
+  readonly skipped?: string | undefined;
 }
 
 export class ClusterIndex implements EntryIndex {
@@ -75,12 +77,18 @@ export class ClusterIndex implements EntryIndex {
     words: readonly string[],
     signal: AbortSignal,
   ): Promise<WordStatistics> {
-    const counts = await this.#count(scope, words, { signal, failed: new Map() });
+    const counts = await this.#count(scope, words, this.#skippingSearch(signal));
     return sumOfStatistics([...counts.values()], words);
   }
 
   async find(query: IndexQuery, signal: AbortSignal): Promise<IndexAnswer> {
-    const search: Search = { signal, failed: new Map() };
+    const search = this.#skippingSearch(signal);
+    const answer = await this.#find(query, search);
+    const isFinal = answer.gaps.length === 0 || search.skipped === undefined;
+    return isFinal ? answer : await this.#find(query, { ...search, skipped: undefined });
+  }
+
+  async #find(query: IndexQuery, search: Search): Promise<IndexAnswer> {
     const ofLeader = await this.#findAtLeader(query, search);
     if (ofLeader !== undefined) return { candidates: ofLeader.candidates, gaps: ofLeader.gaps };
     for (;;) {
@@ -100,7 +108,10 @@ export class ClusterIndex implements EntryIndex {
     }
   }
 
-  /** A context that moves to another node during the call may be counted twice, or not at all. */
+  /**
+   * A context that moves to another node during the call may be counted twice, or not at all. A silent node is asked too, because the
+   * replica that would count in its place may be behind.
+   */
   async histogram(query: HistogramQuery, signal: AbortSignal): Promise<Histogram> {
     const search: Search = { signal, failed: new Map() };
     const answers = await this.#askAlive(search, (nodeId, nodes) =>
@@ -115,12 +126,12 @@ export class ClusterIndex implements EntryIndex {
     };
   }
 
-  /** Needs every node: one that is silent is a gap, which the scan then reports, and one of an older version may have other terms. */
+  /** Needs every node that it asks: one that fails is a gap, which the scan then reports, and one of an older version may have other terms. */
   async locate(query: FilterQuery, signal: AbortSignal): Promise<Located | undefined> {
     const { view } = this.#parts;
-    const search: Search = { signal, failed: new Map() };
+    const search = this.#skippingSearch(signal);
     const before = await this.#count(query, [], search);
-    if (view.roster().some((nodeId) => !before.has(nodeId))) return undefined;
+    if (view.roster().some((nodeId) => !before.has(nodeId) && nodeId !== search.skipped)) return undefined;
     const locateEverywhere = (): Promise<Map<string, LocateAnswer> | undefined> =>
       this.#askAll([...before.keys()], search, (nodeId) => this.#at(nodeId).locate(query, signal));
     const first = await locateEverywhere();
@@ -135,6 +146,10 @@ export class ClusterIndex implements EntryIndex {
     return second && joinedRanges([...first.values(), ...second.values()]);
   }
 
+  #skippingSearch(signal: AbortSignal): Search {
+    return { signal, failed: new Map(), skipped: skippableNode(this.#parts.view, this.#rules) };
+  }
+
   /** Returns undefined unless the query is about one context, and its leader answers. */
   async #findAtLeader(query: IndexQuery, search: Search): Promise<FindAnswer | undefined> {
     const [part, ...others] = query.contexts;
@@ -144,6 +159,7 @@ export class ClusterIndex implements EntryIndex {
     try {
       const route = await routing.route(part.id);
       nodeId = route.kind === "here" ? view.selfId : route.nodeId;
+      if (nodeId === search.skipped) return undefined;
       return await this.#at(nodeId).find({ ...query, nodes: [], asLeader: true }, search.signal);
     } catch (error) {
       if (search.signal.aborted || !(error instanceof LedgerError)) throw error;
@@ -188,7 +204,7 @@ export class ClusterIndex implements EntryIndex {
       const { view } = this.#parts;
       if (!view.hasExchanged && view.roster().every((nodeId) => nodeId === view.selfId)) throw notExchanged();
       const nodes = [view.selfId, ...othersAlive(view)]
-        .filter((nodeId) => !search.failed.has(nodeId))
+        .filter((nodeId) => !search.failed.has(nodeId) && nodeId !== search.skipped)
         .toSorted();
       const answers = await this.#askAll(nodes, search, (nodeId) => ask(nodeId, nodes));
       if (answers !== undefined) return answers;

@@ -1,5 +1,5 @@
 import { limits } from "../../core/limits.ts";
-import type { ContextInfo } from "./ledger-api.ts";
+import type { ContextInfo, ContextPage, UncommittedTail } from "./ledger-api.ts";
 import type { LedgerInside } from "./ledger.ts";
 import { checkListRange } from "./request-checks.ts";
 import { fromStoreError, rethrowForClient } from "./store-failure.ts";
@@ -11,22 +11,36 @@ type Listed = StoredContext & Pick<ContextInfo, "hiddenAt">;
 export async function listContexts(
   { store, clock, contexts: table }: Pick<LedgerInside, "store" | "clock" | "contexts">,
   range: ListRange,
-): Promise<{ readonly contexts: readonly Listed[]; readonly more: boolean }> {
+): Promise<Omit<ContextPage, "contexts"> & { readonly contexts: readonly Listed[] }> {
   const limit = checkListRange(range);
   const contexts: Listed[] = [];
+  const tails: UncommittedTail[] = [];
   try {
     for (let { startAfter } = range, size = limit + 1; ; size = limits.listContextsMax) {
       const stored = await store.list({ prefix: range.prefix, startAfter, limit: size });
       const visible = await table.visible(stored);
+      tails.push(...tailsOf(stored, visible));
       contexts.push(...(await afterErasures(store, visible, range.withErased === true)));
       const more = contexts.length > limit;
-      if (more || stored.length < size) return { contexts: contexts.slice(0, limit), more };
+      if (more || stored.length < size)
+        return { contexts: contexts.slice(0, limit), more, ...(tails.length > 0 && { tails }) };
       startAfter = stored.at(-1)?.contextId ?? startAfter;
       await clock.yield();
     }
   } catch (error) {
     throw fromStoreError(error);
   }
+}
+
+export function tailsOf(
+  stored: readonly StoredContext[],
+  visible: readonly StoredContext[],
+): UncommittedTail[] {
+  if (visible === stored) return [];
+  const committed = new Map(visible.map(({ contextId, head }) => [contextId, head.latest]));
+  return stored.flatMap(({ contextId, head }) =>
+    head.latest > (committed.get(contextId) ?? 0) ? [{ contextId, stored: head.latest }] : [],
+  );
 }
 
 /** Returns contexts with the bytes that they still have; those that were erased as a whole only if `withErased`. Rejects with LedgerError. */

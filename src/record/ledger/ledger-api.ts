@@ -86,11 +86,20 @@ export interface ContextInfo {
   readonly hiddenAt?: number;
 }
 
+/** A context with entries that a node of a cluster stores, and does not know to be committed. */
+export interface UncommittedTail {
+  readonly contextId: string;
+  /** The last sequence on its disk. */
+  readonly stored: number;
+}
+
 export interface ContextPage {
   readonly contexts: readonly ContextInfo[];
   readonly more: boolean;
   /** Names of nodes that should have been heard and were not: what they alone keep is left out. */
   readonly unanswered?: readonly string[];
+  /** Only in the page of a single node, if it has any. Some may lie beyond the page. */
+  readonly tails?: readonly UncommittedTail[];
 }
 
 export interface RecentPage extends Omit<ContextPage, "more"> {

@@ -8,8 +8,8 @@ import { limits } from "../../core/limits.ts";
 import { compareRecent, positionOf, type RecentPosition } from "../../core/recent-position.ts";
 import { checkText } from "../../core/validate.ts";
 import { endsWithWholeErasure, pendingRecords } from "../erasure/pending-records.ts";
-import { afterErasures } from "./context-lists.ts";
-import type { ContextInfo, RecentPage } from "./ledger-api.ts";
+import { afterErasures, tailsOf } from "./context-lists.ts";
+import type { ContextInfo, RecentPage, UncommittedTail } from "./ledger-api.ts";
 import type { LedgerInside } from "./ledger.ts";
 import { checkListLimit } from "./request-checks.ts";
 import { fromStoreError } from "./store-failure.ts";
@@ -22,16 +22,20 @@ export async function listRecent(
 ): Promise<RecentPage> {
   const limit = checkRecentRange(range);
   const contexts: ContextInfo[] = [];
+  const tails: UncommittedTail[] = [];
+  const withTails = (page: RecentPage): RecentPage => (tails.length > 0 ? { ...page, tails } : page);
   try {
     for (let { before } = range, size = limit + 1, searched = 0; ; size = limits.listContextsMax) {
       const stored = await store.lastChanged({ prefix: range.prefix, before, limit: size });
       const visible = await table.visible(stored);
+      tails.push(...tailsOf(stored, visible));
       contexts.push(...(await withoutErased(store, visible)));
       const last = stored.at(size - 1);
-      if (contexts.length > limit || last === undefined) return firstPage(contexts, limit, undefined);
+      if (contexts.length > limit || last === undefined)
+        return withTails(firstPage(contexts, limit, undefined));
       before = positionOf(last);
       searched += size;
-      if (searched >= limits.listRecentSearchedMax) return { contexts, next: before };
+      if (searched >= limits.listRecentSearchedMax) return withTails({ contexts, next: before });
       await clock.yield();
     }
   } catch (error) {

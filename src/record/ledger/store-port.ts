@@ -250,6 +250,8 @@ export interface ListRange {
   readonly limit: number;
   /** True if contexts that were erased as a whole are wanted too. A store always lists them. */
   readonly withErased?: boolean;
+  /** True if a cluster must name a node that hangs, even if the list is complete without it. */
+  readonly asksAllNodes?: boolean;
 }
 
 /** Contexts by the `appendedAtNs` of their heads, then by their ids, both descending. */

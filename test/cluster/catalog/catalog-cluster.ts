@@ -46,12 +46,13 @@ export class CatalogNode {
   ) {
     const { view, clock } = parts;
     this.nodeId = view.selfId;
+    view.placedAmong = () => "all";
     store.wipe = async () => void (this.wipes += 1);
     const roster = (): string[] => view.roster().filter((nodeId) => !cluster.gone.has(nodeId));
     this.source = new ClusterCatalog({
       cluster: {
         ...parts,
-        view: { ...view, roster, placedAmong: () => "all" },
+        view: { ...view, roster },
         clock: { ...clock, after: (delayMs, ring) => clock.after(delayMs / 500, ring) },
       },
       rules: cluster.rules,

@@ -182,6 +182,19 @@ test("while a live node does not answer, fresh rows do, and no read waits for it
   expect(await read.catch(String)).toContain("is unavailable");
 });
 
+test("the catalog takes in new entries without asking a silent node", async () => {
+  using cluster = new CatalogCluster();
+  const { leader, third, outsider } = await cluster.begin();
+  cluster.world.silent.add(third.nodeId);
+  cluster.world.cut.add(`${outsider.nodeId}>${third.nodeId}`);
+  const calls = spyOn(outsider.parts.relays, "call");
+  await leader.say("chat", "user-2");
+  expect(await outsider.users()).toEqual(["user-1", "user-2"]);
+  expect(calls.mock.calls.filter(([nodeId, kind]) => nodeId === third.nodeId && kind === "forward")).toEqual(
+    [],
+  );
+});
+
 test("both sides of a fork are in the row when the partition ends", async () => {
   using cluster = new CatalogCluster({ replicas: 2, writeCopies: "1" });
   const { leader, second, outsider } = await cluster.begin();

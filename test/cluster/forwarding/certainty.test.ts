@@ -28,12 +28,18 @@ test("a node that has left lists nothing, and says why", async () => {
   const view = { selfId: "a", hasExchanged: false, roster: () => ["a"] };
   const local = { list: async () => ({ contexts: [], more: false }) };
   const parts = { view, local, timing: clusterTiming } as unknown as ClusterParts;
-  const listed = listAll(parts, { prefix: "", startAfter: "", limit: 0 });
+  const listed = listAll(parts, { prefix: "", startAfter: "", limit: 0 }, () => expect.unreachable());
   expect(await factsOf(listed)).toMatchObject({ code: "UNAVAILABLE", reason: "NOT_JOINED" });
 });
 
 test("the contexts of nodes behind cut links are listed too", async () => {
-  const view = { selfId: "a", hasExchanged: true, roster: () => ["a", "b"], isAlive: () => true };
+  const view = {
+    selfId: "a",
+    hasExchanged: true,
+    roster: () => ["a", "b"],
+    isAlive: () => true,
+    isSilent: () => false,
+  };
   const page = { contexts: [], more: true };
   const relays = { call: async () => ({ body: forwardedList.answer.encode(page) }) };
   const peers = {
@@ -43,7 +49,9 @@ test("the contexts of nodes behind cut links are listed too", async () => {
   };
   const local = { list: async () => ({ contexts: [], more: false }) };
   const parts = { view, local, peers, relays, timing: clusterTiming } as unknown as ClusterParts;
-  expect(await listAll(parts, { prefix: "", startAfter: "", limit: 0 })).toMatchObject({ unanswered: [] });
+  expect(
+    await listAll(parts, { prefix: "", startAfter: "", limit: 0 }, () => expect.unreachable()),
+  ).toMatchObject({ unanswered: [] });
 });
 
 test.each([

@@ -11,6 +11,8 @@ import { memoryTable, rowOf } from "../../consumers/table-contract.ts";
 /** Three nodes that call each other directly. The clock of `b` is behind. */
 function threeNodes(writeCopies: WriteCopies = "majority") {
   const down = new Set<string>();
+  /** Each answers when its promise resolves. */
+  const silent = new Map<string, Promise<void>>();
   const time = { nowNs: 100_000_000_000n };
   const nodeOf = (selfId: string) => {
     const rows = new Map<string, ConsumerRow>();
@@ -20,6 +22,7 @@ function threeNodes(writeCopies: WriteCopies = "majority") {
       hasExchanged: true,
       roster: () => ["a", "b", "c"],
       isAlive: () => true,
+      isSilent: (nodeId: string) => silent.has(nodeId),
       nameOf: String,
     };
     const call = async (
@@ -27,6 +30,7 @@ function threeNodes(writeCopies: WriteCopies = "majority") {
       _: string,
       { method, body, hops }: PeerRequest<"forward">,
     ): Promise<object> => {
+      await silent.get(nodeId);
       if (down.has(nodeId)) throw new Error("unreachable");
       return {
         body: await new Map(nodes[nodeId].table.answers).get(method)?.(body, {
@@ -47,7 +51,7 @@ function threeNodes(writeCopies: WriteCopies = "majority") {
     };
   };
   const nodes = { a: nodeOf("a"), b: nodeOf("b"), c: nodeOf("c") };
-  return { ...nodes, down, time };
+  return { ...nodes, down, silent, time };
 }
 
 test("the last save is found through a node that missed it, whatever the clocks say", async () => {
@@ -93,4 +97,17 @@ test("a new node copies all rows, over several pages", async () => {
     (index % 3 === 0 ? a : b).rows.set(`n${index}`, rowOf(`n${index}`, 1n));
   await c.catchUp();
   expect(c.rows).toEqual(new Map([...a.rows, ...b.rows]));
+});
+
+test("consumers wait for a silent node only if they need it", async () => {
+  const { a, c, down, silent } = threeNodes();
+  const { promise, resolve: wake } = Promise.withResolvers<void>();
+  silent.set("c", promise);
+  await a.save("first");
+  expect((await a.table.find("n"))?.cursor).toBe("first");
+  down.add("b");
+  const saved = a.save("second");
+  setImmediate(wake);
+  await saved;
+  expect(c.rows.get("n")?.cursor).toBe("second");
 });

@@ -241,3 +241,16 @@ test("a scan gets the candidates of all replicas, and none beside an older node 
   world.older.add(second.nodeId);
   expect(await world.at(third).locate(everything, signal)).toBeUndefined();
 });
+
+test("a silent leader is asked only if the answer is incomplete without it", async () => {
+  using world = new SearchedWorld("majority");
+  const [leader, second, third] = await world.begin();
+  world.silent.add(leader.nodeId);
+  expect(await world.found(second)).toEqual([1]);
+  expect(await world.found(second, { ...everything, contexts: [{ id: "c", isPrefix: false }] })).toEqual([1]);
+  expect(world.answering).not.toContain(leader.nodeId);
+  expect((await world.at(second).locate(everything, signal))?.ranges).toHaveLength(2);
+  world.older.add(third.nodeId);
+  expect(await world.found(second)).toEqual([1]);
+  expect(world.answering).toContain(leader.nodeId);
+});

@@ -143,6 +143,7 @@ export class ClusterWorld {
       const ledger = new ClusterLedger({
         ...{ local: this.localOf(world.ledger), routing, hasher, timing },
         ...{ peers, relays: peers, view: this.#viewOf(nodeId, ids) },
+        rules: { replicas: holders, writeCopies: "majority" },
         clock: turnClock,
         random: () => 0.5,
       });

@@ -34,6 +34,8 @@ export type FurtherParts = (
 export class ReplicatedWorld implements Disposable {
   readonly nodes: readonly ReplicatedNode[];
   readonly dead = new Set<string>();
+  /** Only the hint: these nodes still answer. */
+  readonly silent = new Set<string>();
   readonly cut = new Set<string>();
   readonly #listeners = new Set<() => void>();
   readonly #streams = new Set<{ readonly nodeId: string; readonly abort: AbortController }>();
@@ -55,9 +57,15 @@ export class ReplicatedWorld implements Disposable {
         ...{ signer: new FakeSigner(), observer: { commit() {}, found() {}, healed() {}, scrubFailed() {} } },
       });
       const peers = this.#peersOf(nodeId);
-      const common = { peers, view: this.#viewOf(nodeId, ids), clock, hasher };
+      const common = {
+        peers,
+        view: this.#viewOf(nodeId, ids),
+        clock,
+        hasher,
+        rules: { replicas, writeCopies },
+      };
       const replication = new Replication({
-        ...{ ...common, replicas: local.replicas, rules: { replicas, writeCopies }, log: silentLog },
+        ...{ ...common, replicas: local.replicas, log: silentLog },
         random: Math.random,
         appendMoved: (contextId, lost) => local.appendMoved(contextId, lost),
       });
@@ -107,7 +115,7 @@ export class ReplicatedWorld implements Disposable {
       hasExchanged: true,
       isLeaving: () => false,
       mayKeepAlone: () => false,
-      isSilent: () => false,
+      isSilent: (nodeId) => nodeId !== selfId && this.silent.has(nodeId),
       knowsSets: () => true,
       placedAmong: () => undefined,
       isGone: () => false,

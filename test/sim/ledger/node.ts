@@ -150,6 +150,7 @@ export class SimulatedNode {
       hasher,
       random: fraction,
       timing: program.clusterTiming,
+      rules: shared.rules,
     };
     const cluster = new program.ClusterLedger(parts);
     this.#running = { process, program, detector, ledger, replication, cluster, soleCopies, parts: shared };

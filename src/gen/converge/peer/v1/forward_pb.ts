@@ -9,13 +9,15 @@ import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2"
 import { enumDesc, fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
 import type { Durability, InclusionProof, LoadRequest, LoadResponse } from "../../context/v1/context_pb.ts";
 import { file_converge_context_v1_context } from "../../context/v1/context_pb.ts";
+import type { ContextInfo } from "../../ledger/v1/ledger_pb.ts";
+import { file_converge_ledger_v1_ledger } from "../../ledger/v1/ledger_pb.ts";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file converge/peer/v1/forward.proto.
  */
 export const file_converge_peer_v1_forward: GenFile = /*@__PURE__*/
-  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIIpMBCghMb2FkU3RlcBIMCgRsb2FkGAEgASgEEjEKB29wdGlvbnMYAiABKAsyIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0Eg0KBWNodW5rGAMgASgMEgwKBGxhc3QYBCABKAgSEQoJYWJhbmRvbmVkGAUgASgIEhYKDm11c3Rfbm90X2VyYXNlGAYgASgIImIKDkxvYWRTdGVwQW5zd2VyEgwKBGxvYWQYASABKAQSDwoHbm9kZV9pZBgDIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZSKyAQoNUmVjb3JkRXJhc3VyZRISCgpjb250ZXh0X2lkGAEgASgJEhEKBGZyb20YAiABKARIAIgBARIPCgJ0bxgDIAEoBEgBiAEBEgoKAmJ5GAQgASgJEg4KBnJlYXNvbhgFIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAkSFgoJaWZfbGF0ZXN0GAcgASgESAKIAQFCBwoFX2Zyb21CBQoDX3RvQgwKCl9pZl9sYXRlc3QiSQoNRXJhc2VkUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEhIKCm9mX2NhdGFsb2cYAyABKAgiHAoMRXJhc2VkQW5zd2VyEgwKBGRvbmUYASABKAgiOwoNU3RyZWFtUmVxdWVzdBIMCgRob3BzGAEgASgNEg4KBm1ldGhvZBgCIAEoCRIMCgRib2R5GAMgASgMIpsBCglXYXRjaE9wZW4SEgoKY29udGV4dF9pZBgBIAEoCRILCgNrZXkYAiABKAkSDgoGbGF0ZXN0GAMgASgIEhAKCHNlcXVlbmNlGAQgASgEEhMKC2hhc2hfcHJlZml4GAUgASgMEhQKDGhlYXJ0YmVhdF9tcxgGIAEoDRIOCgZyZXNldHMYByABKAgSEAoIZnJvbnRpZXIYCCABKAgi0QEKDFdhdGNoTWVzc2FnZRIoCgViZWd1bhgBIAEoCzIXLmNvbnZlcmdlLnBlZXIudjEuQmVndW5IABIsCgdlbnRyaWVzGAIgASgLMhkuY29udmVyZ2UucGVlci52MS5FbnRyaWVzSAASEwoJaGVhcnRiZWF0GAMgASgESAASEwoJY2F1Z2h0X3VwGAQgASgESAASDwoFcmVzZXQYBSABKARIABImCgRlZGdlGAYgASgLMhYuY29udmVyZ2UucGVlci52MS5FZGdlSABCBgoEbmV3cyIHCgVCZWd1biIaCgdFbnRyaWVzEg8KB2VudHJpZXMYASADKAwiJgoERWRnZRIMCgRzaXplGAEgASgEEhAKCHN1YnRyZWVzGAIgASgMIi4KClN0b3JlZEtleXMSEgoKY29udGV4dF9pZBgBIAEoCRIMCgRrZXlzGAIgAygJIkYKFkNoYW5nZWRDb250ZXh0c1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEg0KBXNpbmNlGAIgASgJEg0KBWxpbWl0GAMgASgNIlgKFUNoYW5nZWRDb250ZXh0c0Fuc3dlchIMCgRtYXJrGAEgASgJEg0KBWtub3duGAIgASgIEg8KB2NoYW5nZWQYAyADKAkSEQoJdW5zZXR0bGVkGAQgAygJIlQKCU5vZGVQbGFjZRIQCghwb3NpdGlvbhgBIAEoCRI1Cgl1bnNldHRsZWQYAiADKAsyIi5jb252ZXJnZS5wZWVyLnYxLlVuc2V0dGxlZENvbnRleHQiNQoQVW5zZXR0bGVkQ29udGV4dBISCgpjb250ZXh0X2lkGAEgASgJEg0KBWFmdGVyGAIgASgEIsUBCgtOb2RlQ2hhbmdlcxIQCghwb3NpdGlvbhgBIAEoCRI1Cgl1bnNldHRsZWQYAiADKAsyIi5jb252ZXJnZS5wZWVyLnYxLlVuc2V0dGxlZENvbnRleHQSDwoHY2hhbmdlZBgDIAMoCRIOCgZlcmFzZWQYBCADKAkSDgoGYmVoaW5kGAUgASgEEhMKC2lzX3JlcGxhY2VkGAYgASgIEg0KBWluZXJ0GAcgAygJEhgKEGNhdGFsb2dfcmV2aXNpb24YCCABKA0iQQoNQ29uc3VtZXJSYW5nZRIMCgRuYW1lGAEgASgJEhMKC3N0YXJ0X2FmdGVyGAIgASgJEg0KBWxpbWl0GAMgASgNIj4KDENvbnN1bWVyUm93cxIuCgRyb3dzGAEgAygLMiAuY29udmVyZ2UucGVlci52MS5TdG9yZWRDb25zdW1lciJ0Cg5TdG9yZWRDb25zdW1lchIMCgRuYW1lGAEgASgJEg4KBnByZWZpeBgCIAEoCRILCgNrZXkYAyABKAkSDgoGY3Vyc29yGAQgASgJEhMKC3NhdmVkX2F0X25zGAUgASgEEhIKCmlzX2RlbGV0ZWQYBiABKAgioQEKDU9yZGVyUXVlc3Rpb24SEAoIb3JkZXJfaWQYASABKAkSEAoIcG9zaXRpb24YAiABKAQSEwoLaGFzaF9wcmVmaXgYAyABKAwSEAoIb25seV9uZXcYBCABKAgSDgoGcHJlZml4GAUgASgJEgsKA2tleRgGIAEoCRITCgtjb250ZXh0X2lkcxgHIAMoCRITCgt3aXRoX2VyYXNlZBgIIAEoCCJkCgpPcmRlclN0YXJ0EhAKCG9yZGVyX2lkGAEgASgJEhAKCHBvc2l0aW9uGAIgASgEEhMKC2hhc2hfcHJlZml4GAMgASgMEgsKA2VuZBgEIAEoBBIQCghyZXBsYWNlZBgFIAEoCCJrCglPcmRlclBhZ2USKgoFaXRlbXMYASADKAsyGy5jb252ZXJnZS5wZWVyLnYxLk9yZGVySXRlbRIQCghzZWFyY2hlZBgCIAEoBBILCgNlbmQYAyABKAQSEwoLaGFzaF9wcmVmaXgYBCABKAwirwIKCU9yZGVySXRlbRIuCgRraW5kGAEgASgOMiAuY29udmVyZ2UucGVlci52MS5PcmRlckl0ZW0uS2luZBIQCghwb3NpdGlvbhgCIAEoBBISCgpjb250ZXh0X2lkGAMgASgJEg0KBWFmdGVyGAQgASgEEg8KB3Rocm91Z2gYBSABKAQSFAoMY29udGVudF9oYXNoGAYgASgMEgwKBHdpcmUYByABKAwihwEKBEtpbmQSFAoQS0lORF9VTlNQRUNJRklFRBAAEg4KCktJTkRfRU5UUlkQARIQCgxLSU5EX1JFTU9WQUwQAhINCglLSU5EX0ZPUksQAxITCg9LSU5EX1VOUkVBREFCTEUQBBIUChBLSU5EX1VOQ09NTUlUVEVEEAUSDQoJS0lORF9HT05FEAYiZwoKT3JkZXJTaXplcxIyCgVzaXplcxgBIAMoCzIjLmNvbnZlcmdlLnBlZXIudjEuT3JkZXJTaXplcy5Cb3VuZHMaJQoGQm91bmRzEg0KBWxlYXN0GAEgASgBEgwKBG1vc3QYAiABKAEiRgoIT3JkZXJMYWcSDwoHZW50cmllcxgBIAEoBBITCgtsb3dlcl9ib3VuZBgCIAEoCBIUCgxvbGRlc3RfYXRfbnMYAyABKAQiHAoJT3JkZXJOZXdzEg8KB2NoYW5nZXMYASABKARiBnByb3RvMw", [file_converge_context_v1_context]);
+  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIIpMBCghMb2FkU3RlcBIMCgRsb2FkGAEgASgEEjEKB29wdGlvbnMYAiABKAsyIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0Eg0KBWNodW5rGAMgASgMEgwKBGxhc3QYBCABKAgSEQoJYWJhbmRvbmVkGAUgASgIEhYKDm11c3Rfbm90X2VyYXNlGAYgASgIImIKDkxvYWRTdGVwQW5zd2VyEgwKBGxvYWQYASABKAQSDwoHbm9kZV9pZBgDIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZSKyAQoNUmVjb3JkRXJhc3VyZRISCgpjb250ZXh0X2lkGAEgASgJEhEKBGZyb20YAiABKARIAIgBARIPCgJ0bxgDIAEoBEgBiAEBEgoKAmJ5GAQgASgJEg4KBnJlYXNvbhgFIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAkSFgoJaWZfbGF0ZXN0GAcgASgESAKIAQFCBwoFX2Zyb21CBQoDX3RvQgwKCl9pZl9sYXRlc3QiSQoNRXJhc2VkUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEhIKCm9mX2NhdGFsb2cYAyABKAgiHAoMRXJhc2VkQW5zd2VyEgwKBGRvbmUYASABKAgiOwoNU3RyZWFtUmVxdWVzdBIMCgRob3BzGAEgASgNEg4KBm1ldGhvZBgCIAEoCRIMCgRib2R5GAMgASgMIpsBCglXYXRjaE9wZW4SEgoKY29udGV4dF9pZBgBIAEoCRILCgNrZXkYAiABKAkSDgoGbGF0ZXN0GAMgASgIEhAKCHNlcXVlbmNlGAQgASgEEhMKC2hhc2hfcHJlZml4GAUgASgMEhQKDGhlYXJ0YmVhdF9tcxgGIAEoDRIOCgZyZXNldHMYByABKAgSEAoIZnJvbnRpZXIYCCABKAgi0QEKDFdhdGNoTWVzc2FnZRIoCgViZWd1bhgBIAEoCzIXLmNvbnZlcmdlLnBlZXIudjEuQmVndW5IABIsCgdlbnRyaWVzGAIgASgLMhkuY29udmVyZ2UucGVlci52MS5FbnRyaWVzSAASEwoJaGVhcnRiZWF0GAMgASgESAASEwoJY2F1Z2h0X3VwGAQgASgESAASDwoFcmVzZXQYBSABKARIABImCgRlZGdlGAYgASgLMhYuY29udmVyZ2UucGVlci52MS5FZGdlSABCBgoEbmV3cyIHCgVCZWd1biIaCgdFbnRyaWVzEg8KB2VudHJpZXMYASADKAwiJgoERWRnZRIMCgRzaXplGAEgASgEEhAKCHN1YnRyZWVzGAIgASgMIi4KClN0b3JlZEtleXMSEgoKY29udGV4dF9pZBgBIAEoCRIMCgRrZXlzGAIgAygJIkYKFkNoYW5nZWRDb250ZXh0c1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEg0KBXNpbmNlGAIgASgJEg0KBWxpbWl0GAMgASgNIlgKFUNoYW5nZWRDb250ZXh0c0Fuc3dlchIMCgRtYXJrGAEgASgJEg0KBWtub3duGAIgASgIEg8KB2NoYW5nZWQYAyADKAkSEQoJdW5zZXR0bGVkGAQgAygJIoEBCgpMaXN0QW5zd2VyEjEKCGNvbnRleHRzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvEgwKBG1vcmUYAiABKAgSLAoGcmVwb3J0GA8gASgLMhwuY29udmVyZ2UucGVlci52MS5UYWlsUmVwb3J0SgQIAxAEIpIBChBSZWNlbnRMaXN0QW5zd2VyEjEKCGNvbnRleHRzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRIsCgZyZXBvcnQYDyABKAsyHC5jb252ZXJnZS5wZWVyLnYxLlRhaWxSZXBvcnRKBAgDEAQiSwoKVGFpbFJlcG9ydBIwCgV0YWlscxgBIAMoCzIhLmNvbnZlcmdlLnBlZXIudjEuVW5jb21taXR0ZWRUYWlsEgsKA2xlZBgCIAMoCSI1Cg9VbmNvbW1pdHRlZFRhaWwSEgoKY29udGV4dF9pZBgBIAEoCRIOCgZzdG9yZWQYAiABKAQiVAoJTm9kZVBsYWNlEhAKCHBvc2l0aW9uGAEgASgJEjUKCXVuc2V0dGxlZBgCIAMoCzIiLmNvbnZlcmdlLnBlZXIudjEuVW5zZXR0bGVkQ29udGV4dCI1ChBVbnNldHRsZWRDb250ZXh0EhIKCmNvbnRleHRfaWQYASABKAkSDQoFYWZ0ZXIYAiABKAQixQEKC05vZGVDaGFuZ2VzEhAKCHBvc2l0aW9uGAEgASgJEjUKCXVuc2V0dGxlZBgCIAMoCzIiLmNvbnZlcmdlLnBlZXIudjEuVW5zZXR0bGVkQ29udGV4dBIPCgdjaGFuZ2VkGAMgAygJEg4KBmVyYXNlZBgEIAMoCRIOCgZiZWhpbmQYBSABKAQSEwoLaXNfcmVwbGFjZWQYBiABKAgSDQoFaW5lcnQYByADKAkSGAoQY2F0YWxvZ19yZXZpc2lvbhgIIAEoDSJBCg1Db25zdW1lclJhbmdlEgwKBG5hbWUYASABKAkSEwoLc3RhcnRfYWZ0ZXIYAiABKAkSDQoFbGltaXQYAyABKA0iPgoMQ29uc3VtZXJSb3dzEi4KBHJvd3MYASADKAsyIC5jb252ZXJnZS5wZWVyLnYxLlN0b3JlZENvbnN1bWVyInQKDlN0b3JlZENvbnN1bWVyEgwKBG5hbWUYASABKAkSDgoGcHJlZml4GAIgASgJEgsKA2tleRgDIAEoCRIOCgZjdXJzb3IYBCABKAkSEwoLc2F2ZWRfYXRfbnMYBSABKAQSEgoKaXNfZGVsZXRlZBgGIAEoCCKhAQoNT3JkZXJRdWVzdGlvbhIQCghvcmRlcl9pZBgBIAEoCRIQCghwb3NpdGlvbhgCIAEoBBITCgtoYXNoX3ByZWZpeBgDIAEoDBIQCghvbmx5X25ldxgEIAEoCBIOCgZwcmVmaXgYBSABKAkSCwoDa2V5GAYgASgJEhMKC2NvbnRleHRfaWRzGAcgAygJEhMKC3dpdGhfZXJhc2VkGAggASgIImQKCk9yZGVyU3RhcnQSEAoIb3JkZXJfaWQYASABKAkSEAoIcG9zaXRpb24YAiABKAQSEwoLaGFzaF9wcmVmaXgYAyABKAwSCwoDZW5kGAQgASgEEhAKCHJlcGxhY2VkGAUgASgIImsKCU9yZGVyUGFnZRIqCgVpdGVtcxgBIAMoCzIbLmNvbnZlcmdlLnBlZXIudjEuT3JkZXJJdGVtEhAKCHNlYXJjaGVkGAIgASgEEgsKA2VuZBgDIAEoBBITCgtoYXNoX3ByZWZpeBgEIAEoDCKvAgoJT3JkZXJJdGVtEi4KBGtpbmQYASABKA4yIC5jb252ZXJnZS5wZWVyLnYxLk9yZGVySXRlbS5LaW5kEhAKCHBvc2l0aW9uGAIgASgEEhIKCmNvbnRleHRfaWQYAyABKAkSDQoFYWZ0ZXIYBCABKAQSDwoHdGhyb3VnaBgFIAEoBBIUCgxjb250ZW50X2hhc2gYBiABKAwSDAoEd2lyZRgHIAEoDCKHAQoES2luZBIUChBLSU5EX1VOU1BFQ0lGSUVEEAASDgoKS0lORF9FTlRSWRABEhAKDEtJTkRfUkVNT1ZBTBACEg0KCUtJTkRfRk9SSxADEhMKD0tJTkRfVU5SRUFEQUJMRRAEEhQKEEtJTkRfVU5DT01NSVRURUQQBRINCglLSU5EX0dPTkUQBiJnCgpPcmRlclNpemVzEjIKBXNpemVzGAEgAygLMiMuY29udmVyZ2UucGVlci52MS5PcmRlclNpemVzLkJvdW5kcxolCgZCb3VuZHMSDQoFbGVhc3QYASABKAESDAoEbW9zdBgCIAEoASJGCghPcmRlckxhZxIPCgdlbnRyaWVzGAEgASgEEhMKC2xvd2VyX2JvdW5kGAIgASgIEhQKDG9sZGVzdF9hdF9ucxgDIAEoBCIcCglPcmRlck5ld3MSDwoHY2hhbmdlcxgBIAEoBGIGcHJvdG8z", [file_converge_context_v1_context, file_converge_ledger_v1_ledger]);
 
 /**
  * A converge.context.v1.AppendResponse with the bytes of its entry as they are stored.
@@ -685,6 +687,114 @@ export const ChangedContextsAnswerSchema: GenMessage<ChangedContextsAnswer> = /*
   messageDesc(file_converge_peer_v1_forward, 20);
 
 /**
+ * A converge.ledger.v1.ListContextsResponse, which is all that nodes up to 0.6.0 send and read.
+ *
+ * @generated from message converge.peer.v1.ListAnswer
+ */
+export type ListAnswer = Message<"converge.peer.v1.ListAnswer"> & {
+  /**
+   * @generated from field: repeated converge.ledger.v1.ContextInfo contexts = 1;
+   */
+  contexts: ContextInfo[];
+
+  /**
+   * @generated from field: bool more = 2;
+   */
+  more: boolean;
+
+  /**
+   * @generated from field: converge.peer.v1.TailReport report = 15;
+   */
+  report?: TailReport | undefined;
+};
+
+/**
+ * Describes the message converge.peer.v1.ListAnswer.
+ * Use `create(ListAnswerSchema)` to create a new message.
+ */
+export const ListAnswerSchema: GenMessage<ListAnswer> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 21);
+
+/**
+ * Likewise, a converge.ledger.v1.ListRecentContextsResponse.
+ *
+ * @generated from message converge.peer.v1.RecentListAnswer
+ */
+export type RecentListAnswer = Message<"converge.peer.v1.RecentListAnswer"> & {
+  /**
+   * @generated from field: repeated converge.ledger.v1.ContextInfo contexts = 1;
+   */
+  contexts: ContextInfo[];
+
+  /**
+   * @generated from field: string next_page_token = 2;
+   */
+  nextPageToken: string;
+
+  /**
+   * @generated from field: converge.peer.v1.TailReport report = 15;
+   */
+  report?: TailReport | undefined;
+};
+
+/**
+ * Describes the message converge.peer.v1.RecentListAnswer.
+ * Use `create(RecentListAnswerSchema)` to create a new message.
+ */
+export const RecentListAnswerSchema: GenMessage<RecentListAnswer> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 22);
+
+/**
+ * The contexts in the range of a page with entries that the node does not know to be committed.
+ *
+ * @generated from message converge.peer.v1.TailReport
+ */
+export type TailReport = Message<"converge.peer.v1.TailReport"> & {
+  /**
+   * @generated from field: repeated converge.peer.v1.UncommittedTail tails = 1;
+   */
+  tails: UncommittedTail[];
+
+  /**
+   * Those that it leads.
+   *
+   * @generated from field: repeated string led = 2;
+   */
+  led: string[];
+};
+
+/**
+ * Describes the message converge.peer.v1.TailReport.
+ * Use `create(TailReportSchema)` to create a new message.
+ */
+export const TailReportSchema: GenMessage<TailReport> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 23);
+
+/**
+ * @generated from message converge.peer.v1.UncommittedTail
+ */
+export type UncommittedTail = Message<"converge.peer.v1.UncommittedTail"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * The last sequence on its disk.
+   *
+   * @generated from field: uint64 stored = 2;
+   */
+  stored: bigint;
+};
+
+/**
+ * Describes the message converge.peer.v1.UncommittedTail.
+ * Use `create(UncommittedTailSchema)` to create a new message.
+ */
+export const UncommittedTailSchema: GenMessage<UncommittedTail> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 24);
+
+/**
  * Asks for the next page of a node's changed contexts, with the fields of its last answer. From version 2.
  *
  * @generated from message converge.peer.v1.NodePlace
@@ -708,7 +818,7 @@ export type NodePlace = Message<"converge.peer.v1.NodePlace"> & {
  * Use `create(NodePlaceSchema)` to create a new message.
  */
 export const NodePlaceSchema: GenMessage<NodePlace> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 21);
+  messageDesc(file_converge_peer_v1_forward, 25);
 
 /**
  * A context with a pending erasure, or with entries that are not committed yet, after a sequence.
@@ -732,7 +842,7 @@ export type UnsettledContext = Message<"converge.peer.v1.UnsettledContext"> & {
  * Use `create(UnsettledContextSchema)` to create a new message.
  */
 export const UnsettledContextSchema: GenMessage<UnsettledContext> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 22);
+  messageDesc(file_converge_peer_v1_forward, 26);
 
 /**
  * @generated from message converge.peer.v1.NodeChanges
@@ -792,7 +902,7 @@ export type NodeChanges = Message<"converge.peer.v1.NodeChanges"> & {
  * Use `create(NodeChangesSchema)` to create a new message.
  */
 export const NodeChangesSchema: GenMessage<NodeChanges> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 23);
+  messageDesc(file_converge_peer_v1_forward, 27);
 
 /**
  * Asks for a node's own rows of consumers: that of one name, or without a name a page.
@@ -821,7 +931,7 @@ export type ConsumerRange = Message<"converge.peer.v1.ConsumerRange"> & {
  * Use `create(ConsumerRangeSchema)` to create a new message.
  */
 export const ConsumerRangeSchema: GenMessage<ConsumerRange> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 24);
+  messageDesc(file_converge_peer_v1_forward, 28);
 
 /**
  * The answer to ConsumerRange, or rows to store unless the node has newer ones.
@@ -840,7 +950,7 @@ export type ConsumerRows = Message<"converge.peer.v1.ConsumerRows"> & {
  * Use `create(ConsumerRowsSchema)` to create a new message.
  */
 export const ConsumerRowsSchema: GenMessage<ConsumerRows> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 25);
+  messageDesc(file_converge_peer_v1_forward, 29);
 
 /**
  * @generated from message converge.peer.v1.StoredConsumer
@@ -882,7 +992,7 @@ export type StoredConsumer = Message<"converge.peer.v1.StoredConsumer"> & {
  * Use `create(StoredConsumerSchema)` to create a new message.
  */
 export const StoredConsumerSchema: GenMessage<StoredConsumer> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 26);
+  messageDesc(file_converge_peer_v1_forward, 30);
 
 /**
  * A question about the commit order of a node, at a follower's position in it. Each operation uses some of the fields.
@@ -940,7 +1050,7 @@ export type OrderQuestion = Message<"converge.peer.v1.OrderQuestion"> & {
  * Use `create(OrderQuestionSchema)` to create a new message.
  */
 export const OrderQuestionSchema: GenMessage<OrderQuestion> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 27);
+  messageDesc(file_converge_peer_v1_forward, 31);
 
 /**
  * Where a follower begins in the order.
@@ -981,7 +1091,7 @@ export type OrderStart = Message<"converge.peer.v1.OrderStart"> & {
  * Use `create(OrderStartSchema)` to create a new message.
  */
 export const OrderStartSchema: GenMessage<OrderStart> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 28);
+  messageDesc(file_converge_peer_v1_forward, 32);
 
 /**
  * @generated from message converge.peer.v1.OrderPage
@@ -1015,7 +1125,7 @@ export type OrderPage = Message<"converge.peer.v1.OrderPage"> & {
  * Use `create(OrderPageSchema)` to create a new message.
  */
 export const OrderPageSchema: GenMessage<OrderPage> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 29);
+  messageDesc(file_converge_peer_v1_forward, 33);
 
 /**
  * One entry, whose sequence is `through`, or the entries after `after` up to `through`, or a cut from `after` entries to `through`.
@@ -1064,7 +1174,7 @@ export type OrderItem = Message<"converge.peer.v1.OrderItem"> & {
  * Use `create(OrderItemSchema)` to create a new message.
  */
 export const OrderItemSchema: GenMessage<OrderItem> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 30);
+  messageDesc(file_converge_peer_v1_forward, 34);
 
 /**
  * @generated from enum converge.peer.v1.OrderItem.Kind
@@ -1110,7 +1220,7 @@ export enum OrderItem_Kind {
  * Describes the enum converge.peer.v1.OrderItem.Kind.
  */
 export const OrderItem_KindSchema: GenEnum<OrderItem_Kind> = /*@__PURE__*/
-  enumDesc(file_converge_peer_v1_forward, 30, 0);
+  enumDesc(file_converge_peer_v1_forward, 34, 0);
 
 /**
  * For each context that was asked for, how many entries it had at the position.
@@ -1129,7 +1239,7 @@ export type OrderSizes = Message<"converge.peer.v1.OrderSizes"> & {
  * Use `create(OrderSizesSchema)` to create a new message.
  */
 export const OrderSizesSchema: GenMessage<OrderSizes> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 31);
+  messageDesc(file_converge_peer_v1_forward, 35);
 
 /**
  * @generated from message converge.peer.v1.OrderSizes.Bounds
@@ -1153,7 +1263,7 @@ export type OrderSizes_Bounds = Message<"converge.peer.v1.OrderSizes.Bounds"> & 
  * Use `create(OrderSizes_BoundsSchema)` to create a new message.
  */
 export const OrderSizes_BoundsSchema: GenMessage<OrderSizes_Bounds> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 31, 0);
+  messageDesc(file_converge_peer_v1_forward, 35, 0);
 
 /**
  * @generated from message converge.peer.v1.OrderLag
@@ -1180,7 +1290,7 @@ export type OrderLag = Message<"converge.peer.v1.OrderLag"> & {
  * Use `create(OrderLagSchema)` to create a new message.
  */
 export const OrderLagSchema: GenMessage<OrderLag> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 32);
+  messageDesc(file_converge_peer_v1_forward, 36);
 
 /**
  * A node's count of changes. The answer comes when it differs from that of the question, or after a few seconds.
@@ -1199,5 +1309,5 @@ export type OrderNews = Message<"converge.peer.v1.OrderNews"> & {
  * Use `create(OrderNewsSchema)` to create a new message.
  */
 export const OrderNewsSchema: GenMessage<OrderNews> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 33);
+  messageDesc(file_converge_peer_v1_forward, 37);
 
