@@ -61,6 +61,7 @@ const releaseFiles = [
   // This repeats runtimes/servers, after two builds of Next.js that take minutes.
   "runtimes/next",
   // These build the previous release from the git history.
+  "e2e/life/cluster",
   "released/previous/**/*",
   "working-day/day",
 ];

@@ -144,8 +144,8 @@ export class ErasureModel {
     await until("later turns begin later", () => Date.now() > erasedMs + 1);
   }
 
-  /** Erases one of the chats that have an id of their own, and more than a greeting to join them with their traces. */
-  async eraseChat(): Promise<void> {
+  /** Ends one of the chats that have an id of their own, and more than a greeting to join them with their traces. Returns the id to erase. */
+  async leaveChat(): Promise<string> {
     const isErasable = ({ session, history }: Chat): boolean =>
       !sharedSessions.includes(session) && history.some((text) => !greeting.includes(text));
     while (!this.#chats.some(isErasable)) await this.step(modelUsers);
@@ -153,7 +153,7 @@ export class ErasureModel {
     const { session, storedId } = this.#random.pick(this.#chats.filter(isErasable));
     this.#chats = this.#chats.filter((chat) => chat.session !== session);
     for (const turn of this.#turns) if (turn.session === session) turn.fate = "gone";
-    await this.#client.eraseConversation(storedId ?? `${tracedPrefix}${session}`);
+    return storedId ?? `${tracedPrefix}${session}`;
   }
 
   save(): SavedChats {

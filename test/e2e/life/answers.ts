@@ -13,6 +13,8 @@ import { type Note, notesPrefix } from "./notes.ts";
 export interface Expected {
   readonly notes: readonly Note[];
   readonly turns: readonly Turn[];
+  /** An answer may be incomplete if it names this node. */
+  readonly absentNode?: string;
 }
 
 /** For each traced id that is joined with a stored chat: the id of their row in the list. */
@@ -46,8 +48,12 @@ export function callIdsOf(entries: readonly LedgerEntry[]): string[] {
 }
 
 /** Every stored and traced id is in one row. Under a shared id, the model leaves open which of them are joined. */
-export async function checkList(client: LedgerClient, { turns }: Expected): Promise<Rows> {
+export async function checkList(
+  client: LedgerClient,
+  { turns, absentNode }: Expected,
+): Promise<Rows | undefined> {
   const { conversations, gaps } = await client.conversations({ limit: Infinity });
+  if (namesNode(gaps, absentNode)) return undefined;
   expect(gaps, "the gaps of the list").toEqual([]);
   expect(conversations.flatMap(({ id, twins }) => [id, ...twins]).toSorted(), "the listed ids").toEqual(
     [...new Set(turns.flatMap(idsOf))].toSorted(),
@@ -69,13 +75,25 @@ export async function checkList(client: LedgerClient, { turns }: Expected): Prom
   return new Map(conversations.flatMap(({ id, twins }) => twins.map((twin) => [twin, id])));
 }
 
-export async function checkSums(client: LedgerClient, { notes, turns }: Expected): Promise<void> {
-  const { count, sums } = await client.count({ prefix: notesPrefix, key: "note", sum: "json.amount" });
+export async function checkSum(client: LedgerClient, { notes, absentNode }: Expected): Promise<void> {
+  const gaps: string[] = [];
+  const { count, sums } = await client.count({
+    prefix: notesPrefix,
+    key: "note",
+    sum: "json.amount",
+    onGap: (gap) => void gaps.push(gap),
+  });
+  if (namesNode(gaps, absentNode)) return;
+  expect(gaps, "the gaps of the sum").toEqual([]);
   expect([count, sums["json.amount"]], "the number and the sum of the notes").toEqual([
     notes.length,
     sumOf(notes.map(({ payload }) => payload.amount)),
   ]);
+}
+
+export async function checkUsage(client: LedgerClient, { turns, absentNode }: Expected): Promise<void> {
   const { totals, gaps } = await client.usage();
+  if (namesNode(gaps, absentNode)) return;
   const { input, output } = tokensOf(turns);
   expect(
     { ...tokensOf([totals]), microdollars: Math.round((totals.spend?.total ?? 0) * 1e6), gaps },
@@ -89,24 +107,36 @@ export async function checkSums(client: LedgerClient, { notes, turns }: Expected
 }
 
 /** Searches for a word that all notes have. */
-export async function checkSearchOfNotes(client: LedgerClient, { notes }: Expected): Promise<void> {
-  const found = await search(client, "invoice");
+export async function checkSearchOfNotes(
+  client: LedgerClient,
+  { notes, absentNode }: Expected,
+): Promise<void> {
+  const found: LedgerEntry[] = [];
+  let pageToken = "";
+  do {
+    const { hits, gaps, nextPageToken } = await client.search("invoice", { limit: 100, pageToken });
+    if (namesNode(gaps, absentNode)) return;
+    expect(gaps, "the gaps of the search for all notes").toEqual([]);
+    found.push(...hits.map(({ entry }) => entry));
+    pageToken = nextPageToken;
+  } while (pageToken !== "");
   expect(found.map(placeOf).toSorted(), "the hits of all notes").toEqual(notes.map(placeOf).toSorted());
 }
 
 /** A word is found in each chat that has it, and nowhere else. */
 export async function checkSearchOfChats(
   client: LedgerClient,
-  { turns }: Expected,
+  { turns, absentNode }: Expected,
   rows: Rows,
   word: string,
 ): Promise<void> {
   const having = turns.filter(({ said }) => said.some((text) => text.includes(word)));
-  const { hits, complete } = await client.search(`"${word}"`, {
+  const { hits, complete, gaps } = await client.search(`"${word}"`, {
     prefix: modelPrefix,
     groupBy: "conversation",
     limit: 100,
   });
+  if (!complete && namesNode(gaps, absentNode)) return;
   // On a busy machine a hit may name the traced id, because the search waits only 3 s for the stored one.
   const chatsOf = (ids: readonly string[]): string[] =>
     [...new Set(ids.map((id) => rows.get(id) ?? id))].toSorted();
@@ -117,13 +147,8 @@ export async function checkSearchOfChats(
   for (const { entry } of hits) expect(entry.text(), `the hit ${placeOf(entry)}`).toContain(word);
 }
 
-async function search(client: LedgerClient, word: string, pageToken = ""): Promise<LedgerEntry[]> {
-  const { hits, gaps, nextPageToken } = await client.search(word, { limit: 100, pageToken });
-  expect(gaps, `the gaps of the search for ${word}`).toEqual([]);
-  return [
-    ...hits.map(({ entry }) => entry),
-    ...(nextPageToken === "" ? [] : await search(client, word, nextPageToken)),
-  ];
+function namesNode(gaps: readonly string[], name: string | undefined): boolean {
+  return name !== undefined && gaps.some((gap) => gap.includes(name));
 }
 
 function idsOf(turn: Turn): string[] {

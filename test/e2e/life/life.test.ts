@@ -7,9 +7,10 @@ import { lacksPostgres } from "../../support/postgres-server.ts";
 import { isReleaseTier } from "../../support/release-tier.ts";
 import { sized } from "../../support/sized.ts";
 import { testSeed } from "../../support/test-seed.ts";
+import type { Executables } from "./deployment.ts";
 import { live } from "./life.ts";
 import { drawPlan, type Plan, stepText } from "./plan.ts";
-import { type Executables, SingleServer } from "./single-server.ts";
+import { SingleServer } from "./single-server.ts";
 
 const usualSeed = 6419;
 const usualPlan = drawPlan(usualSeed, { hasPostgres: true, hasPrevious: true });
@@ -20,7 +21,7 @@ const lacksSteps = lacksPostgres || lacksPrevious;
 
 async function liveOnOneServer(plan: Plan, executables: Executables): Promise<void> {
   await using deployment = await SingleServer.start(executables, plan.start);
-  await live(plan, deployment);
+  await live(plan, deployment, "e2e/life/life");
 }
 
 for (const seed of seeds) {

@@ -7,11 +7,16 @@
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";
 import type { Deployment } from "./deployment.ts";
 import { LedgerModel, type SavedModel } from "./ledger-model.ts";
+import { liveThrough } from "./outage.ts";
 import { type Load, type Plan, type Step, stepText } from "./plan.ts";
 
 /** Compares the ledger with the model after each step. Throws with the seed and the steps so far. */
-export async function live({ seed, start, steps }: Plan, deployment: Deployment): Promise<void> {
-  const model = new LedgerModel(seed, deployment.url);
+export async function live(
+  { seed, start, steps }: Plan,
+  deployment: Deployment,
+  testFile: string,
+): Promise<void> {
+  const model = new LedgerModel(seed, deployment);
   const life = new Life(new SeededRandom(seed, 5), deployment, model);
   const taken = [`start store=${start.store} version=${start.version}`];
   try {
@@ -30,10 +35,14 @@ export async function live({ seed, start, steps }: Plan, deployment: Deployment)
       ...taken.map((text, at) => `  ${at}. ${text}`),
       String(error),
       `The log ends with:\n${deployment.log()}`,
-      `Repeat it with: CONVERGE_LEDGER_TEST_SEED=${seed} npm test -- e2e/life/life`,
+      `Repeat it with: CONVERGE_LEDGER_TEST_SEED=${seed} npm test -- ${testFile}`,
     ];
     throw new Error(report.join("\n"), { cause: error });
   }
+}
+
+function lacks(method: string): never {
+  throw new Error(`The plan needs ${method}, which this deployment lacks`);
 }
 
 class Life {
@@ -69,7 +78,9 @@ class Life {
       case "downgrade":
         return await this.#during(step.during, () => deployment.install("previous"));
       case "copy":
-        return await this.#during(step.during, () => deployment.copy(step.target));
+        return await this.#during(step.during, () => deployment.copy?.(step.target) ?? lacks("copy"));
+      case "outage":
+        return await liveThrough(step, model, () => deployment.failNode?.(step) ?? lacks("failNode"));
       case "backup":
         this.#backup = model.save();
         return await deployment.backUp();
@@ -88,7 +99,8 @@ class Life {
 
   async #promote({ standby: mode, server }: Extract<Step, { kind: "promotion" }>): Promise<void> {
     const model = this.#model;
-    const standby = await this.#deployment.addStandby(mode === "lagging" ? "asynchronous" : mode);
+    const standby = await (this.#deployment.addStandby?.(mode === "lagging" ? "asynchronous" : mode) ??
+      lacks("addStandby"));
     if (mode === "synchronous")
       return await this.#during(this.#random.pick(["writes", "erasure"] as const), () =>
         standby.promote(server),
@@ -119,7 +131,10 @@ class Life {
     await Promise.all(
       load === "writes"
         ? [model.append(), model.chat(3)]
-        : [model.erase("entries"), model.erase("user", { mayBeInterrupted: true })],
+        : [
+            model.erase("entries", { mayBeInterrupted: true }),
+            model.erase("user", { mayBeInterrupted: true }),
+          ],
     );
   }
 }

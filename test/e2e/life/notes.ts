@@ -13,6 +13,14 @@ export interface Note {
   readonly payload: { readonly word: string; readonly amount: number; readonly text: string };
 }
 
+/** An erasure that the model has taken in, and that the ledger has yet to get. */
+export interface PlannedErasure {
+  /** No other entry has them. */
+  readonly words: readonly string[];
+  /** Tells if the ledger calls it done. May throw IncompleteErasureError instead. */
+  readonly send: (client: LedgerClient) => Promise<boolean>;
+}
+
 /** Plain entries in a few contexts, which are appended and erased by their sequences. */
 export class Notes {
   /** Those that the ledger must have, in the order of their appends. */
@@ -42,8 +50,8 @@ export class Notes {
     });
   }
 
-  /** Erases a range, or sometimes a whole context. */
-  async erase(): Promise<void> {
+  /** Chooses a range, or sometimes a whole context. */
+  async planErasure(): Promise<PlannedErasure> {
     if (this.kept.length === 0) await this.append();
     const { context, sequence: from } = this.#random.pick(this.kept);
     const ofContext = this.kept.filter((note) => note.context === context);
@@ -51,8 +59,12 @@ export class Notes {
     const erased = isWhole
       ? ofContext
       : ofContext.filter(({ sequence }) => sequence >= from).slice(0, 1 + this.#random.below(3));
-    await this.#client.erase(context, isWhole ? "all" : { from, to: erased.at(-1)?.sequence ?? from });
+    const range = isWhole ? "all" : { from, to: erased.at(-1)?.sequence ?? from };
     this.kept = this.kept.filter((note) => !erased.includes(note));
+    return {
+      words: erased.map(({ payload }) => payload.word),
+      send: async (client) => (await client.erase(context, range)).pending.length === 0,
+    };
   }
 
   async #appendBatch(context: string): Promise<Note[]> {

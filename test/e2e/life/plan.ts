@@ -5,12 +5,20 @@
  */
 
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";
-import type { RestoreOptions, StoreKind, Version } from "./deployment.ts";
+import type { Failure, RestoreOptions, StoreKind, Version } from "./deployment.ts";
 
 /** The calls that are in flight during a step. */
 export type Load = "nothing" | "writes" | "erasure";
 
+export interface Outage extends Failure {
+  readonly kind: "outage";
+  /** What is erased meanwhile, besides entries. */
+  readonly erasure: "chat" | "user";
+  readonly end: "return" | "replacement";
+}
+
 export type Step =
+  | Outage
   | { readonly kind: "appends" | "chats" | "backup" }
   | { readonly kind: "erasure"; readonly of: "entries" | "chat" | "user" }
   | { readonly kind: "stop" | "kill" | "compact" | "upgrade" | "downgrade"; readonly during: Load }
@@ -42,13 +50,16 @@ export interface Plan {
 export interface PlanOptions {
   readonly hasPostgres: boolean;
   readonly hasPrevious: boolean;
+  readonly isCluster?: boolean;
 }
 
 /** The current version does all of these in every life, shuffled. */
 const deck = ["erasure", "stop", "kill", "backup", "restore", "copy", "promotion", "key", "compact"] as const;
-type Operation = (typeof deck)[number] | "upgrade";
+/** And these in a cluster. */
+const outages = ["killed node", "paused node", "replaced node"] as const;
+type Operation = (typeof deck)[number] | (typeof outages)[number] | "upgrade";
 
-/** Some more are drawn from these, which favour the operations that leave the most behind. */
+/** For a single server, some more are drawn from these, which favour the operations that leave the most behind. */
 const extras: readonly Operation[] = [...deck, "restore", "restore", "copy", "promotion", "key", "upgrade"];
 const extraOperations = 4;
 
@@ -65,14 +76,16 @@ class Planner {
   readonly #random: SeededRandom;
   readonly #stores: readonly StoreKind[];
   readonly #operations: readonly Operation[];
+  readonly #isCluster: boolean;
   readonly #steps: Step[] = [{ kind: "appends" }, { kind: "chats" }];
   #store: StoreKind;
   #hasFormerStore = false;
   #hasOldKeys = false;
 
-  constructor(random: SeededRandom, { hasPostgres, hasPrevious }: PlanOptions) {
+  constructor(random: SeededRandom, { hasPostgres, hasPrevious, isCluster = false }: PlanOptions) {
     const lacking = [...(hasPostgres ? [] : ["copy", "promotion"]), ...(hasPrevious ? [] : ["upgrade"])];
     this.#random = random;
+    this.#isCluster = isCluster;
     this.#stores = hasPostgres ? ["file", "postgres"] : ["file"];
     this.#operations = extras.filter((operation) => !lacking.includes(operation));
     this.#store = random.pick(this.#stores);
@@ -87,7 +100,9 @@ class Planner {
     if (start.version === "previous") this.#liveUntilUpgrade();
     const left = [
       ...deck.filter((operation) => this.#operations.includes(operation)),
-      ...Array.from({ length: extraOperations }, () => random.pick(this.#operations)),
+      ...(this.#isCluster
+        ? outages
+        : Array.from({ length: extraOperations }, () => random.pick(this.#operations))),
     ];
     while (left.length > 0)
       for (const operation of left.splice(random.below(left.length), 1)) this.#add(operation);
@@ -142,10 +157,24 @@ class Planner {
         const standby = random.pick(["synchronous", "asynchronous", "lagging"] as const);
         return { kind, standby, server: random.chance(0.75) ? "running" : "stopped" };
       }
+      case "killed node":
+        return this.#outage("kill", "return");
+      case "paused node":
+        return this.#outage("pause", "return");
+      case "replaced node":
+        return this.#outage(random.pick(["kill", "pause"] as const), "replacement");
       case "key":
         this.#hasOldKeys = !this.#hasOldKeys || random.chance(0.3);
         return { kind, change: this.#hasOldKeys ? "rotate" : "retire" };
     }
+  }
+
+  #outage(by: Outage["by"], end: Outage["end"]): Outage {
+    const [node, erasure] = [
+      this.#random.pick([1, 2] as const),
+      this.#random.pick(["chat", "user"] as const),
+    ];
+    return { kind: "outage", node, by, erasure, end };
   }
 
   #load(): Load {

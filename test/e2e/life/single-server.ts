@@ -1,13 +1,10 @@
-import { expect } from "bun:test";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { freePort } from "../../support/free-port.ts";
-import { runExecutable, type ServerProcess, startServerProcess } from "../../support/server-process.ts";
-import { within } from "../../support/until.ts";
+import { type ServerProcess, startServerProcess } from "../../support/server-process.ts";
+import { lastLogLines, runCommand, stopCleanly } from "./commands.ts";
 import { Databases } from "./databases.ts";
-import type { Deployment, RestoreOptions, Standby, StoreKind, Version } from "./deployment.ts";
+import type { Deployment, Executables, RestoreOptions, Standby, StoreKind, Version } from "./deployment.ts";
 import type { Start } from "./plan.ts";
-
-export type Executables = Readonly<Record<Version, string>>;
 
 interface Store {
   readonly data: string;
@@ -43,6 +40,10 @@ export class SingleServer implements Deployment {
     await deployment.#serve();
     unfinished.move();
     return deployment;
+  }
+
+  get urls(): string[] {
+    return [this.url];
   }
 
   async restart(): Promise<void> {
@@ -120,10 +121,7 @@ export class SingleServer implements Deployment {
   }
 
   log(): string {
-    return this.#servers
-      .flatMap((server) => server.stderr().trimEnd().split("\n"))
-      .slice(-15)
-      .join("\n");
+    return lastLogLines(this.#servers);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -161,20 +159,12 @@ export class SingleServer implements Deployment {
     this.#servers.push(this.#resources.use(server));
   }
 
-  async #stop(): Promise<void> {
-    const server = this.#servers.at(-1);
-    if (server === undefined) throw new Error("No server has started");
-    server.signal("SIGTERM");
-    expect(await within("the server stops", server.exited), "the exit code of the server").toBe(0);
+  #stop(): Promise<void> {
+    return stopCleanly(this.#servers.at(-1));
   }
 
-  async #run(args: readonly string[], version = this.#version): Promise<string> {
-    const { code, stdout, stderr } = await runExecutable(args, {
-      executable: this.#executables[version],
-      cwd: this.#folder,
-    });
-    if (code !== 0) throw new Error(`converge-ledger ${args.join(" ")} has ended with ${code}:\n${stderr}`);
-    return stdout;
+  #run(args: readonly string[], version = this.#version): Promise<string> {
+    return runCommand(this.#executables[version], args, this.#folder);
   }
 }
 
