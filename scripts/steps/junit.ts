@@ -13,6 +13,13 @@ export interface TestName {
 
 export interface TestResult extends TestName {
   readonly outcome: "passed" | "failed" | "skipped";
+  /** Of a failed test: the error, with its stack if it has one. */
+  readonly message?: string;
+}
+
+interface FailureElement {
+  readonly "@message"?: string;
+  readonly "#text"?: string;
 }
 
 /** An element of a JUnit report, as `Bun.XML` reads it: a child that occurs once is no array. */
@@ -22,7 +29,7 @@ interface ReportElement {
   readonly testsuite?: ReportElement | ReportElement[];
   readonly testcase?: ReportElement | ReportElement[];
   readonly skipped?: unknown;
-  readonly failure?: unknown;
+  readonly failure?: FailureElement | FailureElement[];
 }
 
 export function resultsOf(junit: string): TestResult[] {
@@ -37,11 +44,16 @@ function resultsIn(suite: ReportElement, blocks: readonly string[]): TestResult[
     file: test["@file"],
     name: [...blocks, test["@name"]].join(" > "),
     outcome: "skipped" in test ? "skipped" : "failure" in test ? "failed" : "passed",
+    ...(test.failure !== undefined && { message: [test.failure].flat().map(textOf).join("\n") }),
   }));
   const inner = [suite.testsuite ?? []]
     .flat()
     .flatMap((block) => resultsIn(block, [...blocks, block["@name"]]));
   return [...own, ...inner];
+}
+
+function textOf(failure: FailureElement): string {
+  return failure["#text"] ?? failure["@message"] ?? "";
 }
 
 export function labelOf({ file, name }: TestName): string {

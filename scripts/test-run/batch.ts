@@ -7,9 +7,10 @@
 import { mkdtemp, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { cleanUpAtEnd } from "../steps/clean-up.ts";
-import { resultsOf, type TestResult } from "../steps/junit.ts";
+import { labelOf, resultsOf, type TestResult } from "../steps/junit.ts";
 import { bun } from "../steps/project.ts";
 import { readTimings } from "../steps/test-timings.ts";
+import { failureMessage } from "./failure-messages.ts";
 import { say } from "./say.ts";
 
 export interface BatchSettings {
@@ -26,6 +27,8 @@ export interface FileResult {
   readonly passed: number;
   /** The names of tests, or what went wrong outside them. */
   readonly failed: readonly string[];
+  /** What the failures have said, shortened. */
+  readonly messages: readonly string[];
   readonly skipped: readonly string[];
   /** Set if it has failed, and has then run alone. */
   readonly passesAlone?: boolean;
@@ -35,31 +38,36 @@ interface Attempt {
   readonly results: FileResult[];
   /** A failure that the report gives to no test, such as a crash or a file that does not load. */
   readonly fault: string | undefined;
+  /** Empty if the output was printed as it came. */
+  readonly printed: string;
 }
 
 /** Returns a result for each file. Prints their output in one piece, at the end. */
 export async function runBatch(files: readonly string[], settings: BatchSettings): Promise<FileResult[]> {
-  const { results, fault } = await attempt(files, settings, false);
-  if (fault === undefined || files.length === 1) return blameFirst(results, fault);
+  const { results, fault, printed } = await attempt(files, settings, false);
+  if (fault === undefined || files.length === 1) return blameFirst(results, fault, printed);
   say(`\n${fault}; running each of its ${files.length} files in a process of its own`);
   const apart: FileResult[] = [];
   for (const file of files) apart.push(...(await runBatch([file], settings)));
   const isFound = apart.some(({ failed }) => failed.length > 0);
   // A test that has failed once stays failed.
   const kept = apart.map((result, at) => (results[at]?.failed.length ? results[at] : result));
-  return isFound ? kept : blameFirst(kept, `${fault}, in one of ${files.join(" ")}`);
+  return isFound ? kept : blameFirst(kept, `${fault}, in one of ${files.join(" ")}`, printed);
 }
 
 /** Runs a file while no other runs, and so prints its output as it comes. */
 export async function runAlone(file: string, settings: BatchSettings): Promise<FileResult[]> {
-  const { results, fault } = await attempt([file], settings, true);
-  return blameFirst(results, results[0]?.failed.length ? undefined : fault);
+  const { results, fault, printed } = await attempt([file], settings, true);
+  return blameFirst(results, results[0]?.failed.length ? undefined : fault, printed);
 }
 
-function blameFirst(results: FileResult[], fault: string | undefined): FileResult[] {
+function blameFirst(results: FileResult[], fault: string | undefined, printed: string): FileResult[] {
   const [first, ...others] = results;
   if (first === undefined || fault === undefined) return results;
-  return [{ ...first, failed: [...first.failed, fault] }, ...others];
+  const heading = labelOf({ file: first.file, name: fault });
+  const output = withoutFrame(printed).replaceAll(/^\((?:pass|skip)\) .*/gm, "");
+  const messages = output === "" ? first.messages : [...first.messages, failureMessage(heading, output)];
+  return [{ ...first, failed: [...first.failed, fault], messages }, ...others];
 }
 
 async function attempt(files: readonly string[], settings: BatchSettings, isLive: boolean): Promise<Attempt> {
@@ -100,8 +108,12 @@ async function attempt(files: readonly string[], settings: BatchSettings, isLive
     exitCode === 0 ||
     (results.some(({ failed }) => failed.length > 0) && !printed.includes("Unhandled error between tests"));
   const ending = child.signalCode ?? `exit code ${exitCode}`;
-  if (!hasFinished) return { results, fault: `a process ended early, with ${ending}` };
-  return { results, fault: isExplained ? undefined : `a process failed outside its tests, with ${ending}` };
+  if (!hasFinished) return { results, printed, fault: `a process ended early, with ${ending}` };
+  return {
+    results,
+    printed,
+    fault: isExplained ? undefined : `a process failed outside its tests, with ${ending}`,
+  };
 }
 
 /** Returns undefined if the report is cut off. Files without any test have none. */
@@ -124,5 +136,15 @@ function withoutFrame(printed: string): string {
 function resultOf(file: string, tests: readonly TestResult[], ms: number): FileResult {
   const named = (outcome: TestResult["outcome"]): string[] =>
     tests.filter((test) => test.file === file && test.outcome === outcome).map(({ name }) => name);
-  return { file, ms, passed: named("passed").length, failed: named("failed"), skipped: named("skipped") };
+  const messages = tests
+    .filter((test) => test.file === file && test.outcome === "failed")
+    .map((test) => failureMessage(labelOf(test), test.message ?? ""));
+  return {
+    file,
+    ms,
+    passed: named("passed").length,
+    failed: named("failed"),
+    messages,
+    skipped: named("skipped"),
+  };
 }

@@ -32,7 +32,9 @@ export async function runFiles(
     if (failure.passesAlone !== undefined) continue;
     say(`\n${failure.file} has failed; running it again, alone`);
     const [again] = await runAlone(failure.file, settings);
-    await journal.add([{ ...failure, passesAlone: again?.failed.length === 0 }]);
+    const added = again?.messages.filter((message) => !failure.messages.includes(message)) ?? [];
+    const messages = [...failure.messages, ...added.map((message) => `alone: ${message}`)];
+    await journal.add([{ ...failure, messages, passesAlone: again?.failed.length === 0 }]);
   }
   return results();
 }

@@ -1,6 +1,7 @@
 import { labelOf, type TestName } from "../steps/junit.ts";
 import { complaintAbout } from "../steps/skipped-tests.ts";
 import type { FileResult } from "./batch.ts";
+import { messagesToRepeat } from "./failure-messages.ts";
 
 export interface Summary {
   /** Ends with the counts of the whole run. */
@@ -32,6 +33,7 @@ export function summaryOf(
   const isEmpty = passed + failed === 0 && (isFiltered || skips.length === 0);
   const lines = [
     ...(forbidden.length > 0 ? [complaintAbout(forbidden)] : [""]),
+    ...messagesToRepeat(results.flatMap(({ messages }) => messages)).map((message) => `${message}\n`),
     ...failures,
     ...(isEmpty ? ["No test has run. Check the name after -t, or add --release for repeats."] : []),
     `${passed} passed, ${failed} failed, ${skips.length - forbidden.length} skipped`,

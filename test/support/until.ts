@@ -31,7 +31,9 @@ export async function until<T>(
     await Bun.sleep(intervalMs ?? Math.max(pauseMs, askedMs));
     pauseMs = Math.min(pauseMsMax, pauseMs * 1.3);
   }
-  throw new Error(`Waited ${timeoutMs} ms in vain: ${what}`, { cause: last });
+  // Bun's report has no causes, and its output leaves out a failed `expect` that is one.
+  const reason = last instanceof Error ? `\n${last.message}` : "";
+  throw new Error(`Waited ${timeoutMs} ms in vain: ${what}${reason}`, { cause: last });
 }
 
 /** Returns what `promise` resolves with, or throws naming `what` if that takes longer than `timeoutMs`. */
