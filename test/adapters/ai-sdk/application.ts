@@ -19,7 +19,13 @@ import { shortSilenceMs } from "./short-silence.ts";
 
 const [url = "", script = "", port = "", silenceMs = "", continues = ""] = process.argv.slice(2);
 const silence = holdTimers(shortSilenceMs);
-const streams = createResumableStreamContext({ url, silenceMs: Number(silenceMs), onRetry: () => {} });
+const streams = createResumableStreamContext({
+  url,
+  silenceMs: Number(silenceMs),
+  // A test ends an outage only after steps in the browser, which may take longer than a client retries by default.
+  retryMs: 3_600_000,
+  onRetry: () => {},
+});
 
 function words(id: string, isNew: boolean) {
   return new ReadableStream({
