@@ -5,7 +5,6 @@ import { observeEntries } from "../../scripts/bench/measure/shown-entries.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { withEntryTable } from "../store/entry-table.ts";
 import { builtExecutable } from "../support/built-executable.ts";
-import { freePort } from "../support/free-port.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
 import { choose } from "./chat-menus.ts";
@@ -188,7 +187,7 @@ describe.skipIf(lacksChromium)("the page of a context (needs Chromium)", () => {
   });
 
   test("shows each entry once through a crash, bounds large ones, and tells of damage and of another history", async () => {
-    await using first = await startServerProcess({ httpPort: await freePort() });
+    await using first = await startServerProcess();
     const { data, httpPort, url } = first;
     const writer = createLedgerClient({ url, retryMs: 120_000, onRetry: () => {} });
     await writer.appendBatch("busy", facts(5));

@@ -2,6 +2,7 @@
 
 import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { freePort } from "../support/free-port.ts";
 import { runExecutable, type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { patienceMs, until } from "../support/until.ts";
 
@@ -11,7 +12,7 @@ const folder = temporaryDirectory();
 afterAll(() => folder[Symbol.dispose]());
 
 async function startNode(name: string, ...flags: string[]): Promise<ServerProcess> {
-  const own = ["--node-name", name, "--gossip-timing", "local", "--gossip", "127.0.0.1:0"];
+  const own = ["--node-name", name, "--gossip-timing", "local", "--gossip", `127.0.0.1:${await freePort()}`];
   return await startServerProcess({ data: `${folder.path}/${name}`, flags: [...own, ...flags] });
 }
 

@@ -76,7 +76,7 @@ describe("addresses", () => {
   });
 
   test("port 0 takes a free port and prints it; the last line says when it was ready", async () => {
-    await using server = await startServerProcess();
+    await using server = await startServerProcess({ grpcPort: 0, httpPort: 0 });
     expect(server.grpcPort).toBeGreaterThan(0);
     expect(server.httpPort).toBeGreaterThan(0);
     expect(server.stdout()).toMatch(/\nready in \d+ ms\n$/);

@@ -4,6 +4,7 @@ import { expect, setDefaultTimeout, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { fetchClient } from "../support/fetch-client.ts";
+import { freePort } from "../support/free-port.ts";
 import { Journal } from "../support/journal.ts";
 import { type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { patienceMs } from "../support/until.ts";
@@ -14,11 +15,11 @@ test("contexts go on with the copies that are left, once the others are known to
   using folder = temporaryDirectory();
   const places = new Map<string, string>();
   const start = async (name: string, ...more: readonly string[]): Promise<ServerProcess> => {
-    const gossip = ["--gossip", places.get(name) ?? "127.0.0.1:0", "--gossip-timing", "local"];
+    const address = places.get(name) ?? `127.0.0.1:${await freePort()}`;
+    places.set(name, address);
+    const gossip = ["--gossip", address, "--gossip-timing", "local"];
     const flags = ["--node-name", name, ...gossip, ...more];
-    const server = await startServerProcess({ data: `${folder.path}/${name}`, flags });
-    places.set(name, /gossip +(\S+) /.exec(server.stdout())?.[1] ?? "");
-    return server;
+    return await startServerProcess({ data: `${folder.path}/${name}`, flags });
   };
   await using a = await start("a");
   const join = ["--join", places.get("a") ?? ""];

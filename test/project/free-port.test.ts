@@ -1,6 +1,16 @@
 import { expect, test } from "bun:test";
 import { claimPort, freePort } from "../support/free-port.ts";
 import { lines } from "../support/lines.ts";
+import { startServerProcess } from "../support/server-process.ts";
+
+test("neither the system nor freePort() gives out the ports of a killed server", async () => {
+  await using server = await startServerProcess();
+  await server.kill();
+  for (const port of [server.httpPort, server.grpcPort]) {
+    expect(port).toBeLessThan(32_768);
+    expect(await claimPort(port)).toBe(false);
+  }
+});
 
 test("a port from freePort() can be listened on, and is not given out again", async () => {
   const port = await freePort();

@@ -1,13 +1,14 @@
 import { mkdirSync } from "node:fs";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { builtExecutable } from "./built-executable.ts";
+import { freePort } from "./free-port.ts";
 import { lines } from "./lines.ts";
 import { within } from "./until.ts";
 
 export interface ServerProcessOptions {
   /** The data directory; a temporary one, removed at the end, unless given. */
   readonly data?: string;
-  /** 0, which lets the system choose, unless given. */
+  /** Unless given, both are from `freePort()`: no other test takes them after a kill, so a restart can use them. */
   readonly grpcPort?: number;
   readonly httpPort?: number;
   /** Further flags of `serve`. */
@@ -45,7 +46,8 @@ export interface ServerProcess extends AsyncDisposable {
 export async function startServerProcess(options: ServerProcessOptions = {}): Promise<ServerProcess> {
   const directory = options.data === undefined ? temporaryDirectory() : undefined;
   const data = options.data ?? `${directory?.path}/data`;
-  const { grpcPort = 0, httpPort = 0, flags = [], executable, runtimeArgs = [], env = {} } = options;
+  const { grpcPort = await freePort(), httpPort = await freePort() } = options;
+  const { flags = [], executable, runtimeArgs = [], env = {} } = options;
   const listeners = ["--grpc", `127.0.0.1:${grpcPort}`, "--http", `127.0.0.1:${httpPort}`];
   const args = [...runtimeArgs, "serve", "--data", data, ...listeners, ...flags];
   const child = await spawnExecutable(args, { executable, env });

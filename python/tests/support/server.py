@@ -8,6 +8,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+from support.free_port import claim_free_port
 from support.waiting import until
 
 REPOSITORY = Path(__file__).resolve().parents[3]
@@ -29,6 +30,7 @@ class Server:
         self.directory = Path(self._folder.name) / "data"
         self.flags = flags
         self.url = self.grpc = ""
+        self._port, self._port_claim = claim_free_port()
         self._process: subprocess.Popen[bytes] | None = None
         if backup is not None:
             restore = [EXECUTABLE, "restore", backup, "--data", self.directory]
@@ -47,19 +49,17 @@ class Server:
 
     def start(self) -> None:
         log = Path(self._folder.name) / "log"
-        listeners = ["--http", self.url.partition("//")[2] or "127.0.0.1:0", "--grpc", "127.0.0.1:0"]
+        listeners = ["--http", f"127.0.0.1:{self._port}", "--grpc", "127.0.0.1:0"]
         command = [EXECUTABLE, "serve", "--data", self.directory, *listeners, *self.flags]
+        if self._process is None:
+            with log.open("wb") as output:
+                self._process = subprocess.Popen(command, stdout=output, stderr=output, env=plain_environment())
+        process = self._process
 
         def is_ready() -> bool:
-            if self._process is None:
-                with log.open("wb") as output:
-                    self._process = subprocess.Popen(command, stdout=output, stderr=output, env=plain_environment())
-            has_ended = self._process.poll() is not None
+            has_ended = process.poll() is not None
             text = log.read_text()
-            if has_ended:
-                # Another test's connection may have the port for a moment.
-                assert "in use" in text, text
-                self._process = None
+            assert not has_ended, text
             return "ready in" in text
 
         until(is_ready, "the server is ready")
@@ -94,4 +94,5 @@ class Server:
 
     def remove(self) -> None:
         self.kill()
+        self._port_claim.close()
         self._folder.cleanup()

@@ -3,6 +3,7 @@ import type { Page } from "playwright-core";
 import { createResumableStreamContext } from "../../../src/adapters/ai-sdk/index.ts";
 import { lacksChromium, until, useChromium } from "../../console/browser.ts";
 import { type CliServer, startCliServer } from "../../support/cli-server.ts";
+import { freePort } from "../../support/free-port.ts";
 import { lines } from "../../support/lines.ts";
 import { releaseTest } from "../../support/release-tier.ts";
 import { pageScript } from "./page.ts";
@@ -10,9 +11,15 @@ import { shortSilenceMs } from "./short-silence.ts";
 
 const open = useChromium();
 
+interface ApplicationOptions {
+  readonly port?: string;
+  readonly silenceMs?: number;
+  readonly continues?: boolean;
+}
+
 async function startApplication(
   { url, folder }: CliServer,
-  { port = "0", silenceMs = 60_000, continues = true } = {},
+  { port, silenceMs = 60_000, continues = true }: ApplicationOptions = {},
 ) {
   const script = `${folder}/page.js`;
   await Bun.write(script, await pageScript());
@@ -22,13 +29,15 @@ async function startApplication(
       `${import.meta.dir}/application.ts`,
       url,
       script,
-      port,
+      port ?? `${await freePort()}`,
       `${silenceMs}`,
       `${continues}`,
     ],
     { stdin: "pipe" },
   );
-  const bound = String((await lines(child.stdout).next()).value);
+  const firstLine = await lines(child.stdout).next();
+  if (firstLine.done) throw new Error(`The application ended with ${await child.exited} before it listened`);
+  const bound = firstLine.value;
   const kill = async (): Promise<void> => {
     child.kill("SIGKILL");
     await child.exited;
