@@ -6,8 +6,9 @@ import type { NewRow } from "../../src/record/ledger/store-port.ts";
 import { dataPaths } from "../../src/record/store/data-directory.ts";
 import { openOfflineStore } from "../../src/record/store/offline-store.ts";
 import { SqliteReader } from "../../src/record/store/sqlite-reader.ts";
+import { loadIntoBlocks } from "./block-load.ts";
 import { openWriter } from "./open-writer.ts";
-import { sampleLoad, sampleRow, sampleTombstone, wholeLog } from "./sample-rows.ts";
+import { sampleRow, sampleTombstone, wholeLog } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 const log = 77;
@@ -20,7 +21,7 @@ const rows = [1, 2, 3, 4, 5, 6, 7, 8, 9].map((n): NewRow => ({
 function damagedBy(sql: string) {
   const directory = temporaryDirectory();
   using open = openWriter(directory.path, "OFF");
-  for (const commit of sampleLoad("c", rows)) open.commit(commit);
+  loadIntoBlocks(open, "c", rows);
   open.db.run(sql);
   open.wal.checkpoint();
   return directory;

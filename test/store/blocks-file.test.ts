@@ -20,16 +20,9 @@ import { erase } from "../erasure/erasing.ts";
 import { fileContents } from "../support/file-contents.ts";
 import { FaultyStore } from "../support/ledger-store.ts";
 import { append, hasher, ledgerWorld } from "../support/ledger-world.ts";
+import { loadIntoBlocks } from "./block-load.ts";
 import { type OpenWriter, openWriter } from "./open-writer.ts";
-import {
-  sampleHead,
-  sampleLoad,
-  sampleRow,
-  sampleRows,
-  sampleTombstone,
-  wholeLog,
-  workerUrl,
-} from "./sample-rows.ts";
+import { sampleHead, sampleRow, sampleRows, sampleTombstone, wholeLog, workerUrl } from "./sample-rows.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 /** Written by the server of version 0.1.0: context "c" with `entry(1)` to `entry(40)`. */
@@ -63,7 +56,8 @@ async function damageIn(directory: string): Promise<number[]> {
 
 function publish(open: OpenWriter, rows: readonly NewRow[], table = "block"): SqliteReader & Disposable {
   const heads = [{ contextId: "c", from: undefined, to: sampleHead(1, rows.length) }];
-  for (const commit of table === "block" ? sampleLoad("c", rows) : [{ rows, heads }]) open.commit(commit);
+  if (table === "block") loadIntoBlocks(open, "c", rows);
+  else open.commit({ rows, heads });
   const reader = new SqliteReader(open.paths.ledger);
   return Object.assign(reader, { [Symbol.dispose]: () => reader.close() });
 }

@@ -4,12 +4,12 @@ import { SqliteReader } from "../../src/record/store/sqlite-reader.ts";
 import { openSqliteStore } from "../../src/record/store/sqlite-store.ts";
 import { clusterCommit, kept } from "../cluster/store/cluster-commit.ts";
 import { sampleMember } from "../cluster/store/sample-replicas.ts";
+import { moveToBlocks } from "./block-load.ts";
 import { openWriter } from "./open-writer.ts";
 import {
   append,
   sampleAppend,
   sampleHead,
-  sampleLoad,
   sampleRows,
   sampleSubtree,
   wholeLog,
@@ -181,9 +181,13 @@ describe("contentHashes()", () => {
       const rows = sampleRows(log, 1, 20, { wireBytes: 64 * 1024 });
       for (const { wire } of rows) wire.set(payloadMark, 32 * 1024);
       const heads = [{ contextId: "c", from: undefined, to: sampleHead(log, 20) }];
-      for (const commit of table === "block" ? sampleLoad("c", rows) : [{ rows, heads }])
-        await store.commit(commit);
+      await store.commit({ rows, heads });
       await store.close();
+      if (table === "block") {
+        using open = openWriter(directory.path, "OFF");
+        moveToBlocks(open, log);
+        open.db.run("VACUUM");
+      }
       expect(damageOverflowPages(join(directory.path, "ledger.db"))).toBeGreaterThan(15);
 
       const again = await openSqliteStore({ directory: directory.path, workerUrl });

@@ -66,11 +66,11 @@ test("the spans that an erasure leaves get short blocks", () => {
   model.expectSound();
 });
 
-test("spans that are copied with a tombstone get short blocks", () => {
+test("spans that are copied with a tombstone share a block without it", () => {
   using model = new HeapModel(Infinity);
   const trace = appendTrace(model, times(30, 8000), { 0: "" });
-  expect(model.number("SELECT sum(count) FROM block")).toBe(30);
-  expect(model.number("SELECT max(length(wires)) FROM block")).toBeLessThanOrEqual(blockBytesMax);
+  expect(model.number("SELECT sum(count) FROM block")).toBe(1);
+  expect(model.number("SELECT count FROM heap")).toBe(29);
   model.expectContext(trace);
   model.expectSound();
 });

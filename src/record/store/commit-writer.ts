@@ -20,7 +20,8 @@ import {
 import { OrderWriter } from "./commit-order.ts";
 import { EntryWriter } from "./entries/entry-writer.ts";
 import { runsOf } from "./entries/block-writer.ts";
-import type { Block } from "./entries/frame.ts";
+import { type Block, lastOf } from "./entries/frame.ts";
+import type { Table } from "./entries/packed-blocks.ts";
 import { ErasureWriter } from "./erasure-tables.ts";
 import { FactsWriter } from "./facts.ts";
 import { HeadReader } from "./heads/head-reader.ts";
@@ -87,7 +88,7 @@ export class CommitWriter {
     const heap = (this.heap = new WritableHeap(db, tailEntries));
     this.#totals = new TotalsWriter(db, new HeadReader(db, heap.view.tail));
     this.#heads = new HeadWriter(db, heap.view, heap.merger);
-    this.#entries = new EntryWriter(db, heap.remover);
+    this.#entries = new EntryWriter(db, heap.remover, heap.placer);
     this.#sql = prepareAll(db, texts);
     this.#order = new OrderWriter(db);
     this.#facts = new FactsWriter(db);
@@ -102,7 +103,13 @@ export class CommitWriter {
    * Writes one commit; `nextLog` is the first log number not given out yet. Throws StoreError;
    * after `unknown` this writer must not be used again.
    */
-  commit({ blocks, heads, marks }: PackedCommit, extras: CommitExtras, nextLog: number): CommitOutcome {
+  commit(commit: PackedCommit, extras: CommitExtras, nextLog: number): CommitOutcome {
+    return this.#commit(commit, extras, nextLog, "heap");
+  }
+
+  /** `table` is where entries go, if they can, that are no plain append. */
+  #commit(commit: PackedCommit, extras: CommitExtras, nextLog: number, table: Table): CommitOutcome {
+    const { blocks, heads, marks } = commit;
     const { removals = [], logged = [], also = [] } = extras;
     const { entries: entriesBefore } = this.heap.view.tail;
     try {
@@ -120,7 +127,10 @@ export class CommitWriter {
         this.#order.add(encodeUtf8(contextId), from.latest, to?.latest ?? 0);
       for (const { id, from, to } of heads) this.#order.add(id, from?.latest ?? 0, to.latest);
       for (const block of blocks) this.#erasures.written(block);
-      this.#writeStaged([...runs.values()].flat(), plan);
+      const published = heads.filter(({ to }) => this.#staged.has(to.log));
+      for (const run of runs.values()) this.#writeRun(run, table);
+      if (table === "heap") for (const { to } of published) this.heap.placer.noteIfAllPlaced(to.log);
+      this.#noteStaging(plan);
       for (const { log, size } of marks) this.heap.writer.mark(log, size);
       for (const { contextId, size, log = this.#heads.logOf(encodeUtf8(contextId)) } of logged) {
         if (log !== undefined) this.heap.writer.mark(log, size);
@@ -137,13 +147,18 @@ export class CommitWriter {
       this.#staged.apply(plan);
       this.#totals.apply(counted);
       this.heap.writer.committed();
+      for (const { from, to } of published) if (from?.log === to.log) this.heap.planMove(to.log, from.latest);
       this.heap.passes.committed(this.heap.view.tail.entries - entriesBefore, heads.length, marks.length);
       return { kind: "committed", syncMicros };
     } catch (error) {
       this.#rollback();
       if (error instanceof HeadDamage)
         return { kind: "head-moved", contextId: error.contextId, isDamaged: true };
-      throw this.#failure("commit", error);
+      const failure = this.#failure("commit", error);
+      // A sound copy must be able to replace a log whose pages of `heap`, `stretch` or `finder` are damaged.
+      if (table === "heap" && sqliteCode(error).startsWith("SQLITE_CORRUPT"))
+        return this.#commit(commit, extras, nextLog, "block");
+      throw failure;
     }
   }
 
@@ -234,11 +249,26 @@ export class CommitWriter {
       return true;
     }
     if (from !== undefined && from.log !== to.log) this.#erasures.cut(from.log, undefined);
+    if (from?.log !== to.log) this.#unpackUncovered(to.log, Math.min(to.latest, this.#staged.lastOf(to.log)));
     return this.#heads.move(change);
   }
 
-  #writeStaged(blocks: readonly Block[], plan: StagingPlan): void {
-    this.#entries.write(blocks);
+  /** Pointers end at the head of their log, so entries that are staged behind a head wait in `block`. */
+  #writeRun(run: readonly Block[], table: Table): void {
+    const { log, sequence } = run[0] as Block;
+    const latest = this.#latestOf(log);
+    const isBehindHead = latest > 0 && lastOf(run[run.length - 1] as Block) > latest;
+    this.#unpackUncovered(log, sequence - 1);
+    this.#entries.write(run, isBehindHead || this.heap.passes.isStuck(log) ? "block" : table);
+  }
+
+  /** Takes out of `heap` what a log without a head has after `after`, before other rows or a shorter head are written. */
+  #unpackUncovered(log: number, after: number): void {
+    const hasMore = this.#staged.lastOf(log) > after || this.#hasLeftovers(log);
+    if (hasMore && this.#latestOf(log) === 0) this.#entries.unpackAfter(log, after);
+  }
+
+  #noteStaging(plan: StagingPlan): void {
     for (const log of plan.opened) this.#sql.openStaging.run(log);
     for (const log of plan.closed) if (!this.#hasLeftovers(log)) this.#sql.closeStaging.run(log);
   }

@@ -44,7 +44,7 @@ export function packCommit(
   const buffer = room !== undefined && room.byteLength >= size ? room : new ArrayBuffer(size);
   const bytes = new Uint8Array(buffer);
   const view = new DataView(buffer);
-  let at = packBlocks(bytes, view, countsBytes, rows, heads.length > 0 ? "heap" : "block");
+  let at = packBlocks(bytes, view, countsBytes, rows, "heap");
   view.setUint32(0, at, true);
   view.setUint32(4, heads.length, true);
   for (const change of heads) at = packHead(bytes, view, at, change);

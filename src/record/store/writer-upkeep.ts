@@ -49,6 +49,8 @@ export function startUpkeep(
   let orphanTimer: ReturnType<typeof setTimeout> | undefined = setTimeout(discardOrphans, orphanPauseMs);
   const problems = new Map<Chore, string>();
   let mergeTimer: ReturnType<typeof setTimeout> | undefined;
+  /** True while that timer is due at once. Setting it again after each commit could put it off for good. */
+  let isHurried = false;
   /** Commits and other calls, without the steps of merges. */
   let calls = 0;
   /** What waited in the WAL after the last write, and how much of that came with merges. */
@@ -69,7 +71,8 @@ export function startUpkeep(
   }
 
   function repairSoon(): void {
-    if (!writer.heap.needsRepair || problems.has("merge")) return;
+    if (isHurried || !writer.heap.hasUrgentSteps || problems.has("merge")) return;
+    isHurried = true;
     clearTimeout(mergeTimer);
     mergeTimer = setTimeout(mergeIfQuiet, 0, calls);
   }
@@ -80,7 +83,8 @@ export function startUpkeep(
 
   function mergeIfQuiet(callsBefore: number): void {
     mergeTimer = undefined;
-    if (calls !== callsBefore && !writer.heap.needsRepair) return mergeLater(mergeMs.quiet);
+    isHurried = false;
+    if (calls !== callsBefore && !writer.heap.hasUrgentSteps) return mergeLater(mergeMs.quiet);
     if (!merging(() => writer.heap.step())) return;
     mergeLater(mergeMs.pause);
     written(false);

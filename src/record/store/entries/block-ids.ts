@@ -7,7 +7,7 @@
 import type { Database } from "bun:sqlite";
 import { sameBytes } from "../../../core/same-bytes.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../core/utf8.ts";
-import type { RepeatedId, StoredEntry } from "../../ledger/store-port.ts";
+import type { NewRow, RepeatedId, StoredEntry } from "../../ledger/store-port.ts";
 import { idsLookedAtMax } from "../facts.ts";
 import { DamageError, unlessDamaged } from "../sqlite-failure.ts";
 import { prepareAll, type Statements } from "../statements.ts";
@@ -73,6 +73,12 @@ export class BlockIds {
       }
     }
     return sequences;
+  }
+
+  /** Tells if an entry has a findable id that it is not listed under. */
+  isMisplaced({ log, sequence, findableId }: NewRow): boolean {
+    if (findableId === undefined) return false;
+    return this.#sql.isListed.get(log, idHash(this.#seed, encodeUtf8(findableId)), sequence) === null;
   }
 
   /** Read late, so that damage there does not keep a file from being verified. */

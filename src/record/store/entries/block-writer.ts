@@ -59,7 +59,7 @@ export class BlockWriter {
     this.#sql = prepareAll(db, texts, "numbers");
   }
 
-  /** Writes blocks of one log that follow each other, in place of any entries with their sequences. */
+  /** Writes ascending blocks of one log, in place of any entries from their first sequence to their last. */
   append(run: readonly Block[]): void {
     const { log, sequence, key } = run[0] as Block;
     const newest = this.#sql.newest.get(key, log) as { last: number; same: number | null } | null;

@@ -12,6 +12,7 @@ import { tombstoneId } from "../erasure-tables.ts";
 import type { HeapView } from "../heap/heap-view.ts";
 import { BlockIds } from "./block-ids.ts";
 import { BlockReader } from "./block-reader.ts";
+import { RepeatedIds } from "./repeated-ids.ts";
 import { hasRows, RowReader } from "./row-reader.ts";
 import { hasBlocks } from "./stored-block.ts";
 
@@ -24,6 +25,7 @@ export class EntryReader {
   readonly #rows: RowReader | undefined;
   readonly #blocks: BlockReader | undefined;
   readonly #ids: BlockIds | undefined;
+  readonly #repeatedIds: RepeatedIds | undefined;
   readonly #heap: HeapView | undefined;
   readonly #finders: readonly (RowReader | BlockIds)[];
 
@@ -33,6 +35,7 @@ export class EntryReader {
     if (hasBlocks(db)) {
       this.#ids = new BlockIds(db);
       this.#blocks = new BlockReader(db);
+      if (heap !== undefined) this.#repeatedIds = new RepeatedIds(db, heap, this.#ids);
     }
     if (this.#blocks === undefined || hasRows(db)) this.#rows = new RowReader(db);
     this.#finders = [this.#rows, this.#ids].filter((finder) => finder !== undefined);
@@ -82,9 +85,9 @@ export class EntryReader {
     return found;
   }
 
-  /** Is asked of logs that this process has staged, which have only blocks. */
+  /** Is asked of logs that this process has staged. */
   repeatedId(log: number, after: string): RepeatedId {
-    return this.#ids?.repeated(log, after) ?? { kind: "none" };
+    return this.#repeatedIds?.look(log, after) ?? { kind: "none" };
   }
 
   misplacedIds(log: number, limit: number): number[] {

@@ -1,5 +1,5 @@
 /**
- * All changes to entries but plain appends. Staged entries go into `block`, and so do those of `heap` when their block changes. Rows of
+ * All changes to entries but plain appends. Tombstones go into `block`, and so do the entries of `heap` when their block changes. Rows of
  * `entry`, from before step 7, are changed where they are.
  *
  * @module
@@ -12,11 +12,13 @@ import { sameBytes } from "../../../core/same-bytes.ts";
 import { encodeUtf8 } from "../../../core/utf8.ts";
 import type { NewRow, Tombstone } from "../../ledger/store-port.ts";
 import { seal } from "../checksum.ts";
+import type { HeapPlacer } from "../heap/heap-placer.ts";
 import type { HeapRemover } from "../heap/heap-remover.ts";
+import { fitsHeap, rowFitsHeap } from "../heap/plain-append.ts";
 import { prepareAll, type Statements } from "../statements.ts";
-import { BlockWriter, type Change, type Range, runsOf } from "./block-writer.ts";
+import { BlockWriter, type Change, type Range } from "./block-writer.ts";
 import { type Block, lastOf } from "./frame.ts";
-import { isLongBlock, toBlocks } from "./packed-blocks.ts";
+import { isLongBlock, type Table, toBlocks } from "./packed-blocks.ts";
 import { hasRows } from "./row-reader.ts";
 import { rowsOf } from "./stored-block.ts";
 
@@ -32,21 +34,36 @@ export class EntryWriter {
   readonly #sql: Statements<typeof texts>;
   readonly #hasRows: boolean;
   readonly #heap: HeapRemover;
+  readonly #placer: HeapPlacer;
 
-  constructor(db: Database, heap: HeapRemover) {
+  constructor(db: Database, heap: HeapRemover, placer: HeapPlacer) {
+    this.#placer = placer;
     this.#heap = heap;
     this.#hasRows = hasRows(db);
     this.#blocks = new BlockWriter(db);
     this.#sql = prepareAll(db, texts, "numbers");
   }
 
-  /** Entries that this replaces are never covered by a head: StagedRows has checked what may be written. */
-  write(blocks: readonly Block[]): void {
-    for (const run of runsOf(blocks.flatMap(shortBlocksOf))) {
-      const { log, sequence } = run[0] as Block;
-      if (this.#hasRows) this.#sql.deleteRows.run(log, sequence - 1, lastOf(run[run.length - 1] as Block));
-      this.#blocks.append(run);
-    }
+  /**
+   * Writes blocks of one log that follow each other; to `heap` only the entries that it takes. Entries that this replaces are never
+   * covered by a head: StagedRows has checked what may be written.
+   */
+  write(run: readonly Block[], table: Table): void {
+    const { log, sequence } = run[0] as Block;
+    const range = { log, after: sequence - 1, through: lastOf(run[run.length - 1] as Block) };
+    if (this.#hasRows) this.#sql.deleteRows.run(log, range.after, range.through);
+    if (table === "block") return this.#blocks.append(run.flatMap(shortBlocksOf));
+    this.#blocks.rewrite(range, () => undefined, "drop");
+    if (run.every(fitsHeap)) return this.#placer.place(log, run);
+    const rows = run.flatMap(newRowsOf);
+    this.#blocks.append(toBlocks(rows.filter((row) => !rowFitsHeap(row))));
+    this.#placer.place(log, toBlocks(rows.filter(rowFitsHeap), "heap"));
+  }
+
+  /** Moves the entries after `after` from `heap` to `block`, where they can be overwritten, and discarded from behind a head. */
+  unpackAfter(log: number, after: number): void {
+    const range = { log, after, through: end };
+    this.#heap.remove(range, (block) => this.#blocks.adopt(block, range, (row) => ({ ...row }), "drop"));
   }
 
   deleteAfter(log: number, after: number): void {
@@ -158,9 +175,13 @@ export class EntryWriter {
 
 /** Without compression, a long block would only slow down reads and erasures. */
 function shortBlocksOf(block: Block): Block[] {
-  if (!isLongBlock(block)) return [block];
+  return isLongBlock(block) ? toBlocks(newRowsOf(block)) : [block];
+}
+
+/** Returns the rows of a block whose frame has no checksum yet. */
+function newRowsOf(block: Block): NewRow[] {
   seal(block.frame, lastOf(block));
-  return toBlocks(rowsOf(block));
+  return rowsOf(block);
 }
 
 /** The old id may have been read from the damaged wire. */

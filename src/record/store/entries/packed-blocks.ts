@@ -34,7 +34,7 @@ const spanBlockBytesMax = 256 * 1024;
 const sharingWireBytesMax = 65_535;
 
 /** Only `heap` compresses its blocks. */
-type Table = "heap" | "block";
+export type Table = "heap" | "block";
 
 /** UTF-8 takes at most 3 bytes for each unit of a string; counting exactly would cost a second walk. */
 export function blocksBytesMax(rows: readonly NewRow[]): number {
@@ -86,11 +86,11 @@ export function unpackBlocks(bytes: Uint8Array, view: DataView, start: number, e
   return blocks;
 }
 
-/** Returns blocks for the table `block`. */
-export function toBlocks(rows: readonly NewRow[]): Block[] {
+/** Returns blocks for a table. */
+export function toBlocks(rows: readonly NewRow[], table: Table = "block"): Block[] {
   const buffer = new ArrayBuffer(blocksBytesMax(rows));
   const [bytes, view] = [new Uint8Array(buffer), new DataView(buffer)];
-  return unpackBlocks(bytes, view, 0, packBlocks(bytes, view, 0, rows, "block"));
+  return unpackBlocks(bytes, view, 0, packBlocks(bytes, view, 0, rows, table));
 }
 
 /** Tells if a block is larger than any but one of spans can be. */

@@ -74,7 +74,7 @@ export class HeadWriter {
     return true;
   }
 
-  /** Moves a head over entries of `block`. Returns false if the context has another head than the change is based on. */
+  /** Moves a head over entries that are not in the digest. Returns false if the context has another head than the change is based on. */
   move({ id, from, to }: PackedHeadChange): boolean {
     if (
       from === undefined
@@ -93,6 +93,7 @@ export class HeadWriter {
       this.#sql.rename.run(to.log, id);
     }
     this.#sql.insertHead.run(to.log, id, ...valuesOf(to), this.#heap.tail.end);
+    this.#merger.reopen(to.log);
     return true;
   }
 

@@ -132,6 +132,18 @@ export class HeapReader {
     return sequences;
   }
 
+  /** Returns the findable id of an entry of a log that no head names. */
+  stagedId(log: number, sequence: number): Uint8Array {
+    for (const [position] of this.blocks(undefined, { log, after: sequence - 1, through: sequence })) {
+      const row = plainRow(rowAt(this.#sql.block, position, log, sequence));
+      const cursor = FrameCursor.checked(toBlock(log, row));
+      while (cursor.next() && cursor.sequence < sequence);
+      const id = cursor.id();
+      if (id !== undefined) return id;
+    }
+    throw new DamageError(`entry ${sequence} does not have the id that it is listed under`);
+  }
+
   /** Yields the sequences in a range of the entries with a key, and rarely of others. */
   *sequencesOfKey(state: LogState | undefined, range: SpanRange, key: Uint8Array): Generator<number> {
     const hash = keyHash(this.#pointers.seed, key);

@@ -9,9 +9,12 @@ import { seal } from "../checksum.ts";
 import { type Block, lastOf } from "../entries/frame.ts";
 import { idSeedOf } from "../entries/stored-block.ts";
 import { prepareAll, type Statements } from "../statements.ts";
-import { DigestBuilder, type HeadValues } from "./digest.ts";
+import { DigestBuilder, field, type HeadValues } from "./digest.ts";
 import { Compressor } from "./heap-rows.ts";
+import { pointerBytes } from "./pointers.ts";
 import type { Tail, TailSize } from "./tail.ts";
+
+const noHead: HeadValues = { bytes: 0, lamport: 0n, appendedAtNs: 0n };
 
 /** Works within the caller's transaction, whose end must be told. Throws what SQLite throws. */
 export class HeapWriter {
@@ -19,6 +22,7 @@ export class HeapWriter {
   readonly #seed: number;
   readonly #sql: Statements<typeof texts>;
   readonly #digest = new DigestBuilder();
+  readonly #scratch = new DigestBuilder();
   readonly #compressor = new Compressor();
   /** Positions that the digest under way has taken. */
   #taken = 0;
@@ -33,28 +37,22 @@ export class HeapWriter {
 
   /** Takes the blocks that one commit appends to a log, and the head after them. */
   append(run: readonly Block[], head: HeadValues): void {
-    for (const block of run) {
-      const { log, count, key, frame, hashes, wires } = block;
-      const position = this.#nextPosition();
-      const last = lastOf(block);
-      const compressed = this.#compressor.compress(wires);
-      seal(frame, last);
-      this.#sql.insertBlock.run(
-        position,
-        log,
-        last,
-        count,
-        head.lamport,
-        head.appendedAtNs,
-        head.bytes,
-        compressed === undefined ? null : wires.length,
-        key,
-        frame,
-        hashes,
-        compressed ?? wires,
-      );
-      this.#digest.addBlock(block, position, head, this.#seed);
-    }
+    for (const block of run) this.#digest.addBlock(block, this.#insertBlock(block, head), head, this.#seed);
+  }
+
+  /** Takes blocks that get no record in the digest, and returns their packed pointers. */
+  insert(run: readonly Block[]): Uint8Array {
+    const pointers = run.map((block) => {
+      this.#scratch.clear();
+      this.#scratch.addBlock(block, this.#insertBlock(block, noHead), noHead, this.#seed);
+      return this.#scratch.records.slice(field.pointers, field.pointers + pointerBytes * block.count);
+    });
+    return Bun.concatArrayBuffers(pointers, Infinity, true);
+  }
+
+  /** The newest position that was taken. */
+  get position(): number {
+    return this.#tail.end + this.#taken;
   }
 
   /** Notes that the log of logs has a leaf of this size. */
@@ -66,7 +64,7 @@ export class HeapWriter {
   writeDigest(): void {
     if (this.#taken === 0) return;
     const tail = this.#tail;
-    const position = tail.end + this.#taken;
+    const { position } = this;
     this.#sql.insertDigest.run(position, this.#digest.finish(tail.end, position));
     this.#before ??= tail.size;
     tail.add(position, this.#digest.records);
@@ -83,9 +81,33 @@ export class HeapWriter {
     this.#clear();
   }
 
+  /** Returns its position. */
+  #insertBlock(block: Block, head: HeadValues): number {
+    const { log, count, key, frame, hashes, wires } = block;
+    const position = this.#nextPosition();
+    const last = lastOf(block);
+    const compressed = this.#compressor.compress(wires);
+    seal(frame, last);
+    this.#sql.insertBlock.run(
+      position,
+      log,
+      last,
+      count,
+      head.lamport,
+      head.appendedAtNs,
+      head.bytes,
+      compressed === undefined ? null : wires.length,
+      key,
+      frame,
+      hashes,
+      compressed ?? wires,
+    );
+    return position;
+  }
+
   #nextPosition(): number {
     this.#taken += 1;
-    return this.#tail.end + this.#taken;
+    return this.position;
   }
 
   #clear(): void {

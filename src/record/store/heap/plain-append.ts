@@ -1,4 +1,5 @@
 import { hashBytes } from "../../../core/hasher.ts";
+import type { NewRow } from "../../ledger/store-port.ts";
 import { type Block, FrameCursor, lastOf } from "../entries/frame.ts";
 import type { PackedHeadChange } from "../packed-commit.ts";
 
@@ -9,11 +10,20 @@ export function isPlainAppend({ from, to }: PackedHeadChange, run: readonly Bloc
   if (from !== undefined && from.log !== to.log) return false;
   let latest = from?.latest ?? 0;
   for (const block of run) {
-    if (block.sequence !== latest + 1 || block.hashes.length !== hashBytes * block.count) return false;
-    if (hasTombstone(block)) return false;
+    if (block.sequence !== latest + 1 || !fitsHeap(block)) return false;
     latest = lastOf(block);
   }
   return latest === to.latest;
+}
+
+/** `heap` takes no tombstone, and no entry with a malformed hash. */
+export function fitsHeap(block: Block): boolean {
+  return block.hashes.length === hashBytes * block.count && !hasTombstone(block);
+}
+
+/** As `fitsHeap`, for one entry. */
+export function rowFitsHeap({ key, contentHash }: NewRow): boolean {
+  return key.length > 0 && contentHash.length === hashBytes;
 }
 
 function hasTombstone(block: Block): boolean {

@@ -1,5 +1,5 @@
 /**
- * Shrinks the rows that erasure leaves for good, ahead of a rebuild of the file. It changes nothing that a reader sees, so a step that is
+ * Shrinks the rows that erasures and older versions leave, ahead of a rebuild of the file. It changes nothing that a reader sees, so a step that is
  * lost, or given up because of damage, does no harm.
  *
  * @module
@@ -11,18 +11,20 @@ import { stretchEntries } from "../entries/frame.ts";
 import { sqliteCode } from "../sqlite-failure.ts";
 import { prepareAll } from "../statements.ts";
 import type { Steps } from "../wipe/step-queue.ts";
+import type { BlockMover } from "./block-mover.ts";
 import { HeapJoiner } from "./heap-joiner.ts";
 import type { MergeParts, MergePasses } from "./merge-passes.ts";
 
 interface RepackParts extends Pick<MergeParts, "heap" | "merger" | "stretches"> {
   readonly passes: MergePasses;
+  readonly mover: BlockMover;
 }
 
 /** Commits wait for a step. */
 const rowsPerStep = 128;
 
 /** Throws what SQLite throws. */
-export function* repack(db: Database, { heap, merger, passes, stretches }: RepackParts): Steps<void> {
+export function* repack(db: Database, { heap, merger, mover, passes, stretches }: RepackParts): Steps<void> {
   /** A selection returns the rows that follow the row in its parameters. */
   function* each(selection: Statement, start: number[], work: (...row: number[]) => unknown): Steps<void> {
     for (let after: number[] | undefined = start; after !== undefined;) {
@@ -37,6 +39,7 @@ export function* repack(db: Database, { heap, merger, passes, stretches }: Repac
   const blocks = new BlockWriter(db);
   const joiner = new HeapJoiner(db, heap, stretches);
   try {
+    yield* mover.moveAll();
     yield* passes.mergeThrough(heap.tail.end);
     yield* each(sql.incompleteStretches, [0, -1], (log) => {
       merger.settle(log);

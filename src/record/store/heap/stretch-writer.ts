@@ -76,17 +76,32 @@ export class StretchWriter {
     }
   }
 
+  /** Stores packed pointers among those that the log has, and lists them on level 1, so that level 0 stays small for appends. */
+  insert(log: number, first: number, pointers: Uint8Array): void {
+    for (const [number, offset, piece] of piecesOf(first, pointers)) {
+      const stretch = this.#pointers.stretch(log, number) ?? new Uint8Array(stretchBytes);
+      stretch.set(piece, offset);
+      this.put(log, number, stretch);
+    }
+    const rows = new FinderRows(first, pointers);
+    this.#list(log, 1, rows.slice(0, rows.length));
+  }
+
   put(log: number, number: number, pointers: Uint8Array): void {
     this.#sql.put.run(log, number, sealPointers(pointers, log, stretchEntries * (number + 1)));
   }
 
   /** Inserts rows `start` to `end - 1`; those that are there stay. */
   list(log: number, rows: FinderRows, start = 0, end = rows.length): void {
-    const pairs = rows.slice(start, end);
+    this.#list(log, 0, rows.slice(start, end));
+  }
+
+  #list(log: number, level: number, pairs: readonly number[]): void {
     const step = 2 * rowsPerInsert;
     let at = 0;
-    for (; at + step <= pairs.length; at += step) this.#sql.listMany.run(log, ...pairs.slice(at, at + step));
-    for (; at < pairs.length; at += 2) this.#sql.listOne.run(log, pairs[at], pairs[at + 1]);
+    for (; at + step <= pairs.length; at += step)
+      this.#sql.listMany.run(log, level, ...pairs.slice(at, at + step));
+    for (; at < pairs.length; at += 2) this.#sql.listOne.run(log, level, pairs[at], pairs[at + 1]);
   }
 
   /** Stores a stretch of which pointers were zeroed; `listed` are the hashes that it had. */
@@ -130,7 +145,7 @@ function* piecesOf(
 }
 
 const list = (count: number): string =>
-  `INSERT OR IGNORE INTO finder (log, level, hash, stretch) VALUES (?1, 0, ?, ?)${", (?1, 0, ?, ?)".repeat(count - 1)}`;
+  `INSERT OR IGNORE INTO finder (log, level, hash, stretch) VALUES (?1, ?2, ?, ?)${", (?1, ?2, ?, ?)".repeat(count - 1)}`;
 
 const texts = {
   put: `INSERT INTO stretch (log, number, pointers) VALUES (?, ?, ?)

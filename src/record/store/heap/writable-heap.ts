@@ -1,5 +1,8 @@
 import type { Database } from "bun:sqlite";
+import { isFull, sqliteCode } from "../sqlite-failure.ts";
 import type { Steps } from "../wipe/step-queue.ts";
+import { BlockMover } from "./block-mover.ts";
+import { HeapPlacer } from "./heap-placer.ts";
 import { HeapRemover } from "./heap-remover.ts";
 import { HeapView } from "./heap-view.ts";
 import { HeapWriter } from "./heap-writer.ts";
@@ -19,9 +22,14 @@ export class WritableHeap {
   readonly writer: HeapWriter;
   readonly merger: LogMerger;
   readonly remover: HeapRemover;
+  readonly placer: HeapPlacer;
   readonly passes: MergePasses;
   readonly #db: Database;
   readonly #stretches: StretchWriter;
+  readonly #mover: BlockMover;
+  /** Logs with entries to move to `heap`, and the sequence that those follow. What a stop or a full disk leaves waits for `compact`. */
+  readonly #unmoved = new Map<number, number>();
+  #moving: Steps<void> | undefined;
   /** By log and stretch. */
   readonly #repairs = new Map<string, { readonly log: number; readonly steps: Steps<void> }>();
 
@@ -35,10 +43,19 @@ export class WritableHeap {
     this.remover = new HeapRemover(db, heap, merger, stretches);
     const onDamage = (error: unknown): void => this.noteFailure(error);
     this.passes = new MergePasses(db, { heap, merger, stretches, tailEntries, onDamage });
+    const placer = (this.placer = new HeapPlacer(db, this.writer, merger, stretches));
+    this.#mover = new BlockMover(db, { heap, placer, writer: this.writer, passes: this.passes });
   }
 
-  get needsRepair(): boolean {
-    return this.#repairs.size > 0;
+  /** True while there are steps that do not wait for a quiet time. */
+  get hasUrgentSteps(): boolean {
+    return this.#repairs.size > 0 || this.#moving !== undefined;
+  }
+
+  /** Plans to move the entries of a log that follow `after` from `block` to `heap`. */
+  planMove(log: number, after: number): void {
+    this.#unmoved.set(log, Math.min(after, this.#unmoved.get(log) ?? after));
+    this.#moving ??= this.#mover.move(this.#takeUnmoved());
   }
 
   /** Plans a repair if the cause of a failure is a damaged pointer. */
@@ -56,10 +73,10 @@ export class WritableHeap {
     });
   }
 
-  /** Runs one step of a repair, or else of a merge; false if none was left. Call it between transactions. */
+  /** Runs one step of a repair, or else of a move or a merge; false if none was left. Call it between transactions. */
   step(): boolean {
     const [repair] = this.#repairs;
-    if (repair === undefined) return this.passes.step();
+    if (repair === undefined) return this.#stepMove() || this.passes.step();
     const [key, { log, steps }] = repair;
     if (steps.next().done !== true) return true;
     this.#repairs.delete(key);
@@ -75,6 +92,25 @@ export class WritableHeap {
   /** Stores what the file holds in fewer rows, ahead of a rebuild. */
   repack(): Steps<void> {
     const { view: heap, merger, passes } = this;
-    return repack(this.#db, { heap, merger, passes, stretches: this.#stretches });
+    return repack(this.#db, { heap, merger, passes, stretches: this.#stretches, mover: this.#mover });
+  }
+
+  #stepMove(): boolean {
+    const moving = this.#moving;
+    if (moving === undefined) return false;
+    this.#moving = undefined;
+    try {
+      if (moving.next().done !== true) this.#moving = moving;
+    } catch (error) {
+      if (!isFull(sqliteCode(error))) throw error;
+    }
+    return true;
+  }
+
+  *#takeUnmoved(): Generator<[log: number, after: number]> {
+    for (const [log, after] of this.#unmoved) {
+      this.#unmoved.delete(log);
+      yield [log, after];
+    }
   }
 }
