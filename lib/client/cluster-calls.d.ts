@@ -1,5 +1,5 @@
 import type { Client } from "@connectrpc/connect";
-import type { ClusterService, ContextStatus, ContextSummary, Fork } from "../gen/converge/ledger/v1/cluster_pb.js";
+import type { ClusterService, ContextStatus, ContextSummary, Fork, GetReplicationStatusResponse } from "../gen/converge/ledger/v1/cluster_pb.js";
 import type { SendCall } from "./integrity-calls.js";
 import type { CallOptions } from "./ledger-client.js";
 export type ClusterCallOptions = CallOptions;
@@ -13,6 +13,8 @@ export interface ForkOptions extends ClusterCallOptions {
 export interface ClusterCalls {
     /** Asks every holder of a context. Throws NOT_FOUND if none has it. */
     status(contextId: string, options?: ClusterCallOptions): Promise<ContextStatus>;
+    /** Counts the contexts of the cluster, and those that have all their replicas. */
+    replication(options?: ClusterCallOptions): Promise<GetReplicationStatusResponse>;
     /** Lists the contexts of the node that answers, in the byte order of their ids, page by page. */
     contexts(options?: ClusterCallOptions & {
         readonly prefix?: string;

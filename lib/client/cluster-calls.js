@@ -6,6 +6,7 @@ export function clusterCalls(service, call) {
                 throw new Error("the answer has no status");
             return status;
         },
+        replication: ({ signal } = {}) => call(signal, (how) => service.getReplicationStatus({}, how)),
         async *contexts({ signal, prefix = "" } = {}) {
             let startAfter = "";
             while (true) {

@@ -212,6 +212,7 @@ export const clientOptionTable = {
     },
     cluster: {
         status: [null, call],
+        replication: [call],
         contexts: [{ ...call, prefix: true }],
         forks: [{ ...call, contextId: true, hashes: true }],
     },

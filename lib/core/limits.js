@@ -335,6 +335,8 @@ export const limits = {
     entryWireBytesMax: 5 * MiB,
     peerItemsMax: 8192,
     peerRowsMax: 65_536,
+    peerSetCallsMax: 256,
+    peerSetAnswerBytes: 16 * MiB,
     peerRunsMax: 4096,
     peerRunNodesMax: 65_536,
     peerBucketEntriesMax: 4096,

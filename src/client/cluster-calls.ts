@@ -4,6 +4,7 @@ import type {
   ContextStatus,
   ContextSummary,
   Fork,
+  GetReplicationStatusResponse,
 } from "../gen/converge/ledger/v1/cluster_pb.ts";
 import type { SendCall } from "./integrity-calls.ts";
 import type { CallOptions } from "./ledger-client.ts";
@@ -21,6 +22,8 @@ export interface ForkOptions extends ClusterCallOptions {
 export interface ClusterCalls {
   /** Asks every holder of a context. Throws NOT_FOUND if none has it. */
   status(contextId: string, options?: ClusterCallOptions): Promise<ContextStatus>;
+  /** Counts the contexts of the cluster, and those that have all their replicas. */
+  replication(options?: ClusterCallOptions): Promise<GetReplicationStatusResponse>;
   /** Lists the contexts of the node that answers, in the byte order of their ids, page by page. */
   contexts(options?: ClusterCallOptions & { readonly prefix?: string }): AsyncGenerator<ContextSummary, void>;
   /** Lists the forks that the node knows of, oldest first, page by page. */
@@ -35,6 +38,7 @@ export function clusterCalls(service: Client<typeof ClusterService>, call: SendC
       if (status === undefined) throw new Error("the answer has no status");
       return status;
     },
+    replication: ({ signal } = {}) => call(signal, (how) => service.getReplicationStatus({}, how)),
     async *contexts({ signal, prefix = "" } = {}) {
       let startAfter = "";
       while (true) {

@@ -246,6 +246,7 @@ export const clientOptionTable: OptionTable<LedgerClient> = {
   },
   cluster: {
     status: [null, call],
+    replication: [call],
     contexts: [{ ...call, prefix: true }],
     forks: [{ ...call, contextId: true, hashes: true }],
   },

@@ -4,6 +4,7 @@ import { ClusterConsumers } from "./forwarding/cluster-consumers.ts";
 import { ClusterErasures } from "./forwarding/cluster-erasures.ts";
 import { ClusterLedger } from "./forwarding/cluster-ledger.ts";
 import { type ClusterParts, clusterTiming, type ContextRouting } from "./forwarding/cluster-parts.ts";
+import { ReplicaCensus } from "./forwarding/replica-census.ts";
 import { ClusterGroups } from "./groups/cluster-groups.ts";
 import type { GossipCluster } from "./membership/gossip-cluster.ts";
 import type { KeyHolder } from "./membership/key-holder.ts";
@@ -61,6 +62,7 @@ export class ClusterNode {
   readonly consumers: ClusterConsumers;
   readonly index: ClusterIndex;
   readonly catalog: ClusterCatalog;
+  readonly replicaCensus: ReplicaCensus;
   readonly groups: Groups = {
     join: async (request, sink, signal) => await this.#current.groups.join(request, sink, signal),
     view: async (contextId, signal) => await this.#current.groups.view(contextId, signal),
@@ -118,7 +120,9 @@ export class ClusterNode {
     const ownRows = sqliteConsumers(server.ledgerParts.store, (change) => local.commitConsumer(change));
     this.consumers = new ClusterConsumers(parts, ownRows, server.config.writeCopies);
     this.index = new ClusterIndex(parts, new NodeIndex(parts, local.replicas), server.config);
+    this.replicaCensus = new ReplicaCensus(parts, local.replicas);
     this.ledger = new ClusterLedger(parts, [
+      ...this.replicaCensus.answers,
       ...this.erasures.answers,
       ...this.consumers.answers,
       ...this.index.answers,

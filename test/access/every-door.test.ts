@@ -37,7 +37,8 @@ const methodNeeds: Readonly<Record<string, RegExp>> = {
   "append:c": /\/(Append(Batch|Stream|Many)?|Broadcast|(Get|Save|Delete)Consumer)$/,
   "load:c": /\/Load(Stream)?$/,
   "erase:c": /\/Erase$/,
-  operate: /^(Membership|Backup|Price)Service\/|\/(Compact|(Set|Remove)Attributes|RegroupTraces)$/,
+  operate:
+    /^(Membership|Backup|Price)Service\/|\/(Compact|GetReplicationStatus|(Set|Remove)Attributes|RegroupTraces)$/,
   grant: /\/(IssueToken|ListTokens|RevokeToken)$/,
 };
 

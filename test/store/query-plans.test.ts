@@ -41,6 +41,7 @@ const mayScan = new Map<string, string>([
   ["DELETE FROM block_id WHERE log = ? AND sequence", "only after damage"],
   ["SELECT position FROM heap WHERE position > ? AND position <= ?", "only after damage, in steps"],
   ["SELECT position, context, after, through FROM change\n", "a page looks at a bounded range of positions"],
+  ["SELECT holders, sum(", "groups a page of contexts"],
   ["SELECT total(through - after)", "checks such a page"],
   ["SELECT position, context, after, through, through < after", "walks such a page, and ends with it"],
   ["SELECT coalesce((SELECT max(position) FROM change", "reads single rows by position, and the last two"],
@@ -121,6 +122,7 @@ async function useEverything(): Promise<void> {
     for (const contextId of ["c", undefined]) {
       await cluster.archives(contextId, 9);
       await cluster.forks(contextId, 9);
+      await cluster.holderGroups("", contextId ?? "", 9);
     }
     await Promise.all([
       cluster.roster(),

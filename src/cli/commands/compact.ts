@@ -10,7 +10,8 @@ Examples:
   converge-ledger compact
 
 Erased space is reused even without this command. The server rewrites its storage, which needs free space on its disk,
-and appends wait meanwhile. In a cluster, run it for each node.
+and appends wait meanwhile. In a cluster, run it for each node. It also compresses the entries that versions up to 0.6.0
+have loaded, or copied from other nodes.
 
 On PostgreSQL this is also what removes erased bytes from the files of the table. Run it at one server; reads and appends of all
 servers wait until it ends.`,

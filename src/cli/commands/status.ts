@@ -19,7 +19,8 @@ Examples:
   converge-ledger status demo
   converge-ledger status demo --quiet || echo "a replica is missing, behind or different"
 
-Without CTX: a line for each part of the server, and one about its cluster.
+Without CTX: a line for each part of the server, and one about its cluster. In a cluster, the line before that counts the
+contexts that have all their replicas, which shows how far the replacement of a node has come.
 With CTX: a line for the leader and for each other replica of the context, then a summary. On a terminal this is a table with a heading.
 
 In a pipe, columns are separated by tabs. Replicas: the word "holder", node id, name, state, "home" for the leader or "-", newest
@@ -68,7 +69,19 @@ interface ClusterSummary {
   readonly members: Readonly<Record<string, number>>;
   readonly replicas?: number;
   readonly writeCopies?: string;
+  readonly replication?: ReplicationSummary;
 }
+
+/** How many contexts have all their replicas. The counts leave out the nodes in `unanswered`. */
+type ReplicationSummary =
+  | { readonly state: "unknown"; readonly error: string }
+  | {
+      readonly state: "complete" | "incomplete" | "unknown";
+      readonly contexts: number;
+      readonly replicated: number;
+      readonly replicas: number;
+      readonly unanswered: readonly string[];
+    };
 
 async function askReady(address: CalledAddress, target: Target): Promise<ReadyAnswer> {
   const url = `${address.url}/readyz`;
@@ -98,7 +111,8 @@ async function ask(
   return { status, headers, lines: (await response.text()).split("\n").filter((line) => line !== "") };
 }
 
-async function askCluster({ client, schemas, signal }: Session): Promise<ClusterSummary> {
+async function askCluster(session: Session): Promise<ClusterSummary> {
+  const { client, schemas, signal } = session;
   const { gossip, members } = await client.membership.members({ signal });
   const counts: Record<string, number> = {};
   for (const { state } of members) {
@@ -111,11 +125,40 @@ async function askCluster({ client, schemas, signal }: Session): Promise<Cluster
     gossip: gossip?.on === true,
     members: counts,
     ...(replicas === 0 ? {} : { replicas, writeCopies: writeCopiesText(writeCopies, schemas) }),
+    ...(gossip?.on === true ? { replication: await askReplication(session) } : {}),
   };
 }
 
+async function askReplication({ client, signal }: Session): Promise<ReplicationSummary> {
+  try {
+    const { replicas, unanswered, ...counts } = await client.cluster.replication({ signal });
+    const [contexts, replicated] = [Number(counts.contexts), Number(counts.replicated)];
+    const state = replicated === contexts ? "complete" : "incomplete";
+    return { state: unanswered.length > 0 ? "unknown" : state, contexts, replicated, replicas, unanswered };
+  } catch (error) {
+    if (signal.aborted) throw error;
+    const { readFailure } = await import("../../client/failure.ts");
+    const { code, message } = readFailure(error);
+    return {
+      state: "unknown",
+      error: code === "UNIMPLEMENTED" ? "this node's version does not count replicas" : message,
+    };
+  }
+}
+
+function replicationLine(summary: ReplicationSummary): string {
+  if ("error" in summary) return `replication unknown: ${summary.error}`;
+  const { state, contexts, replicated, replicas, unanswered } = summary;
+  const count = `${replicated} of ${contexts} contexts have ${replicas} ${replicas === 1 ? "replica" : "replicas"}`;
+  if (state === "unknown")
+    return `replication unknown: no count from ${unanswered.join(", ")} (down, or an older version); on the other nodes ${count}`;
+  const share = state === "complete" ? "" : ` (${Math.floor((100 * replicated) / contexts)}%)`;
+  return `replication ${state}: ${count}${share}`;
+}
+
 function answerText({ lines }: ReadyAnswer, cluster: ClusterSummary | undefined): string {
-  const all = cluster === undefined ? lines : [...lines, clusterLine(cluster)];
+  const replication = cluster?.replication === undefined ? [] : [replicationLine(cluster.replication)];
+  const all = cluster === undefined ? lines : [...lines, ...replication, clusterLine(cluster)];
   return all.map((line) => `${escapeText(line)}\n`).join("");
 }
 

@@ -8,6 +8,7 @@ import {
   epochMessage,
   type ForkStatus,
   type HolderStatus,
+  type ReplicationStatus,
   type ReplicationView,
 } from "./cluster-service.ts";
 import type { Holding } from "../rules/peer-messages.ts";
@@ -63,6 +64,10 @@ export class ClusterReplication implements ReplicationView {
       isForked: await this.#isForked(contextId, nodeIds, answers),
       forks: forks.length,
     };
+  }
+
+  async replicationStatus(): Promise<ReplicationStatus> {
+    return await this.#node.replicaCensus.status(this.#node.running.rules);
   }
 
   async list(range: ListRange): Promise<{ contexts: ContextSummary[]; more: boolean }> {
@@ -168,7 +173,7 @@ const noCopy = { error: "it has no copy of the context" } as const;
 
 /** Returns the view of a node that keeps all of its contexts alone: one holder, which is home, and no forks. */
 export function aloneReplication(
-  ledger: Pick<Ledger, "describe" | "list" | "integrity">,
+  ledger: Pick<Ledger, "describe" | "list" | "integrity" | "totals">,
   cluster: Pick<Cluster, "members">,
 ): ReplicationView {
   const self = (): Member | undefined => cluster.members().find(({ isSelf }) => isSelf);
@@ -193,6 +198,11 @@ export function aloneReplication(
       };
       const homeNodeId = canWrite ? selfId() : "";
       return { contextId, holders: [holder], homeNodeId, copiesRequired: 1, isForked: false, forks: 0 };
+    },
+
+    async replicationStatus() {
+      const { contexts } = await ledger.totals();
+      return { contexts, replicated: contexts, replicas: 1, unanswered: [] };
     },
 
     async list(range) {

@@ -3,6 +3,7 @@ import type { Cluster } from "../membership/cluster.ts";
 import { createMembershipService } from "../membership/membership-service.ts";
 import { compareEpochs, type Epoch } from "../rules/epoch.ts";
 import type { Position } from "../rules/peer-messages.ts";
+import type { ReplicaCount } from "../rules/replica-count.ts";
 import type { Terms } from "../rules/terms.ts";
 import type { ForkRecord } from "../store/tables.ts";
 import { limits } from "../../core/limits.ts";
@@ -33,6 +34,16 @@ export function createClusterService(view: ReplicationView): ServiceImpl<typeof 
     async getContextStatus({ contextId }, { signal }) {
       checkContextId(contextId);
       return { status: contextStatusMessage(await view.contextStatus(contextId, signal)) };
+    },
+
+    async getReplicationStatus() {
+      const { contexts, replicated, replicas, unanswered } = await view.replicationStatus();
+      return {
+        contexts: BigInt(contexts),
+        replicated: BigInt(replicated),
+        replicas,
+        unanswered: [...unanswered],
+      };
     },
 
     async listContextStatus(request, context) {
@@ -127,6 +138,14 @@ export interface ForkStatus extends ForkRecord {
   readonly isPending: boolean;
 }
 
+/** How many contexts of the cluster have all their replicas, on the nodes that have answered. */
+export interface ReplicationStatus extends ReplicaCount {
+  /** How many each should have. */
+  readonly replicas: number;
+  /** The names of the other nodes. */
+  readonly unanswered: readonly string[];
+}
+
 /** Arguments are checked before. All reject with LedgerError. */
 export interface ReplicationView {
   /**
@@ -134,6 +153,8 @@ export interface ReplicationView {
    * answered has the context.
    */
   contextStatus(contextId: string, signal: AbortSignal): Promise<ContextStatus>;
+  /** Asks every node once, for a bounded time. */
+  replicationStatus(): Promise<ReplicationStatus>;
   /** Returns contexts of this node in the byte order of their ids; asks nobody else. `startAfter` is exclusive. */
   list(range: ListRange): Promise<{ contexts: ContextSummary[]; more: boolean }>;
   /** Returns at most `limit` forks of one context, or of all if none is named, oldest first. New ones are always last. */

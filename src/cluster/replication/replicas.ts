@@ -5,7 +5,14 @@ import { Repairs, type RowRange } from "./repairs.ts";
 import { SharedContext, type SharedContextObserver, sharedOf } from "./shared-context.ts";
 import { sameEpoch } from "../rules/epoch.ts";
 import type { PeerRow } from "../rules/peer-messages.ts";
-import type { Archive, ClusterReader, ClusterWrite, ForkRecord, Replica } from "../store/tables.ts";
+import type {
+  Archive,
+  ClusterReader,
+  ClusterWrite,
+  ForkRecord,
+  HolderGroupPage,
+  Replica,
+} from "../store/tables.ts";
 import { assert } from "../../core/assert.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import type { Frontier } from "../../core/hasher.ts";
@@ -317,6 +324,11 @@ export class Replicas {
     const known = new Map(replicas.map((replica) => [replica.contextId, replica]));
     const ids = [...new Set([...kept, ...known.keys()])].sort(compareCodePoints).slice(0, limit);
     return ids.map((id) => ({ contextId: id, hasEntries: kept.has(id), replica: known.get(id) }));
+  }
+
+  /** Counts a page of this node's contexts by their holders, without opening any. */
+  async holderGroups(selfId: string, startAfter: string, limit: number): Promise<HolderGroupPage> {
+    return await asked(() => this.#kept.holderGroups(selfId, startAfter, limit));
   }
 
   async archives(contextId: string | undefined): Promise<readonly Archive[]> {

@@ -8,6 +8,7 @@ import type { Database } from "bun:sqlite";
 import { prepareAll, type Statements } from "../../record/store/statements.ts";
 import type { Epoch } from "../rules/epoch.ts";
 import type { PeerFork } from "../rules/peer-messages.ts";
+import type { HolderGroup } from "../rules/replica-count.ts";
 import type { Terms } from "../rules/terms.ts";
 import { assert } from "../../core/assert.ts";
 import { hashBytes } from "../../core/hasher.ts";
@@ -24,6 +25,12 @@ export interface Replica extends Terms {
   readonly contextId: string;
   /** What anti-entropy has of the context: 32 bytes, or none while that is not known. */
   readonly digestItem: Uint8Array | undefined;
+}
+
+/** The counts of a page of contexts, and the id that the next page follows; none after the last page. */
+export interface HolderGroupPage {
+  readonly groups: readonly HolderGroup[];
+  readonly next: string | undefined;
 }
 
 /** Entries that were taken out of a context, until all of them are in its history again. Outlives the context. */
@@ -205,6 +212,24 @@ export class ClusterReader {
   async replicas(startAfter: string, limit: number): Promise<readonly Replica[]> {
     const sql = `SELECT ${replicaColumns} FROM replica WHERE context > ? ORDER BY context LIMIT ?`;
     return (await this.#store.query("read replicas", sql, encodeUtf8(startAfter), limit)).map(toReplica);
+  }
+
+  /** Looks at `limit` contexts with entries after `startAfter`, and counts those that this node is a holder of. */
+  async holderGroups(selfId: string, startAfter: string, limit: number): Promise<HolderGroupPage> {
+    const sql = `SELECT holders, sum(holders IS NULL OR (leaving = 0 AND accepted_counter > 0)), count(*), max(id) AS last
+      FROM (SELECT id FROM context WHERE id > ? ORDER BY id LIMIT +?) LEFT JOIN replica ON replica.context = id
+      GROUP BY holders ORDER BY last DESC`;
+    const rows = await this.#store.query("count replicas", sql, encodeUtf8(startAfter), limit);
+    const groups = rows.map(([holders, contexts]) => ({
+      // A context without a row was made while this node was alone.
+      holders: holders instanceof Uint8Array ? toNodeIds(holders) : [selfId],
+      contexts: Number(contexts),
+    }));
+    const seen = rows.reduce((sum, row) => sum + Number(row[2]), 0);
+    return {
+      groups: groups.filter(({ holders }) => holders.includes(selfId)),
+      next: seen < limit ? undefined : decodeUtf8(rows[0]?.[3] as Uint8Array),
+    };
   }
 
   /** Returns the archives of one context, or of all if none is named, by ascending log number, at most `limit`. */

@@ -87,6 +87,7 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
   "converge.ledger.v1.ClusterService": {
     GetContextStatus: on("read"),
     ListContextStatus: onEach("read"),
+    GetReplicationStatus: operate,
     ListForks: {
       ...onEach("read"),
       of: ({ contextId }) => (contextId ? onContext("read", contextId) : onAll("read")),

@@ -9,8 +9,10 @@ import type {
   ContextStatus,
   CopyStatus,
   ForkStatus,
+  ReplicationStatus,
   ReplicationView,
 } from "../../../src/cluster/replication/cluster-service.ts";
+import { notExchanged } from "../../../src/cluster/replication/refusals.ts";
 import { memberStateNumber } from "../../../src/api/rpc/discovery-service.ts";
 import { fakeCluster, member } from "../support/fake-cluster.ts";
 import { type Listening } from "../../support/ledger-listeners.ts";
@@ -20,12 +22,17 @@ import { clientTools } from "../../cli/client-tools.ts";
 
 let server: Listening;
 let status: ContextStatus | undefined;
+let counted: ReplicationStatus | LedgerError;
 let forks: readonly ForkStatus[];
 
 const replication: ReplicationView = {
   contextStatus: async () => {
     if (status !== undefined) return status;
     throw new LedgerError("NOT_FOUND", "nobody has it", { reason: "CONTEXT_NOT_FOUND" });
+  },
+  replicationStatus: async () => {
+    if (counted instanceof LedgerError) throw counted;
+    return counted;
   },
   list: () => Promise.reject(new Error("not asked")),
   forks: async (contextId, limit) =>
@@ -35,6 +42,7 @@ const replication: ReplicationView = {
 beforeEach(async () => {
   status = undefined;
   forks = [];
+  counted = { contexts: 7, replicated: 7, replicas: 3, unanswered: [] };
   const cluster = fakeCluster({ members: [member("a", { isSelf: true }), member("b", { state: "dead" })] });
   server = await startClusterListeners({ cluster, replication });
 });
@@ -73,12 +81,35 @@ describe("status", () => {
     const { code, out } = await cli(["status"]);
     expect([code, out]).toEqual([
       0,
-      "[+]storage ok\ncluster 1 alive, 1 dead, replicas 3, write copies majority\n",
+      "[+]storage ok\nreplication complete: 7 of 7 contexts have 3 replicas\ncluster 1 alive, 1 dead, replicas 3, write copies majority\n",
     ]);
     expect(JSON.parse((await cli(["status", "--json"])).out)).toMatchObject({
       ready: true,
       cluster: { gossip: true, members: { alive: 1, dead: 1 }, replicas: 3, writeCopies: "majority" },
     });
+  });
+
+  test.each([
+    ["incomplete", [], "999 of 1000 contexts have 3 replicas (99%)"],
+    [
+      "unknown",
+      ["b"],
+      "no count from b (down, or an older version); on the other nodes 999 of 1000 contexts have 3 replicas",
+    ],
+  ])(
+    "says that replication is %s, and that the node is ready all the same",
+    async (state, unanswered, text) => {
+      const counts = (counted = { contexts: 1000, replicated: 999, replicas: 3, unanswered });
+      const { code, out } = await cli(["status"]);
+      expect([code, out.split("\n")[1]]).toEqual([0, `replication ${state}: ${text}`]);
+      const json: unknown = JSON.parse((await cli(["status", "--json"])).out);
+      expect(json).toMatchObject({ cluster: { replication: { state, ...counts } } });
+    },
+  );
+
+  test("says why a node cannot count replicas", async () => {
+    counted = notExchanged();
+    expect((await cli(["status"])).out).toContain(`replication unknown: ${counted.message}`);
   });
 
   test("CTX prints a table with the leader and the replicas on a terminal", async () => {

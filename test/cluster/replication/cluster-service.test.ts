@@ -70,6 +70,7 @@ function clientOf(view: Partial<ReplicationView>) {
   const whole: ReplicationView = {
     contextStatus: () => Promise.reject(new Error("not asked")),
     list: () => Promise.reject(new Error("not asked")),
+    replicationStatus: () => Promise.reject(new Error("not asked")),
     forks: async () => [],
     ...view,
   };

@@ -470,6 +470,51 @@ export type Fork = Message<"converge.ledger.v1.Fork"> & {
  */
 export declare const ForkSchema: GenMessage<Fork>;
 /**
+ * @generated from message converge.ledger.v1.GetReplicationStatusRequest
+ */
+export type GetReplicationStatusRequest = Message<"converge.ledger.v1.GetReplicationStatusRequest"> & {};
+/**
+ * Describes the message converge.ledger.v1.GetReplicationStatusRequest.
+ * Use `create(GetReplicationStatusRequestSchema)` to create a new message.
+ */
+export declare const GetReplicationStatusRequestSchema: GenMessage<GetReplicationStatusRequest>;
+/**
+ * The counts are approximate while contexts are created or moved.
+ *
+ * @generated from message converge.ledger.v1.GetReplicationStatusResponse
+ */
+export type GetReplicationStatusResponse = Message<"converge.ledger.v1.GetReplicationStatusResponse"> & {
+    /**
+     * Contexts of which a node that answered is a replica.
+     *
+     * @generated from field: uint64 contexts = 1;
+     */
+    contexts: bigint;
+    /**
+     * Those of them that have `replicas` replicas on nodes that answered and are not leaving. A replica may still lack recent entries.
+     *
+     * @generated from field: uint64 replicated = 2;
+     */
+    replicated: bigint;
+    /**
+     * How many replicas a context should have: the setting, or the number of nodes that are not leaving if that is less.
+     *
+     * @generated from field: uint32 replicas = 3;
+     */
+    replicas: number;
+    /**
+     * The names of nodes that gave no count: dead or silent ones, and those of version 0.6.0 or earlier.
+     *
+     * @generated from field: repeated string unanswered = 4;
+     */
+    unanswered: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.GetReplicationStatusResponse.
+ * Use `create(GetReplicationStatusResponseSchema)` to create a new message.
+ */
+export declare const GetReplicationStatusResponseSchema: GenMessage<GetReplicationStatusResponse>;
+/**
  * How the copies of a context compare.
  *
  * @generated from enum converge.ledger.v1.CopiesAgreement
@@ -541,5 +586,16 @@ export declare const ClusterService: GenService<{
         methodKind: "unary";
         input: typeof ListForksRequestSchema;
         output: typeof ListForksResponseSchema;
+    };
+    /**
+     * Counts the contexts of the whole cluster, and those that have all their replicas. It asks each node once. UNAVAILABLE
+     * until the node that answers has heard from its cluster.
+     *
+     * @generated from rpc converge.ledger.v1.ClusterService.GetReplicationStatus
+     */
+    getReplicationStatus: {
+        methodKind: "unary";
+        input: typeof GetReplicationStatusRequestSchema;
+        output: typeof GetReplicationStatusResponseSchema;
     };
 }>;
