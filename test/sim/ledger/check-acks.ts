@@ -32,6 +32,7 @@ export function checkAcks(
       violated(`changed: ${contextId}: ${key} at ${sequence} has another hash`);
   }
   const placeOf = new Map(history.map(({ payload }, at) => [payload, at + 1]));
+  if (placeOf.size < places.size) violated(`twice: ${contextId} has one append under two ids`);
   for (const { keys } of batches) {
     const at = keys.map((key) => placeOf.get(key));
     const [first] = at;

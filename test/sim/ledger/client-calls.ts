@@ -30,19 +30,21 @@ export async function askPatiently<Answer>(
   return await promise.finally(cancel);
 }
 
-/** Appends an entry for each idempotency key, as one batch. */
+/** Appends an entry for each key, as one batch. The key is the payload, and may be the idempotency key. */
 export async function append(
   { cluster }: Running,
   contextId: string,
   keys: readonly string[],
   terms: { readonly minCopies: number; readonly timeoutMs: number },
+  isIdempotent = true,
 ): Promise<readonly Receipt[]> {
-  const [only] = keys;
-  if (keys.length === 1 && only !== undefined) return [await cluster.append(contextId, inputOf(only), terms)];
-  return await cluster.appendBatch(contextId, keys.map(inputOf), terms);
+  const inputs = keys.map((key) => inputOf(key, isIdempotent));
+  const [only] = inputs;
+  if (inputs.length === 1 && only !== undefined) return [await cluster.append(contextId, only, terms)];
+  return await cluster.appendBatch(contextId, inputs, terms);
 }
 
-function inputOf(key: string): AppendInput {
+function inputOf(key: string, isIdempotent: boolean): AppendInput {
   const payload = encodeUtf8(key);
-  return { key: "k", metadata: [], receivedLamport: 0n, idempotencyKey: key, payload };
+  return { key: "k", metadata: [], receivedLamport: 0n, idempotencyKey: isIdempotent ? key : "", payload };
 }

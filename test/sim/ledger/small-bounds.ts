@@ -2,7 +2,7 @@ import type { Edit } from "./edited-sources.ts";
 
 /**
  * Bounds that no story of some hundred entries reaches, made so small that it does: contexts are forgotten and read again,
- * histories and archives travel in pieces, and whoever was away copies what it lacks before it takes over.
+ * histories, archives and sets travel in pieces, and whoever was away copies what it lacks before it takes over.
  */
 export const smallBounds: readonly Edit[] = [
   { find: "replicasCachedMax: 16_384", replace: "replicasCachedMax: 1" },
@@ -12,4 +12,8 @@ export const smallBounds: readonly Edit[] = [
     replace: "const stageEntriesMax = 2",
   },
   { find: "const fewEntries = 1000", replace: "const fewEntries = 1" },
+  { find: "peerSetCallsMax: 256", replace: "peerSetCallsMax: 3" },
+  { find: "peerSetAnswerBytes: 16 * MiB", replace: "peerSetAnswerBytes: 200" },
+  { find: "const digestsAtOnce = 256", replace: "const digestsAtOnce = 2" },
+  { find: "const smallContextBytes = 32 * 1024", replace: "const smallContextBytes = 500" },
 ];

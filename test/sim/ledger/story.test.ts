@@ -51,6 +51,7 @@ describe("a cluster in which everything fails keeps its promises", () => {
   /** By their commands: some show the use of several rules. */
   const telling = new Map(
     mutants
+      .filter(({ range }) => range.versions === undefined)
       .map((mutant) => ({ ...rangeOf(mutant), from: seedOf.get(mutant.name) ?? 1 }))
       .map((range) => [commandOf(range, range.from), range]),
   );

@@ -11,3 +11,6 @@ export interface Mutant {
   readonly finds: readonly string[];
   readonly range: Pick<SeedRange, "writeCopies" | "membership"> & Partial<SeedRange>;
 }
+
+/** What breaks the promise of a setting with which nothing that was acknowledged changes. */
+export const unfaithful = ["lost", "changed", "reader", "fork", "order", "twice", "batch"];

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { lacksRelease, needsRelease } from "../versions.ts";
 import { mutants } from "./mutants.ts";
 import { notice } from "./notice.ts";
 import seeds from "./seeds.json";
@@ -6,23 +7,27 @@ import seeds from "./seeds.json";
 /** After a change of the sources a seed may tell another story; then one of the next mostly shows the same. */
 const tries = 8;
 const limitMs = 480_000;
+const isLacking = await lacksRelease();
 
 /** Two at a time. */
 const lanes: Promise<unknown>[] = [Promise.resolve(), Promise.resolve()];
 
 describe("simulation finds what breaks without the rule", () => {
-  test.concurrent.each(mutants.map((mutant, index) => ({ ...mutant, index })))(
-    "$rule ($name)",
-    async ({ name, index }) => {
-      const from = new Map(Object.entries(seeds)).get(name) ?? 1;
-      const { seed, others } = await inLane(index, () => notice(name, from, tries));
-      const found = others.length === 0 ? "nothing" : others.join(", ");
-      const advice = `\`bun test/sim/ledger/mutants/find.ts ${name}\` looks for a story that shows it, and remembers that.`;
-      if (seed === undefined)
-        expect.unreachable(`Stories ${from} to ${from + tries - 1} found ${found}. ${advice}`);
-    },
-    limitMs,
-  );
+  for (const [index, { name, rule, range }] of mutants.entries()) {
+    const isMixed = range.versions === "mixed";
+    test.concurrent.skipIf(isMixed && isLacking)(
+      `${rule} (${name})${isMixed ? ` ${needsRelease}` : ""}`,
+      async () => {
+        const from = new Map(Object.entries(seeds)).get(name) ?? 1;
+        const { seed, others } = await inLane(index, () => notice(name, from, tries));
+        const found = others.length === 0 ? "nothing" : others.join(", ");
+        const advice = `\`bun test/sim/ledger/mutants/find.ts ${name}\` looks for a story that shows it, and remembers that.`;
+        if (seed === undefined)
+          expect.unreachable(`Stories ${from} to ${from + tries - 1} found ${found}. ${advice}`);
+      },
+      limitMs,
+    );
+  }
 });
 
 function inLane<Result>(index: number, task: () => Promise<Result>): Promise<Result> {

@@ -1,13 +1,11 @@
 import type { SeedRange } from "../seeds.ts";
-import type { Mutant } from "./mutant.ts";
+import { type Mutant, unfaithful } from "./mutant.ts";
+import { shortStoryMutants } from "./short-story-mutants.ts";
 
 const storm = { membership: "flapping", weather: "storm" } as const;
 const majority = { writeCopies: "majority", ...storm } as const;
 const one = { writeCopies: "1", ...storm } as const;
 const all = { writeCopies: "all", ...storm } as const;
-
-/** What breaks the promise of a setting with which nothing that was acknowledged changes. */
-const unfaithful = ["lost", "changed", "reader", "fork", "order", "twice", "batch"];
 
 export const mutants: readonly Mutant[] = [
   {
@@ -304,6 +302,7 @@ export const mutants: readonly Mutant[] = [
     finds: [...unfaithful, "differ", "holders"],
     range: { writeCopies: "majority", membership: "swim", nodes: 3, operations: 400 },
   },
+  ...shortStoryMutants,
 ];
 
 /** Returns the first story of a cluster in which the missing rule matters. */

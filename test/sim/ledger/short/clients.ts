@@ -47,14 +47,28 @@ export class ShortClients {
         this.#world.time.after(this.#random.exponential(spreadMs), () => void this.append(node, contextId));
   }
 
-  /** Reads or extends a context at any node, mostly a recent one: some nodes may not have heard of it. */
-  revisit(): void {
+  /** Reads or extends a context at any node, mostly one of which that node lacks acknowledged entries. */
+  async revisit(): Promise<void> {
     const running = this.#world.running();
-    const contextIds = this.#random.chance(0.6) ? this.contextIds.slice(-6) : this.contextIds;
-    if (running.length === 0 || contextIds.length === 0) return;
+    if (running.length === 0 || this.contextIds.length === 0) return;
     const node = this.#random.pick(running);
-    const contextId = this.#random.pick(contextIds);
+    const lacking = this.#random.chance(0.7) ? await this.#lackedBy(node) : [];
+    const contextId = this.#random.pick(lacking.length > 0 ? lacking : this.contextIds);
     void (this.#random.chance(0.5) ? this.read(node, contextId) : this.append(node, contextId));
+  }
+
+  /** Of the newest contexts that a node lacks entries of, returns those with the fewest full copies. */
+  async #lackedBy(node: SimulatedNode): Promise<readonly string[]> {
+    const lacked: { contextId: string; copies: number }[] = [];
+    for (const [contextId, sequence] of [...this.#acknowledged].slice(-16)) {
+      const hasAll = async ({ disk }: SimulatedNode): Promise<boolean> =>
+        ((await disk.contents.head(contextId))?.latest ?? 0) >= sequence;
+      if (await hasAll(node)) continue;
+      const copies = (await Promise.all(this.#world.present().map(hasAll))).filter(Boolean).length;
+      lacked.push({ contextId, copies });
+    }
+    const fewest = Math.min(...lacked.map(({ copies }) => copies));
+    return lacked.filter(({ copies }) => copies === fewest).map(({ contextId }) => contextId);
   }
 
   /** Resolves with whether it was acknowledged. */
@@ -68,7 +82,7 @@ export class ShortClients {
     return this.#attempt(async () => {
       const terms = { minCopies: 0, timeoutMs: deadlineMs };
       const receipts = await askPatiently(this.#world.time, node, (running) =>
-        append(running, contextId, keys, terms),
+        append(running, contextId, keys, terms, this.#random.chance(0.7)),
       );
       for (const [count, { sequence, id, contentHash }] of receipts.entries()) {
         const hash = hex(contentHash);

@@ -23,18 +23,24 @@ export class RosterChanges {
     this.departures = new Departures(world);
   }
 
-  /** Makes one of the changes that are possible now. New nodes stay on one side of the present cuts for `apartMs`. */
-  async next(apartMs: number): Promise<void> {
+  /** Makes one of the changes that are possible now, to any node unless one is `chosen`. New nodes stay on its side of the present cuts for `apartMs`. */
+  async next(apartMs: number, chosen?: SimulatedNode): Promise<void> {
     const { random } = this.#world;
-    for (let attempt = 0; attempt < 4; attempt++) if (await this.#make(random.pick(kinds), apartMs)) return;
+    for (let attempt = 0; attempt < 4; attempt++)
+      if (await this.#make(random.pick(kinds), apartMs, chosen)) return;
   }
 
-  async #make(kind: (typeof kinds)[number], apartMs: number): Promise<boolean> {
+  async #make(
+    kind: (typeof kinds)[number],
+    apartMs: number,
+    chosen: SimulatedNode | undefined,
+  ): Promise<boolean> {
     const world = this.#world;
     const { random, time, trace, rules } = world;
     const staying = world.present().filter(({ isLeaving }) => !isLeaving);
     // If the newest node goes, the roster is an earlier one again, and old marks of being balanced match it.
-    const node = random.pick(random.chance(0.3) ? staying.slice(-1) : staying);
+    const node =
+      staying.find((one) => one === chosen) ?? random.pick(random.chance(0.3) ? staying.slice(-1) : staying);
     const start = async (added: SimulatedNode): Promise<void> => {
       placeBeside(world, added, node, apartMs);
       await added.start();
@@ -71,9 +77,10 @@ export class RosterChanges {
       if (roster.length < rules.replicas) return false;
       if (roster.some(({ nodeId }) => nodeId !== lost.nodeId && !left.has(nodeId))) return false;
       for (const replica of await kept(disk.contents).replicas("", 10_000)) {
-        const { holders, leaving } = replica;
+        // A node that has made a copy may be about to count as a replica.
+        const holders = [...new Set([...replica.holders, ...(disk === lost.disk ? [lost.nodeId] : [])])];
         const surviving = holders.filter((nodeId) => left.has(nodeId));
-        if (hasBegun(replica) && !leaving && surviving.length * 2 <= holders.length) return false;
+        if (hasBegun(replica) && !replica.leaving && surviving.length * 2 <= holders.length) return false;
       }
     }
     return true;

@@ -4,6 +4,7 @@ import type { World } from "../world.ts";
 const kinds = [
   "crash",
   "pause",
+  "pause",
   "isolate",
   "mute",
   "deafen",
