@@ -4,6 +4,7 @@ import type { NewContext } from "./takeover.ts";
 import { compareEpochs, noEpoch } from "../rules/epoch.ts";
 import type { Holding } from "../rules/peer-messages.ts";
 import { placementOrder } from "../rules/placement.ts";
+import { mayHaveShrunk } from "../rules/roster-history.ts";
 import { compareHistories } from "../rules/takeover.ts";
 import { hasBegun, type Terms } from "../rules/terms.ts";
 import { rosterMark, stayingNodes } from "../rules/view.ts";
@@ -215,8 +216,15 @@ export function mayHave(
   const enough = promisesRequired(rules.writeCopies, most);
   if (silent.some((nodeId) => view.mayKeepAlone(nodeId))) return true;
   if (silent.filter((nodeId) => named.has(nodeId)).length >= enough) return true;
-  const gone = new Set([...silent, ...view.leftWith(silent)]);
-  return gone.size >= enough && !wouldBeKnown(parts, contextId, silent);
+  return missingWith(parts, silent) >= enough && !wouldBeKnown(parts, contextId, silent);
+}
+
+/** Counts silent nodes and those that went from the roster around that time, also one that only their marks tell of. */
+function missingWith({ view, hasher }: PlacementParts, silent: readonly string[]): number {
+  const known = new Set([...silent, ...view.leftWith(silent)]).size;
+  const marks = silent.flatMap((nodeId) => view.placedAmong(nodeId) ?? []);
+  const isOneGone = marks.some((mark) => mayHaveShrunk(view.roster(), mark, hasher));
+  return Math.max(known, silent.length + (isOneGone ? 1 : 0));
 }
 
 /**

@@ -176,10 +176,11 @@ export class Replication {
     return this.#contexts.get(contextId)?.isCurrent === true;
   }
 
-  /** True if this node has a copy of a context, and cannot say if there is something to be seen in it. Costs a look-up. */
+  /** True if a context exists, and this node cannot say if there is something to be seen in it. Costs a look-up. */
   isUnsure(contextId: string): boolean {
     const replica = this.#contexts.get(contextId);
-    return replica?.isHolder === true && replica.lead?.isSettled !== true && replica.committed === 0;
+    if (replica === undefined || replica.lead?.isSettled === true || replica.committed > 0) return false;
+    return replica.isHolder || this.#locations.known(contextId) !== undefined;
   }
 
   /** Returns where the entries of a context get their place. Rejects with UNAVAILABLE if nobody can. */

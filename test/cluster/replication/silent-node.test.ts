@@ -1,0 +1,103 @@
+/** One of three nodes does not answer, and gossip still calls it alive. All times are simulated. */
+
+import { expect, test } from "bun:test";
+import { replicationTiming } from "../../../src/cluster/replication/parts.ts";
+import { contextsNamed, runningOn, ThreeNodes } from "./three-nodes.ts";
+
+const contexts = contextsNamed("new", 18);
+const each = (value: number): number[] => contexts.map(() => value);
+
+test("new contexts begin and go on at both other nodes, and the silent node gets them later", async () => {
+  using cluster = await ThreeNodes.balanced();
+  const [a, b, c] = cluster.nodes;
+  const heal = cluster.silence(c);
+  expect(await cluster.appendTogether(a, contexts)).toEqual(each(1));
+  expect(await cluster.appendTogether(b, contexts)).toEqual(each(2));
+  const { view } = runningOn(a).parts;
+  expect([view.isAlive(c.nodeId), view.isSilent(c.nodeId)]).toEqual([true, true]);
+  heal();
+  expect(await cluster.appendTogether(c, contexts)).toEqual(each(3));
+  await cluster.world.time.run(10_000);
+  expect(view.isSilent(c.nodeId)).toBe(false);
+  for (const contextId of contexts) expect((await c.disk.contents.head(contextId))?.latest).toBe(3);
+});
+
+test("new contexts begin at the first try right after a crash", async () => {
+  using cluster = await ThreeNodes.balanced();
+  const [a, , c] = cluster.nodes;
+  c.crash();
+  expect(await cluster.appendTogether(a, contexts)).toEqual(each(1));
+});
+
+test("once the silence is known, no call waits for a timeout", async () => {
+  using cluster = await ThreeNodes.balanced();
+  const [a, , c] = cluster.nodes;
+  const { time } = cluster.world;
+  const old = contextsNamed("old", contexts.length);
+  await cluster.appendTogether(a, old);
+  await time.run(1000);
+  cluster.silence(c);
+  await cluster.appendTogether(a, contextsNamed("first", 9));
+  await time.run(2000);
+  const beganMs = time.nowMs;
+  expect(await cluster.lengths(a, contexts)).toEqual(each(0));
+  expect(await cluster.appendAll(a, contexts)).toEqual(each(1));
+  expect(await cluster.lengths(a, old)).toEqual(each(1));
+  expect(time.nowMs - beganMs).toBeLessThan(replicationTiming.askMs);
+});
+
+test("a node whose disk hangs holds up no context that another one leads", async () => {
+  using cluster = await ThreeNodes.balanced();
+  const [a, , c] = cluster.nodes;
+  c.disk.extraCommitMs = 60_000;
+  const beganMs = cluster.world.time.nowMs;
+  expect(await cluster.appendAll(a, [cluster.contextOf([a])])).toEqual([1]);
+  expect(cluster.world.time.nowMs - beganMs).toBeLessThan(replicationTiming.askMs);
+});
+
+test("an append that a paused node has got moves on if it has an idempotency key, and is stored once", async () => {
+  using cluster = await ThreeNodes.balanced();
+  const [a, b, c] = cluster.nodes;
+  const { time } = cluster.world;
+  const [keyed, plain] = [cluster.contextOf([c, a]), cluster.contextOf([c, b])];
+  await cluster.appendTogether(a, contexts);
+  runningOn(c).process.hold(5000);
+  const appends = Promise.all([cluster.appendOnce(a, keyed, "once"), cluster.append(a, plain)]);
+  expect(await time.meanwhile(appends)).toEqual([1, undefined]);
+  await time.run(60_000);
+  expect(await cluster.lengths(c, [keyed, plain])).toEqual([1, 1]);
+});
+
+test("the silent node itself begins nothing", async () => {
+  using cluster = await ThreeNodes.balanced();
+  const [, , c] = cluster.nodes;
+  cluster.silence(c);
+  expect(new Set(await cluster.appendTogether(c, contexts))).toEqual(new Set([undefined]));
+});
+
+test("nothing begins without a node that has not reported being balanced among today's nodes", async () => {
+  using cluster = await ThreeNodes.balanced();
+  const [a, , c] = cluster.nodes;
+  const joiner = cluster.world.add();
+  cluster.silence(c);
+  await joiner.start();
+  await cluster.world.time.run(10_000);
+  expect(new Set(await cluster.appendTogether(a, contexts))).toEqual(new Set([undefined]));
+});
+
+test("a context that the silent node missed does not begin again when one replica is dead and the other replaced", async () => {
+  using cluster = await ThreeNodes.balanced();
+  const [a, b, c] = cluster.nodes;
+  const heal = cluster.silence(c);
+  expect(await cluster.appendTogether(a, contexts)).toEqual(each(1));
+  await cluster.crash([a, b]);
+  heal();
+  a.isGone = true;
+  const newcomer = cluster.world.replace(a);
+  await newcomer.start();
+  await cluster.world.time.run(20_000);
+  expect(new Set(await cluster.appendTogether(newcomer, contexts))).toEqual(new Set([undefined]));
+  await b.start();
+  await cluster.world.time.run(60_000);
+  expect(await cluster.appendTogether(newcomer, contexts)).toEqual(each(2));
+});
