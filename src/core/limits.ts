@@ -588,7 +588,7 @@ export const limits = {
   peerRowsMax: 65_536,
   /** Calls in one set, and the bytes of answers after which it takes no further one. */
   peerSetCallsMax: 256,
-  peerSetAnswerBytes: 16 * MiB,
+  peerSetAnswerBytes: 4 * MiB,
   /** Runs of one request for nodes of a tree, and nodes of one run. */
   peerRunsMax: 4096,
   peerRunNodesMax: 65_536,

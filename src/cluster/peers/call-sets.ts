@@ -10,6 +10,7 @@ import { limits } from "../../core/limits.ts";
 import type { Clock } from "../../core/ports.ts";
 import { fromStoreError } from "../../record/ledger/store-failure.ts";
 import { StoreError } from "../../record/ledger/store-port.ts";
+import { SerialQueue } from "../../system/tasks/serial.ts";
 import { within } from "../../system/tasks/within.ts";
 import { hasReason } from "../rules/failures.ts";
 import type { ClusterView } from "../rules/view.ts";
@@ -31,6 +32,8 @@ const setKinds = ["holding", "prepare", "adopt", "rows", "holders", "nudge"] as 
 
 export type SetKind = (typeof setKinds)[number];
 
+/** The copying of more entries than this takes its own time, and its own messages. */
+const shortEntriesMax = 256;
 /** A set's first result waits so long for the others. */
 const patienceMs = 250;
 
@@ -72,7 +75,7 @@ export class CallSets implements Peers {
   ): Promise<PeerAnswer<Kind>> {
     const { peers, view } = this.#parts;
     const hasOwnTerms = options.signal !== undefined || options.connectMs !== undefined;
-    if (!isSetKind(kind) || hasOwnTerms || !view.knowsSets(nodeId))
+    if (!isSetKind(kind) || hasOwnTerms || isLong(request) || !view.knowsSets(nodeId))
       return peers.call(nodeId, kind, request, options);
     const { promise, resolve, reject } = Promise.withResolvers<PeerAnswer<SetKind>>();
     const { calls } = this.#setFor(nodeId, kind, options.timeoutMs);
@@ -145,11 +148,11 @@ export async function answerSet(
   if (requests.length === 0) return { results: [] };
   const results = requests.map((): SetResult => noResult);
   let bytes = 0;
-  const work = requests.map(async (request, index) => {
+  let isOver = false;
+  const carryOut = async (request: Uint8Array, index: number): Promise<void> => {
+    if (isOver || bytes >= limits.peerSetAnswerBytes) return;
     try {
-      const answered = await answer(kind, readRequest(kind, request));
-      if (bytes >= limits.peerSetAnswerBytes) return;
-      const written = writeAnswer(kind, answered);
+      const written = writeAnswer(kind, await answer(kind, readRequest(kind, request)));
       bytes += written.length;
       results[index] = { answer: written, error: undefined };
     } catch (error) {
@@ -157,13 +160,24 @@ export async function answerSet(
       if (!(failure instanceof LedgerError)) throw failure;
       results[index] = { answer: undefined, error: writeError(failure) };
     }
-  });
+  };
+  // Only rows can fill a message. They share no commit, and are read in turn until it is full.
+  const turns = new SerialQueue();
+  const work = requests.map((request, index) =>
+    kind === "rows" ? turns.run(() => carryOut(request, index)) : carryOut(request, index),
+  );
   await Promise.race(work);
   await within<unknown>(clock, patienceMs, Promise.all(work), () => undefined);
+  isOver = true;
   return { results: [...results] };
 }
 
 const noResult: SetResult = { answer: undefined, error: undefined };
+
+function isLong(request: PeerRequest<PeerCallKind>): boolean {
+  if ("through" in request) return request.through - request.after > shortEntriesMax;
+  return "target" in request && request.target.latest > shortEntriesMax;
+}
 
 function isSetKind(kind: PeerCallKind): kind is SetKind {
   return (setKinds as readonly PeerCallKind[]).includes(kind);

@@ -7,6 +7,7 @@ import { bucketCount, bucketOf, differingBuckets, Digest } from "../rules/digest
 import { isHeld } from "../rules/terms.ts";
 import type { Replica } from "../store/tables.ts";
 import { compareCodePoints } from "../../core/entry.ts";
+import { limits } from "../../core/limits.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 
@@ -30,7 +31,8 @@ export type AntiEntropyTiming = typeof antiEntropyTiming;
 const askedMax = 256;
 /** Contexts that one comparison sees to; the next one goes on from there. */
 const nudgesMax = 1024;
-const nudgesAtOnce = 64;
+/** With a node that takes no sets of calls. */
+const nudgesAtOnce = 8;
 /** Under load the sums always differ, and a list reads every replica. So a node then rests at least so long for each of them. */
 const restPerContextMs = 2;
 
@@ -120,7 +122,8 @@ export class AntiEntropy {
     const { found, isCut } = await this.#differing(nodeId, buckets);
     const unequal = new Set([...found, ...[...digests.unsettled].slice(0, nudgesMax)]);
     let repaired = 0;
-    await inLanes([...unequal], nudgesAtOnce, async (contextId) => {
+    const atOnce = this.#parts.view.knowsSets(nodeId) ? limits.peerSetCallsMax : nudgesAtOnce;
+    await inLanes([...unequal], atOnce, async (contextId) => {
       if (this.#isStopped || this.#changing.has(contextId)) return;
       this.counts.differing += 1;
       try {

@@ -9,6 +9,7 @@ import type { HolderChange } from "../rules/holder-change.ts";
 import type { Lead } from "../rules/lead.ts";
 import type { Position } from "../rules/peer-messages.ts";
 import { nextEpoch } from "../rules/takeover.ts";
+import { isOutOfReach } from "../rules/view.ts";
 import { delay } from "../../system/tasks/delay.ts";
 
 /** Copies that a newcomer makes of a context that grows. */
@@ -122,6 +123,7 @@ export class HolderSwitch {
     const request = { contextId, epoch, holders, position };
     const asked = new Set<Promise<void>>();
     const tell = (nodeId: string): void => {
+      if (isOutOfReach(view, nodeId)) return;
       const answered = peers
         .call(nodeId, "holders", request, { timeoutMs: askMs })
         .then(({ kind }) => {

@@ -7,7 +7,7 @@ import { deposed, notHome, tooFewHolders, unheard } from "./refusals.ts";
 import type { PrepareResult } from "../rules/peer-messages.ts";
 import { bestCandidate, type Candidate, PromiseCount } from "../rules/takeover.ts";
 import { hasBegun, sameHolders, type Terms } from "../rules/terms.ts";
-import { homeOf } from "../rules/view.ts";
+import { homeOf, isOutOfReach } from "../rules/view.ts";
 import { within } from "../../system/tasks/within.ts";
 
 /** Changes of holders that one round follows. */
@@ -42,7 +42,7 @@ export async function askForPromises(
   const isEnough = (): boolean => rules.writeCopies !== "1" && count.isEnough;
   for (let change = 0; change < changesMax; change += 1) {
     const claim = { contextId, epoch, holders: count.holders };
-    const next = count.toAsk();
+    const next = count.toAsk().filter((nodeId) => !isOutOfReach(view, nodeId));
     const enough = Promise.withResolvers<void>();
     const asked = next.map(async (nodeId) => {
       try {

@@ -64,6 +64,11 @@ export function ableHolder(holders: readonly string[], view: ClusterView): strin
   return holders.find((nodeId) => isAble(nodeId) && !view.isLeaving(nodeId)) ?? holders.find(isAble);
 }
 
+/** Tells if no call can reach a node any more. */
+export function isOutOfReach(view: ClusterView, nodeId: string): boolean {
+  return !view.isAlive(nodeId) && !view.roster().includes(nodeId) && view.isGone(nodeId);
+}
+
 /** Yields those of some nodes, this one excepted, that are alive when their turn comes. */
 export function* othersAlive(
   view: Pick<ClusterView, "selfId" | "isAlive" | "roster">,
