@@ -89,6 +89,11 @@ export class SharedLedger extends Ledger {
     return sharedOf(this.inside.contexts.peek(contextId))?.plainTail;
   }
 
+  /** Returns how many entries of a context are known to be mere copies: see `SharedContext.copiedThrough`. */
+  copiedThrough(contextId: string): number {
+    return sharedOf(this.inside.contexts.peek(contextId))?.copiedThrough ?? 0;
+  }
+
   /** Returns what changes in a superseded record, so that it names only entries that both histories have. Behind them are other entries now. */
   async #standing(contextId: string, record: StoredEntry, erasure: Erasure): Promise<Partial<Entry>> {
     const { contexts } = this.inside;

@@ -6,6 +6,7 @@
 
 import type { CatalogFeed, FeedPage } from "../../indexes/catalog/catalog-parts.ts";
 import { catalogRevision } from "../../indexes/catalog/manifest.ts";
+import { orDamaged } from "../../indexes/derived/entry-reader.ts";
 import { asError } from "../../core/errors.ts";
 import { copiesRequired } from "../../core/write-copies.ts";
 import { getDefaults, type LedgerApi } from "../../record/ledger/ledger-api.ts";
@@ -16,14 +17,14 @@ import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import type { CopyRules } from "../rules/view.ts";
 import { decodePosition, encodePosition, type FollowedPlace } from "./cluster-position.ts";
-import { nodeStart } from "./node-changes.ts";
+import { type NodeChanges, nodeStart } from "./node-changes.ts";
 import { type NodeContacts, nodesMissing } from "./node-contacts.ts";
 import type { OwedWipe } from "./owed-wipe.ts";
 
 export interface ClusterFeedParts {
   readonly cluster: ClusterParts;
   readonly rules: CopyRules;
-  readonly store: Pick<Store, "order">;
+  readonly store: Pick<Store, "order" | "head">;
   readonly contacts: NodeContacts;
   readonly reads: Pick<LedgerApi, "get">;
   readonly wipe: OwedWipe;
@@ -43,6 +44,8 @@ interface NodeStep {
   readonly changed: readonly string[];
   readonly erased: readonly string[];
   readonly inert: readonly string[];
+  /** True if `changed` leaves out entries because this node's own order has them. */
+  readonly reliesOnOwn?: boolean;
 }
 
 const unfollowed: FollowedPlace = { ...nodeStart, behind: 0, isSilent: false, keepsAlone: false };
@@ -66,7 +69,12 @@ export class ClusterFeed implements CatalogFeed {
     if (from.owesWipe) wipe.inherit();
     if (!cluster.view.hasExchanged) throw notExchanged();
     const nodeIds = [...new Set([...Object.keys(from.nodes), ...cluster.view.roster()])];
-    const steps = await Promise.all(nodeIds.map((id) => this.#step(id, from.nodes[id] ?? unfollowed)));
+    const stepOf = (nodeId: string): Promise<NodeStep> =>
+      this.#step(nodeId, from.nodes[nodeId] ?? unfollowed);
+    const steps = await Promise.all(nodeIds.map(stepOf));
+    // Those entries may have arrived here after this node's step.
+    if (steps.some(({ reliesOnOwn }) => reliesOnOwn === true))
+      steps[nodeIds.indexOf(cluster.view.selfId)] = await stepOf(cluster.view.selfId);
     if (mayHaveLostEntries(steps)) return undefined;
     const erased = steps.flatMap((step) => step.erased);
     if (erased.length > 0) await forget(erased);
@@ -113,12 +121,28 @@ export class ClusterFeed implements CatalogFeed {
       const outcome = isMember ? "silent" : "gone";
       return { nodeId, outcome, before, place, changed: doubtful, erased: doubtful, inert: [] };
     }
-    const { position, unsettled, behind, changed, erased, isReplaced } = changes;
+    const { position, unsettled, behind, erased, isReplaced } = changes;
+    const known = await this.#storedHere(nodeId, changes.copied);
+    const changed = changes.changed.filter((contextId) => !known.has(contextId));
     const keepsAlone = copiesRequired(rules.writeCopies, rules.replicas) < 2 || view.mayKeepAlone(nodeId);
     const place = { position, unsettled, behind, isSilent: false, keepsAlone };
     // Other readers may know other formats.
     const inert = changes.catalogRevision === catalogRevision ? changes.inert : [];
-    return { nodeId, outcome: isReplaced ? "replaced" : "answered", before, place, changed, erased, inert };
+    const outcome = isReplaced ? "replaced" : "answered";
+    return { nodeId, outcome, before, place, changed, erased, inert, reliesOnOwn: known.size > 0 };
+  }
+
+  /** Returns those of another node's new copies that this node has too. Without this, every catalog would read all that a new node gets. */
+  async #storedHere(nodeId: string, copied: NodeChanges["copied"]): Promise<ReadonlySet<string>> {
+    const { cluster, rules, store } = this.#parts;
+    const stored = new Set<string>();
+    // Where one copy is enough, this node may have another history.
+    if (nodeId === cluster.view.selfId || rules.writeCopies === "1") return stored;
+    for (const { contextId, through } of copied) {
+      const head = await orDamaged(store.head(contextId), undefined);
+      if (head !== undefined && head.latest >= through) stored.add(contextId);
+    }
+    return stored;
   }
 
   /** Rejects unless the nodes that have answered show every acknowledged entry. */

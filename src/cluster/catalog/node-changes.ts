@@ -39,6 +39,8 @@ export interface NodeChanges extends NodePlace {
   readonly erased: readonly string[];
   /** Those of `changed` whose new entries are inert for the readers of `catalogRevision`. Servers up to 0.5.0 name none. */
   readonly inert: readonly string[];
+  /** Those of `changed` that were only copied to the node before it became a replica. Servers up to 0.6.0 name none. */
+  readonly copied: readonly Pick<AddedRange, "contextId" | "through">[];
   readonly catalogRevision: number;
   readonly behind: number;
   /** True if the place was not of the node's history. The position is then its start. */
@@ -46,7 +48,7 @@ export interface NodeChanges extends NodePlace {
 }
 
 export interface NodeChangesParts extends IndexSource {
-  readonly local: Pick<SharedLedger, "visible" | "plainTailOf" | "readableSizeOf">;
+  readonly local: Pick<SharedLedger, "visible" | "plainTailOf" | "copiedThrough" | "readableSizeOf">;
   readonly verdicts: InertVerdicts;
 }
 
@@ -80,7 +82,16 @@ export async function nodeChanges(parts: NodeChangesParts, place: NodePlace): Pr
   if (page === undefined) {
     const changed = [...settled.keys()];
     const { end: behind } = await parts.store.order();
-    return { ...nodeStart, changed, erased: changed, inert: [], catalogRevision, behind, isReplaced: true };
+    return {
+      ...nodeStart,
+      changed,
+      erased: changed,
+      inert: [],
+      copied: [],
+      catalogRevision,
+      behind,
+      isReplaced: true,
+    };
   }
   const erased = new Set(page.changes.filter(isRemoval).map(({ contextId }) => contextId));
   for (const { contextId, after, through } of page.changes)
@@ -109,6 +120,9 @@ export async function nodeChanges(parts: NodeChangesParts, place: NodePlace): Pr
     changed: [...settled.keys()],
     erased: [...erased],
     inert: await parts.verdicts.inertAmong(parts, added, sliceMs),
+    copied: added.filter(
+      ({ contextId, through }) => through > 0 && through <= parts.local.copiedThrough(contextId),
+    ),
     catalogRevision,
     behind,
     isReplaced: false,

@@ -17,6 +17,7 @@ import type {
   ReplicateResult,
 } from "../rules/peer-messages.ts";
 import {
+  hasBegun,
   judgeAdopt,
   judgeHolders,
   judgePrepare,
@@ -105,6 +106,10 @@ export class Follower extends LocalCopy {
     this.leader.yieldTo(request.epoch);
     const before = this.terms;
     await this.takeHistory(from, request);
+    const { shared, isHolder, latest } = this;
+    const isFirstCopy = before === undefined || !hasBegun(before);
+    if (shared !== undefined && isFirstCopy && !isHolder)
+      shared.copiedThrough = Math.min(request.committed, latest);
     this.#noteHolders(before);
     this.commit(Math.min(request.committed, this.latest));
     return { kind: "stored", latest: this.latest };

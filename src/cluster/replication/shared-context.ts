@@ -60,6 +60,8 @@ export class SharedContext implements SharedState {
   counts: CopyCounts | undefined;
   /** The stored replica, if this process has written it, and has not tried to write another since. */
   onDisk: Replica | undefined;
+  /** The entries up to here were committed, and copied to this node, before it became a replica; 0 if that is not known. */
+  copiedThrough = 0;
   readonly #state: ContextState;
   readonly #observer: SharedContextObserver;
   #replica: Replica;

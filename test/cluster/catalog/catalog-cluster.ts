@@ -13,7 +13,7 @@ import { findRows } from "../../../src/indexes/catalog/stored-rows.ts";
 import { ClusterCatalog } from "../../../src/cluster/catalog/cluster-catalog.ts";
 import { ClusterErasures } from "../../../src/cluster/forwarding/cluster-erasures.ts";
 import type { ClusterParts } from "../../../src/cluster/forwarding/cluster-parts.ts";
-import type { CopyRules } from "../../../src/cluster/rules/view.ts";
+import { type CopyRules, rosterMark } from "../../../src/cluster/rules/view.ts";
 import type { SharedLedger } from "../../../src/cluster/shared-ledger.ts";
 import type { LedgerApi } from "../../../src/record/ledger/ledger-api.ts";
 import type { Store } from "../../../src/record/ledger/store-port.ts";
@@ -46,7 +46,7 @@ export class CatalogNode {
   ) {
     const { view, clock } = parts;
     this.nodeId = view.selfId;
-    view.placedAmong = () => "all";
+    view.placedAmong = () => rosterMark(view.roster(), parts.hasher);
     store.wipe = async () => void (this.wipes += 1);
     const roster = (): string[] => view.roster().filter((nodeId) => !cluster.gone.has(nodeId));
     this.source = new ClusterCatalog({

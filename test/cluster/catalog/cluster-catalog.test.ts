@@ -310,3 +310,17 @@ test("the feed reports an erasure whose record has newer entries behind it", asy
   await outsider.catalog.writer.follow();
   expect(await outsider.storedUsers()).toEqual([]);
 });
+
+test("a copy for a new replica makes only that node read the conversation again", async () => {
+  using cluster = new CatalogCluster();
+  const { leader, second, outsider } = await cluster.begin();
+  for (const node of [second, outsider]) await untilQuiet(node);
+  for (const node of [second, outsider]) await node.users();
+  const [home] = await cluster.world.ordered("chat");
+  const target = await (await home.replication.open("chat")).holding();
+  const request = { ...target, contextId: "chat", epoch: target.accepted, target };
+  await leader.parts.peers.call(outsider.nodeId, "adopt", request, { timeoutMs: 60_000 });
+  for (const node of [second, outsider]) await node.catalog.writer.follow();
+  expect(await second.rows.marksOf(["chat"])).toHaveLength(0);
+  expect(await outsider.rows.marksOf(["chat"])).toHaveLength(1);
+});

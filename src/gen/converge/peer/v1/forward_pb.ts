@@ -17,7 +17,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/peer/v1/forward.proto.
  */
 export const file_converge_peer_v1_forward: GenFile = /*@__PURE__*/
-  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIIpMBCghMb2FkU3RlcBIMCgRsb2FkGAEgASgEEjEKB29wdGlvbnMYAiABKAsyIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0Eg0KBWNodW5rGAMgASgMEgwKBGxhc3QYBCABKAgSEQoJYWJhbmRvbmVkGAUgASgIEhYKDm11c3Rfbm90X2VyYXNlGAYgASgIImIKDkxvYWRTdGVwQW5zd2VyEgwKBGxvYWQYASABKAQSDwoHbm9kZV9pZBgDIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZSKyAQoNUmVjb3JkRXJhc3VyZRISCgpjb250ZXh0X2lkGAEgASgJEhEKBGZyb20YAiABKARIAIgBARIPCgJ0bxgDIAEoBEgBiAEBEgoKAmJ5GAQgASgJEg4KBnJlYXNvbhgFIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAkSFgoJaWZfbGF0ZXN0GAcgASgESAKIAQFCBwoFX2Zyb21CBQoDX3RvQgwKCl9pZl9sYXRlc3QiSQoNRXJhc2VkUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEhIKCm9mX2NhdGFsb2cYAyABKAgiHAoMRXJhc2VkQW5zd2VyEgwKBGRvbmUYASABKAgiOwoNU3RyZWFtUmVxdWVzdBIMCgRob3BzGAEgASgNEg4KBm1ldGhvZBgCIAEoCRIMCgRib2R5GAMgASgMIpsBCglXYXRjaE9wZW4SEgoKY29udGV4dF9pZBgBIAEoCRILCgNrZXkYAiABKAkSDgoGbGF0ZXN0GAMgASgIEhAKCHNlcXVlbmNlGAQgASgEEhMKC2hhc2hfcHJlZml4GAUgASgMEhQKDGhlYXJ0YmVhdF9tcxgGIAEoDRIOCgZyZXNldHMYByABKAgSEAoIZnJvbnRpZXIYCCABKAgi0QEKDFdhdGNoTWVzc2FnZRIoCgViZWd1bhgBIAEoCzIXLmNvbnZlcmdlLnBlZXIudjEuQmVndW5IABIsCgdlbnRyaWVzGAIgASgLMhkuY29udmVyZ2UucGVlci52MS5FbnRyaWVzSAASEwoJaGVhcnRiZWF0GAMgASgESAASEwoJY2F1Z2h0X3VwGAQgASgESAASDwoFcmVzZXQYBSABKARIABImCgRlZGdlGAYgASgLMhYuY29udmVyZ2UucGVlci52MS5FZGdlSABCBgoEbmV3cyIHCgVCZWd1biIaCgdFbnRyaWVzEg8KB2VudHJpZXMYASADKAwiJgoERWRnZRIMCgRzaXplGAEgASgEEhAKCHN1YnRyZWVzGAIgASgMIi4KClN0b3JlZEtleXMSEgoKY29udGV4dF9pZBgBIAEoCRIMCgRrZXlzGAIgAygJIkYKFkNoYW5nZWRDb250ZXh0c1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEg0KBXNpbmNlGAIgASgJEg0KBWxpbWl0GAMgASgNIlgKFUNoYW5nZWRDb250ZXh0c0Fuc3dlchIMCgRtYXJrGAEgASgJEg0KBWtub3duGAIgASgIEg8KB2NoYW5nZWQYAyADKAkSEQoJdW5zZXR0bGVkGAQgAygJIoEBCgpMaXN0QW5zd2VyEjEKCGNvbnRleHRzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvEgwKBG1vcmUYAiABKAgSLAoGcmVwb3J0GA8gASgLMhwuY29udmVyZ2UucGVlci52MS5UYWlsUmVwb3J0SgQIAxAEIpIBChBSZWNlbnRMaXN0QW5zd2VyEjEKCGNvbnRleHRzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRIsCgZyZXBvcnQYDyABKAsyHC5jb252ZXJnZS5wZWVyLnYxLlRhaWxSZXBvcnRKBAgDEAQiSwoKVGFpbFJlcG9ydBIwCgV0YWlscxgBIAMoCzIhLmNvbnZlcmdlLnBlZXIudjEuVW5jb21taXR0ZWRUYWlsEgsKA2xlZBgCIAMoCSI1Cg9VbmNvbW1pdHRlZFRhaWwSEgoKY29udGV4dF9pZBgBIAEoCRIOCgZzdG9yZWQYAiABKAQiVAoJTm9kZVBsYWNlEhAKCHBvc2l0aW9uGAEgASgJEjUKCXVuc2V0dGxlZBgCIAMoCzIiLmNvbnZlcmdlLnBlZXIudjEuVW5zZXR0bGVkQ29udGV4dCI1ChBVbnNldHRsZWRDb250ZXh0EhIKCmNvbnRleHRfaWQYASABKAkSDQoFYWZ0ZXIYAiABKAQixQEKC05vZGVDaGFuZ2VzEhAKCHBvc2l0aW9uGAEgASgJEjUKCXVuc2V0dGxlZBgCIAMoCzIiLmNvbnZlcmdlLnBlZXIudjEuVW5zZXR0bGVkQ29udGV4dBIPCgdjaGFuZ2VkGAMgAygJEg4KBmVyYXNlZBgEIAMoCRIOCgZiZWhpbmQYBSABKAQSEwoLaXNfcmVwbGFjZWQYBiABKAgSDQoFaW5lcnQYByADKAkSGAoQY2F0YWxvZ19yZXZpc2lvbhgIIAEoDSJBCg1Db25zdW1lclJhbmdlEgwKBG5hbWUYASABKAkSEwoLc3RhcnRfYWZ0ZXIYAiABKAkSDQoFbGltaXQYAyABKA0iPgoMQ29uc3VtZXJSb3dzEi4KBHJvd3MYASADKAsyIC5jb252ZXJnZS5wZWVyLnYxLlN0b3JlZENvbnN1bWVyInQKDlN0b3JlZENvbnN1bWVyEgwKBG5hbWUYASABKAkSDgoGcHJlZml4GAIgASgJEgsKA2tleRgDIAEoCRIOCgZjdXJzb3IYBCABKAkSEwoLc2F2ZWRfYXRfbnMYBSABKAQSEgoKaXNfZGVsZXRlZBgGIAEoCCKhAQoNT3JkZXJRdWVzdGlvbhIQCghvcmRlcl9pZBgBIAEoCRIQCghwb3NpdGlvbhgCIAEoBBITCgtoYXNoX3ByZWZpeBgDIAEoDBIQCghvbmx5X25ldxgEIAEoCBIOCgZwcmVmaXgYBSABKAkSCwoDa2V5GAYgASgJEhMKC2NvbnRleHRfaWRzGAcgAygJEhMKC3dpdGhfZXJhc2VkGAggASgIImQKCk9yZGVyU3RhcnQSEAoIb3JkZXJfaWQYASABKAkSEAoIcG9zaXRpb24YAiABKAQSEwoLaGFzaF9wcmVmaXgYAyABKAwSCwoDZW5kGAQgASgEEhAKCHJlcGxhY2VkGAUgASgIImsKCU9yZGVyUGFnZRIqCgVpdGVtcxgBIAMoCzIbLmNvbnZlcmdlLnBlZXIudjEuT3JkZXJJdGVtEhAKCHNlYXJjaGVkGAIgASgEEgsKA2VuZBgDIAEoBBITCgtoYXNoX3ByZWZpeBgEIAEoDCKvAgoJT3JkZXJJdGVtEi4KBGtpbmQYASABKA4yIC5jb252ZXJnZS5wZWVyLnYxLk9yZGVySXRlbS5LaW5kEhAKCHBvc2l0aW9uGAIgASgEEhIKCmNvbnRleHRfaWQYAyABKAkSDQoFYWZ0ZXIYBCABKAQSDwoHdGhyb3VnaBgFIAEoBBIUCgxjb250ZW50X2hhc2gYBiABKAwSDAoEd2lyZRgHIAEoDCKHAQoES2luZBIUChBLSU5EX1VOU1BFQ0lGSUVEEAASDgoKS0lORF9FTlRSWRABEhAKDEtJTkRfUkVNT1ZBTBACEg0KCUtJTkRfRk9SSxADEhMKD0tJTkRfVU5SRUFEQUJMRRAEEhQKEEtJTkRfVU5DT01NSVRURUQQBRINCglLSU5EX0dPTkUQBiJnCgpPcmRlclNpemVzEjIKBXNpemVzGAEgAygLMiMuY29udmVyZ2UucGVlci52MS5PcmRlclNpemVzLkJvdW5kcxolCgZCb3VuZHMSDQoFbGVhc3QYASABKAESDAoEbW9zdBgCIAEoASJGCghPcmRlckxhZxIPCgdlbnRyaWVzGAEgASgEEhMKC2xvd2VyX2JvdW5kGAIgASgIEhQKDG9sZGVzdF9hdF9ucxgDIAEoBCIcCglPcmRlck5ld3MSDwoHY2hhbmdlcxgBIAEoBCIWChRIb2xkZXJHcm91cHNRdWVzdGlvbiJwCgxIb2xkZXJHcm91cHMSNAoGZ3JvdXBzGAEgAygLMiQuY29udmVyZ2UucGVlci52MS5Ib2xkZXJHcm91cHMuR3JvdXAaKgoFR3JvdXASDwoHaG9sZGVycxgBIAMoCRIQCghjb250ZXh0cxgCIAEoBGIGcHJvdG8z", [file_converge_context_v1_context, file_converge_ledger_v1_ledger]);
+  fileDesc("Ch5jb252ZXJnZS9wZWVyL3YxL2ZvcndhcmQucHJvdG8SEGNvbnZlcmdlLnBlZXIudjEiZQoMQXBwZW5kQW5zd2VyEg0KBWVudHJ5GAEgASgMEhEKCWR1cGxpY2F0ZRgCIAEoCBIzCgpkdXJhYmlsaXR5GAMgASgLMh8uY29udmVyZ2UuY29udGV4dC52MS5EdXJhYmlsaXR5Im8KCUdldEFuc3dlchIPCgdlbnRyaWVzGAEgAygMEhcKD2xhdGVzdF9zZXF1ZW5jZRgCIAEoBBIMCgRtb3JlGAMgASgIEhQKDHJlc3VtZV90b2tlbhgEIAEoDBIUCgxuZXdlc3RfZmlyc3QYBSABKAgiSgoMUHJvdmVSZXF1ZXN0EhIKCmNvbnRleHRfaWQYASABKAkSJgoGbGVhdmVzGAIgAygLMhYuY29udmVyZ2UucGVlci52MS5MZWFmIi4KBExlYWYSEAoIc2VxdWVuY2UYASABKAQSFAoMY29udGVudF9oYXNoGAIgASgMIkIKC1Byb3ZlQW5zd2VyEjMKBnByb29mcxgBIAMoCzIjLmNvbnZlcmdlLmNvbnRleHQudjEuSW5jbHVzaW9uUHJvb2YiXwoLVGlsZVJlcXVlc3QSEgoKY29udGV4dF9pZBgBIAEoCRIPCgdlbnRyaWVzGAIgASgIEg0KBWxldmVsGAMgASgNEg0KBWluZGV4GAQgASgEEg0KBXdpZHRoGAUgASgNIisKClRpbGVBbnN3ZXISDwoHY29udGVudBgBIAEoDBIMCgRmdWxsGAIgASgIIpMBCghMb2FkU3RlcBIMCgRsb2FkGAEgASgEEjEKB29wdGlvbnMYAiABKAsyIC5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXF1ZXN0Eg0KBWNodW5rGAMgASgMEgwKBGxhc3QYBCABKAgSEQoJYWJhbmRvbmVkGAUgASgIEhYKDm11c3Rfbm90X2VyYXNlGAYgASgIImIKDkxvYWRTdGVwQW5zd2VyEgwKBGxvYWQYASABKAQSDwoHbm9kZV9pZBgDIAEoCRIxCgZyZXN1bHQYAiABKAsyIS5jb252ZXJnZS5jb250ZXh0LnYxLkxvYWRSZXNwb25zZSKyAQoNUmVjb3JkRXJhc3VyZRISCgpjb250ZXh0X2lkGAEgASgJEhEKBGZyb20YAiABKARIAIgBARIPCgJ0bxgDIAEoBEgBiAEBEgoKAmJ5GAQgASgJEg4KBnJlYXNvbhgFIAEoCRIXCg9pZGVtcG90ZW5jeV9rZXkYBiABKAkSFgoJaWZfbGF0ZXN0GAcgASgESAKIAQFCBwoFX2Zyb21CBQoDX3RvQgwKCl9pZl9sYXRlc3QiSQoNRXJhc2VkUmVxdWVzdBISCgpjb250ZXh0X2lkGAEgASgJEhAKCHNlcXVlbmNlGAIgASgEEhIKCm9mX2NhdGFsb2cYAyABKAgiHAoMRXJhc2VkQW5zd2VyEgwKBGRvbmUYASABKAgiOwoNU3RyZWFtUmVxdWVzdBIMCgRob3BzGAEgASgNEg4KBm1ldGhvZBgCIAEoCRIMCgRib2R5GAMgASgMIpsBCglXYXRjaE9wZW4SEgoKY29udGV4dF9pZBgBIAEoCRILCgNrZXkYAiABKAkSDgoGbGF0ZXN0GAMgASgIEhAKCHNlcXVlbmNlGAQgASgEEhMKC2hhc2hfcHJlZml4GAUgASgMEhQKDGhlYXJ0YmVhdF9tcxgGIAEoDRIOCgZyZXNldHMYByABKAgSEAoIZnJvbnRpZXIYCCABKAgi0QEKDFdhdGNoTWVzc2FnZRIoCgViZWd1bhgBIAEoCzIXLmNvbnZlcmdlLnBlZXIudjEuQmVndW5IABIsCgdlbnRyaWVzGAIgASgLMhkuY29udmVyZ2UucGVlci52MS5FbnRyaWVzSAASEwoJaGVhcnRiZWF0GAMgASgESAASEwoJY2F1Z2h0X3VwGAQgASgESAASDwoFcmVzZXQYBSABKARIABImCgRlZGdlGAYgASgLMhYuY29udmVyZ2UucGVlci52MS5FZGdlSABCBgoEbmV3cyIHCgVCZWd1biIaCgdFbnRyaWVzEg8KB2VudHJpZXMYASADKAwiJgoERWRnZRIMCgRzaXplGAEgASgEEhAKCHN1YnRyZWVzGAIgASgMIi4KClN0b3JlZEtleXMSEgoKY29udGV4dF9pZBgBIAEoCRIMCgRrZXlzGAIgAygJIkYKFkNoYW5nZWRDb250ZXh0c1JlcXVlc3QSDgoGcHJlZml4GAEgASgJEg0KBXNpbmNlGAIgASgJEg0KBWxpbWl0GAMgASgNIlgKFUNoYW5nZWRDb250ZXh0c0Fuc3dlchIMCgRtYXJrGAEgASgJEg0KBWtub3duGAIgASgIEg8KB2NoYW5nZWQYAyADKAkSEQoJdW5zZXR0bGVkGAQgAygJIoEBCgpMaXN0QW5zd2VyEjEKCGNvbnRleHRzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvEgwKBG1vcmUYAiABKAgSLAoGcmVwb3J0GA8gASgLMhwuY29udmVyZ2UucGVlci52MS5UYWlsUmVwb3J0SgQIAxAEIpIBChBSZWNlbnRMaXN0QW5zd2VyEjEKCGNvbnRleHRzGAEgAygLMh8uY29udmVyZ2UubGVkZ2VyLnYxLkNvbnRleHRJbmZvEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRIsCgZyZXBvcnQYDyABKAsyHC5jb252ZXJnZS5wZWVyLnYxLlRhaWxSZXBvcnRKBAgDEAQiSwoKVGFpbFJlcG9ydBIwCgV0YWlscxgBIAMoCzIhLmNvbnZlcmdlLnBlZXIudjEuVW5jb21taXR0ZWRUYWlsEgsKA2xlZBgCIAMoCSI1Cg9VbmNvbW1pdHRlZFRhaWwSEgoKY29udGV4dF9pZBgBIAEoCRIOCgZzdG9yZWQYAiABKAQiVAoJTm9kZVBsYWNlEhAKCHBvc2l0aW9uGAEgASgJEjUKCXVuc2V0dGxlZBgCIAMoCzIiLmNvbnZlcmdlLnBlZXIudjEuVW5zZXR0bGVkQ29udGV4dCI1ChBVbnNldHRsZWRDb250ZXh0EhIKCmNvbnRleHRfaWQYASABKAkSDQoFYWZ0ZXIYAiABKAQi9gEKC05vZGVDaGFuZ2VzEhAKCHBvc2l0aW9uGAEgASgJEjUKCXVuc2V0dGxlZBgCIAMoCzIiLmNvbnZlcmdlLnBlZXIudjEuVW5zZXR0bGVkQ29udGV4dBIPCgdjaGFuZ2VkGAMgAygJEg4KBmVyYXNlZBgEIAMoCRIOCgZiZWhpbmQYBSABKAQSEwoLaXNfcmVwbGFjZWQYBiABKAgSDQoFaW5lcnQYByADKAkSGAoQY2F0YWxvZ19yZXZpc2lvbhgIIAEoDRIvCgZjb3BpZWQYCSADKAsyHy5jb252ZXJnZS5wZWVyLnYxLkNvcGllZENvbnRleHQiNAoNQ29waWVkQ29udGV4dBISCgpjb250ZXh0X2lkGAEgASgJEg8KB3Rocm91Z2gYAiABKAQiQQoNQ29uc3VtZXJSYW5nZRIMCgRuYW1lGAEgASgJEhMKC3N0YXJ0X2FmdGVyGAIgASgJEg0KBWxpbWl0GAMgASgNIj4KDENvbnN1bWVyUm93cxIuCgRyb3dzGAEgAygLMiAuY29udmVyZ2UucGVlci52MS5TdG9yZWRDb25zdW1lciJ0Cg5TdG9yZWRDb25zdW1lchIMCgRuYW1lGAEgASgJEg4KBnByZWZpeBgCIAEoCRILCgNrZXkYAyABKAkSDgoGY3Vyc29yGAQgASgJEhMKC3NhdmVkX2F0X25zGAUgASgEEhIKCmlzX2RlbGV0ZWQYBiABKAgioQEKDU9yZGVyUXVlc3Rpb24SEAoIb3JkZXJfaWQYASABKAkSEAoIcG9zaXRpb24YAiABKAQSEwoLaGFzaF9wcmVmaXgYAyABKAwSEAoIb25seV9uZXcYBCABKAgSDgoGcHJlZml4GAUgASgJEgsKA2tleRgGIAEoCRITCgtjb250ZXh0X2lkcxgHIAMoCRITCgt3aXRoX2VyYXNlZBgIIAEoCCJkCgpPcmRlclN0YXJ0EhAKCG9yZGVyX2lkGAEgASgJEhAKCHBvc2l0aW9uGAIgASgEEhMKC2hhc2hfcHJlZml4GAMgASgMEgsKA2VuZBgEIAEoBBIQCghyZXBsYWNlZBgFIAEoCCJrCglPcmRlclBhZ2USKgoFaXRlbXMYASADKAsyGy5jb252ZXJnZS5wZWVyLnYxLk9yZGVySXRlbRIQCghzZWFyY2hlZBgCIAEoBBILCgNlbmQYAyABKAQSEwoLaGFzaF9wcmVmaXgYBCABKAwirwIKCU9yZGVySXRlbRIuCgRraW5kGAEgASgOMiAuY29udmVyZ2UucGVlci52MS5PcmRlckl0ZW0uS2luZBIQCghwb3NpdGlvbhgCIAEoBBISCgpjb250ZXh0X2lkGAMgASgJEg0KBWFmdGVyGAQgASgEEg8KB3Rocm91Z2gYBSABKAQSFAoMY29udGVudF9oYXNoGAYgASgMEgwKBHdpcmUYByABKAwihwEKBEtpbmQSFAoQS0lORF9VTlNQRUNJRklFRBAAEg4KCktJTkRfRU5UUlkQARIQCgxLSU5EX1JFTU9WQUwQAhINCglLSU5EX0ZPUksQAxITCg9LSU5EX1VOUkVBREFCTEUQBBIUChBLSU5EX1VOQ09NTUlUVEVEEAUSDQoJS0lORF9HT05FEAYiZwoKT3JkZXJTaXplcxIyCgVzaXplcxgBIAMoCzIjLmNvbnZlcmdlLnBlZXIudjEuT3JkZXJTaXplcy5Cb3VuZHMaJQoGQm91bmRzEg0KBWxlYXN0GAEgASgBEgwKBG1vc3QYAiABKAEiRgoIT3JkZXJMYWcSDwoHZW50cmllcxgBIAEoBBITCgtsb3dlcl9ib3VuZBgCIAEoCBIUCgxvbGRlc3RfYXRfbnMYAyABKAQiHAoJT3JkZXJOZXdzEg8KB2NoYW5nZXMYASABKAQiFgoUSG9sZGVyR3JvdXBzUXVlc3Rpb24icAoMSG9sZGVyR3JvdXBzEjQKBmdyb3VwcxgBIAMoCzIkLmNvbnZlcmdlLnBlZXIudjEuSG9sZGVyR3JvdXBzLkdyb3VwGioKBUdyb3VwEg8KB2hvbGRlcnMYASADKAkSEAoIY29udGV4dHMYAiABKARiBnByb3RvMw", [file_converge_context_v1_context, file_converge_ledger_v1_ledger]);
 
 /**
  * A converge.context.v1.AppendResponse with the bytes of its entry as they are stored.
@@ -895,6 +895,13 @@ export type NodeChanges = Message<"converge.peer.v1.NodeChanges"> & {
    * @generated from field: uint32 catalog_revision = 8;
    */
   catalogRevision: number;
+
+  /**
+   * Those of `changed` that were only copied to this node before it became a replica.
+   *
+   * @generated from field: repeated converge.peer.v1.CopiedContext copied = 9;
+   */
+  copied: CopiedContext[];
 };
 
 /**
@@ -903,6 +910,30 @@ export type NodeChanges = Message<"converge.peer.v1.NodeChanges"> & {
  */
 export const NodeChangesSchema: GenMessage<NodeChanges> = /*@__PURE__*/
   messageDesc(file_converge_peer_v1_forward, 27);
+
+/**
+ * @generated from message converge.peer.v1.CopiedContext
+ */
+export type CopiedContext = Message<"converge.peer.v1.CopiedContext"> & {
+  /**
+   * @generated from field: string context_id = 1;
+   */
+  contextId: string;
+
+  /**
+   * All entries up to here were committed before the copy.
+   *
+   * @generated from field: uint64 through = 2;
+   */
+  through: bigint;
+};
+
+/**
+ * Describes the message converge.peer.v1.CopiedContext.
+ * Use `create(CopiedContextSchema)` to create a new message.
+ */
+export const CopiedContextSchema: GenMessage<CopiedContext> = /*@__PURE__*/
+  messageDesc(file_converge_peer_v1_forward, 28);
 
 /**
  * Asks for a node's own rows of consumers: that of one name, or without a name a page.
@@ -931,7 +962,7 @@ export type ConsumerRange = Message<"converge.peer.v1.ConsumerRange"> & {
  * Use `create(ConsumerRangeSchema)` to create a new message.
  */
 export const ConsumerRangeSchema: GenMessage<ConsumerRange> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 28);
+  messageDesc(file_converge_peer_v1_forward, 29);
 
 /**
  * The answer to ConsumerRange, or rows to store unless the node has newer ones.
@@ -950,7 +981,7 @@ export type ConsumerRows = Message<"converge.peer.v1.ConsumerRows"> & {
  * Use `create(ConsumerRowsSchema)` to create a new message.
  */
 export const ConsumerRowsSchema: GenMessage<ConsumerRows> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 29);
+  messageDesc(file_converge_peer_v1_forward, 30);
 
 /**
  * @generated from message converge.peer.v1.StoredConsumer
@@ -992,7 +1023,7 @@ export type StoredConsumer = Message<"converge.peer.v1.StoredConsumer"> & {
  * Use `create(StoredConsumerSchema)` to create a new message.
  */
 export const StoredConsumerSchema: GenMessage<StoredConsumer> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 30);
+  messageDesc(file_converge_peer_v1_forward, 31);
 
 /**
  * A question about the commit order of a node, at a follower's position in it. Each operation uses some of the fields.
@@ -1050,7 +1081,7 @@ export type OrderQuestion = Message<"converge.peer.v1.OrderQuestion"> & {
  * Use `create(OrderQuestionSchema)` to create a new message.
  */
 export const OrderQuestionSchema: GenMessage<OrderQuestion> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 31);
+  messageDesc(file_converge_peer_v1_forward, 32);
 
 /**
  * Where a follower begins in the order.
@@ -1091,7 +1122,7 @@ export type OrderStart = Message<"converge.peer.v1.OrderStart"> & {
  * Use `create(OrderStartSchema)` to create a new message.
  */
 export const OrderStartSchema: GenMessage<OrderStart> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 32);
+  messageDesc(file_converge_peer_v1_forward, 33);
 
 /**
  * @generated from message converge.peer.v1.OrderPage
@@ -1125,7 +1156,7 @@ export type OrderPage = Message<"converge.peer.v1.OrderPage"> & {
  * Use `create(OrderPageSchema)` to create a new message.
  */
 export const OrderPageSchema: GenMessage<OrderPage> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 33);
+  messageDesc(file_converge_peer_v1_forward, 34);
 
 /**
  * One entry, whose sequence is `through`, or the entries after `after` up to `through`, or a cut from `after` entries to `through`.
@@ -1174,7 +1205,7 @@ export type OrderItem = Message<"converge.peer.v1.OrderItem"> & {
  * Use `create(OrderItemSchema)` to create a new message.
  */
 export const OrderItemSchema: GenMessage<OrderItem> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 34);
+  messageDesc(file_converge_peer_v1_forward, 35);
 
 /**
  * @generated from enum converge.peer.v1.OrderItem.Kind
@@ -1220,7 +1251,7 @@ export enum OrderItem_Kind {
  * Describes the enum converge.peer.v1.OrderItem.Kind.
  */
 export const OrderItem_KindSchema: GenEnum<OrderItem_Kind> = /*@__PURE__*/
-  enumDesc(file_converge_peer_v1_forward, 34, 0);
+  enumDesc(file_converge_peer_v1_forward, 35, 0);
 
 /**
  * For each context that was asked for, how many entries it had at the position.
@@ -1239,7 +1270,7 @@ export type OrderSizes = Message<"converge.peer.v1.OrderSizes"> & {
  * Use `create(OrderSizesSchema)` to create a new message.
  */
 export const OrderSizesSchema: GenMessage<OrderSizes> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 35);
+  messageDesc(file_converge_peer_v1_forward, 36);
 
 /**
  * @generated from message converge.peer.v1.OrderSizes.Bounds
@@ -1263,7 +1294,7 @@ export type OrderSizes_Bounds = Message<"converge.peer.v1.OrderSizes.Bounds"> & 
  * Use `create(OrderSizes_BoundsSchema)` to create a new message.
  */
 export const OrderSizes_BoundsSchema: GenMessage<OrderSizes_Bounds> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 35, 0);
+  messageDesc(file_converge_peer_v1_forward, 36, 0);
 
 /**
  * @generated from message converge.peer.v1.OrderLag
@@ -1290,7 +1321,7 @@ export type OrderLag = Message<"converge.peer.v1.OrderLag"> & {
  * Use `create(OrderLagSchema)` to create a new message.
  */
 export const OrderLagSchema: GenMessage<OrderLag> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 36);
+  messageDesc(file_converge_peer_v1_forward, 37);
 
 /**
  * A node's count of changes. The answer comes when it differs from that of the question, or after a few seconds.
@@ -1309,7 +1340,7 @@ export type OrderNews = Message<"converge.peer.v1.OrderNews"> & {
  * Use `create(OrderNewsSchema)` to create a new message.
  */
 export const OrderNewsSchema: GenMessage<OrderNews> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 37);
+  messageDesc(file_converge_peer_v1_forward, 38);
 
 /**
  * @generated from message converge.peer.v1.HolderGroupsQuestion
@@ -1322,7 +1353,7 @@ export type HolderGroupsQuestion = Message<"converge.peer.v1.HolderGroupsQuestio
  * Use `create(HolderGroupsQuestionSchema)` to create a new message.
  */
 export const HolderGroupsQuestionSchema: GenMessage<HolderGroupsQuestion> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 38);
+  messageDesc(file_converge_peer_v1_forward, 39);
 
 /**
  * How many contexts a node is a replica of, for each set of replicas.
@@ -1341,7 +1372,7 @@ export type HolderGroups = Message<"converge.peer.v1.HolderGroups"> & {
  * Use `create(HolderGroupsSchema)` to create a new message.
  */
 export const HolderGroupsSchema: GenMessage<HolderGroups> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 39);
+  messageDesc(file_converge_peer_v1_forward, 40);
 
 /**
  * @generated from message converge.peer.v1.HolderGroups.Group
@@ -1365,5 +1396,5 @@ export type HolderGroups_Group = Message<"converge.peer.v1.HolderGroups.Group"> 
  * Use `create(HolderGroups_GroupSchema)` to create a new message.
  */
 export const HolderGroups_GroupSchema: GenMessage<HolderGroups_Group> = /*@__PURE__*/
-  messageDesc(file_converge_peer_v1_forward, 39, 0);
+  messageDesc(file_converge_peer_v1_forward, 40, 0);
 
