@@ -1,7 +1,7 @@
 import type { ClusterNode } from "../cluster-node.ts";
 import type { Cluster } from "../membership/cluster.ts";
 import { type Member, memberOf } from "../membership/member.ts";
-import { ofContext } from "../rules/failures.ts";
+import { hasReason, ofContext } from "../rules/failures.ts";
 import {
   type ContextStatus,
   type ContextSummary,
@@ -126,10 +126,11 @@ export class ClusterReplication implements ReplicationView {
     try {
       const { holding } =
         nodeId === view.selfId
-          ? await replication.answers.holding({ contextId })
+          ? await replication.answers.holding({ contextId }, nodeId)
           : await network.call(nodeId, "holding", { contextId }, { timeoutMs: askMs, signal });
       return holding ?? noCopy;
     } catch (error) {
+      if (hasReason(error, "NO_HOME")) return noCopy;
       return { error: asError(error).message };
     }
   }

@@ -15,6 +15,8 @@ export interface Found {
   /** Undefined if nobody who answered has anything of the context. */
   readonly newest: Holding | undefined;
   readonly silent: readonly string[];
+  /** Why another node does not take the context for new, see {@link objectAfterLoss}. */
+  readonly objection?: Error | undefined;
 }
 
 /** Remembers who keeps contexts that this node does not keep, and asks the others about those it has not heard of. */
@@ -49,11 +51,12 @@ export class Locations {
    */
   async find(
     contextId: string,
-    answered: (nodeId: string, holding: Holding | undefined) => void = () => {},
+    answered: (nodeId: string, holding: Holding | undefined, hasObjection?: boolean) => void = () => {},
   ): Promise<Found> {
     const { view } = this.#parts;
     const silent: string[] = [];
     let newest: Holding | undefined;
+    let objection: Error | undefined;
     await Promise.all(
       view.roster().map(async (nodeId) => {
         if (nodeId === view.selfId) return;
@@ -62,10 +65,10 @@ export class Locations {
           return;
         }
         try {
-          const holding = await askHolding(this.#parts, nodeId, contextId);
+          const holding = await askHolding(this.#parts, nodeId, contextId, (error) => (objection = error));
           const isKept = holding !== undefined && !holding.leaving && hasBegun(holding);
           if (isKept && (newest === undefined || compareHistories(holding, newest) > 0)) newest = holding;
-          answered(nodeId, holding);
+          answered(nodeId, holding, objection !== undefined);
         } catch {
           silent.push(nodeId);
         }
@@ -73,7 +76,7 @@ export class Locations {
     );
     if (newest !== undefined) this.#remember(contextId, newest.holders);
     else if (silent.length === 0) this.#known.delete(contextId);
-    return { newest, silent };
+    return { newest, silent, objection };
   }
 
   /**
@@ -92,17 +95,27 @@ export class Locations {
     let isSomewhere = false;
     // What others do not know of that one has which is there, it tells.
     const isToAnswer = (nodeId: string): boolean => view.isAlive(nodeId) && view.placedAmong(nodeId) !== mark;
+    // A promise may name nodes that joined while this one was cut off.
+    const isStranger = (nodeId: string): boolean => !roster.includes(nodeId) && !view.isGone(nodeId);
+    const unheardOf = (): string[] => [...missing, ...named.values().filter(isStranger)];
     const mayBe = (): boolean =>
-      isSomewhere || [...missing].some(isToAnswer) || mayHave(this.#parts, contextId, [...missing], named);
+      isSomewhere ||
+      [...missing].some(isToAnswer) ||
+      mayHave(this.#parts, contextId, [...missing], named) ||
+      couldHaveCommitted(
+        this.#parts,
+        unheardOf().filter((nodeId) => named.has(nodeId)),
+      );
     const nobody = Promise.withResolvers<undefined>();
-    const found = this.find(contextId, (nodeId, holding) => {
+    const found = this.find(contextId, (nodeId, holding, hasObjection = false) => {
       missing.delete(nodeId);
       for (const holder of holding?.holders ?? []) named.add(holder);
       isSomewhere ||= holding !== undefined && hasBegun(holding);
-      if (!mayBe()) nobody.resolve(undefined);
+      if (!hasObjection && !mayBe()) nobody.resolve(undefined);
     });
-    const keepers = found.then(({ newest }) => {
-      if (newest === undefined && mayBe()) throw unheard(contextId, [...missing], view);
+    const keepers = found.then(({ newest, objection }) => {
+      if (newest === undefined && mayBe()) throw unheard(contextId, unheardOf(), view);
+      if (newest === undefined && objection !== undefined) throw objection;
       return newest?.holders;
     });
     return await Promise.race([keepers, nobody.promise]);
@@ -131,13 +144,14 @@ export function claimOf(
   parts: PlacementParts,
   contextId: string,
   terms: Terms | undefined,
-  { newest, silent }: Found,
+  { newest, silent, objection }: Found,
 ): NewContext {
   const known = terms?.accepted ?? noEpoch;
   if (newest !== undefined && compareEpochs(newest.accepted, known) >= 0)
     return { holders: newest.holders, isNew: false };
   if (terms !== undefined && hasBegun(terms)) throw notHome(contextId);
   checkNobodyHas(parts, contextId, silent);
+  if (objection !== undefined) throw objection;
   return { holders: placedHolders(parts, contextId), isNew: true };
 }
 
@@ -217,6 +231,28 @@ export function mayHave(
   if (silent.some((nodeId) => view.mayKeepAlone(nodeId))) return true;
   if (silent.filter((nodeId) => named.has(nodeId)).length >= enough) return true;
   return missingWith(parts, silent) >= enough && !wouldBeKnown(parts, contextId, silent);
+}
+
+function couldHaveCommitted(
+  { rules: { writeCopies, replicas } }: PlacementParts,
+  holders: readonly string[],
+): boolean {
+  return (
+    writeCopies !== "1" && holders.length >= promisesRequired(writeCopies, Math.min(replicas, fewestReplicas))
+  );
+}
+
+/**
+ * For a node that is asked about a context it has never heard of. Throws NO_HOME if absent nodes {@link mayHave} it together with one that
+ * has gone: the asker may be that node's replacement, and know nothing of it. An error also stops askers of earlier versions.
+ */
+export function objectAfterLoss(parts: PlacementParts, contextId: string, asker: string): void {
+  const { view, rules } = parts;
+  if (rules.writeCopies === "1" || !view.hasExchanged) return;
+  const isAbsent = (nodeId: string): boolean => !view.isAlive(nodeId) || view.isSilent(nodeId);
+  const absent = view.roster().filter((nodeId) => nodeId !== asker && isAbsent(nodeId));
+  if (absent.length === 0 || missingWith(parts, absent) === absent.length) return;
+  if (mayHave(parts, contextId, absent)) throw unheard(contextId, absent, view);
 }
 
 /** Counts silent nodes and those that went from the roster around that time, also one that only their marks tell of. */

@@ -5,6 +5,7 @@ import type { OpenContexts, ReplicationCounts } from "./open-contexts.ts";
 import type { RebalancerTiming } from "./rebalancer.ts";
 import type { RepairTiming } from "./repair-keeper.ts";
 import type { Replicas } from "./replicas.ts";
+import { hasReason } from "../rules/failures.ts";
 import type { Holding } from "../rules/peer-messages.ts";
 import type { ClusterView, CopyRules } from "../rules/view.ts";
 import { retryWait } from "../../core/backoff.ts";
@@ -74,14 +75,22 @@ export function logFailure(log: Log, text: string, error: unknown, facts: Record
 
 /**
  * Asks another node what it has of a context; undefined if that is nothing. Rejects with LedgerError if it does not answer
- * in time.
+ * in time. `objected` is told if it has nothing, but knows that absent nodes may have the context.
  */
 export async function askHolding(
   { peers }: Pick<ReplicationParts, "peers">,
   nodeId: string,
   contextId: string,
+  objected?: (objection: Error) => void,
 ): Promise<Holding | undefined> {
-  return (await peers.call(nodeId, "holding", { contextId }, { timeoutMs: replicationTiming.askMs })).holding;
+  const options = { timeoutMs: replicationTiming.askMs };
+  try {
+    return (await peers.call(nodeId, "holding", { contextId }, options)).holding;
+  } catch (error) {
+    if (!hasReason(error, "NO_HOME")) throw error;
+    objected?.(asError(error));
+    return undefined;
+  }
 }
 
 /** Contexts that are looked at in one turn. */

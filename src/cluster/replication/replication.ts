@@ -6,7 +6,7 @@ import { AntiEntropy, DigestKeeper } from "./anti-entropy.ts";
 import { ArchiveKeeper, type ArchiveKeeperParts } from "./archive-keeper.ts";
 import { ContextReplica, learnFrom } from "./context-replica.ts";
 import { ForkExchange } from "./fork-exchange.ts";
-import { canBeginWithout, claimOf, Locations, placedHolders } from "./locations.ts";
+import { canBeginWithout, claimOf, Locations, objectAfterLoss, placedHolders } from "./locations.ts";
 import { MarkSweeps } from "./mark-sweeps.ts";
 import { OpenContexts, ReplicationCounts } from "./open-contexts.ts";
 import { askHolding, logFailure, type ReplicationParts, replicationTiming } from "./parts.ts";
@@ -97,8 +97,9 @@ export class Replication {
       const replica = await this.open(request.contextId);
       return await replica.acceptHolders(request);
     },
-    holding: async ({ contextId }) => {
+    holding: async ({ contextId }, from) => {
       const replica = await this.open(contextId);
+      if (replica.terms === undefined) objectAfterLoss(this.#parts, contextId, from);
       return { holding: replica.terms === undefined ? undefined : await replica.holding() };
     },
     nodes: async ({ contextId, size, runs }) => {

@@ -94,6 +94,12 @@ describe("Locations", () => {
         nodeIds.forEach((nodeId) => fake.dead.add(nodeId));
     const kept = holding(1, 1, ["b", "c"]);
 
+    test("nothing while a promise names a dead node and one that this node has not heard of", async () => {
+      const promised = holding(0, 0, ["a", "d", "e"]);
+      expect(await ask({ b: promised, c: undefined }, dead("d"))).toStartWith("not without");
+      expect(await ask({ b: promised, c: undefined, d: undefined })).toBe("nobody");
+    });
+
     test("who keeps a context", async () => {
       expect(await ask({ b: undefined, c: kept, d: undefined }, dead("d"))).toEqual(["b", "c"]);
     });

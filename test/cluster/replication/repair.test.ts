@@ -352,7 +352,7 @@ test("a home does not append anew what was damaged in an archive, and takes the 
   await other.append(3);
   const rows = await (await other.home()).rows();
   other[Symbol.dispose]();
-  const { accepted: epoch } = (await home.replication.answers.holding({ contextId: contextId })).holding ?? {
+  const { accepted: epoch } = (await home.replication.answers.holding({ contextId }, "")).holding ?? {
     accepted: noEpoch,
   };
   const offer = (offered: typeof rows, under = epoch) =>

@@ -85,19 +85,34 @@ test("nothing begins without a node that has not reported being balanced among t
   expect(new Set(await cluster.appendTogether(a, contexts))).toEqual(new Set([undefined]));
 });
 
-test("a context that the silent node missed does not begin again when one replica is dead and the other replaced", async () => {
-  using cluster = await ThreeNodes.balanced();
-  const [a, b, c] = cluster.nodes;
-  const heal = cluster.silence(c);
-  expect(await cluster.appendTogether(a, contexts)).toEqual(each(1));
-  await cluster.crash([a, b]);
-  heal();
-  a.isGone = true;
-  const newcomer = cluster.world.replace(a);
-  await newcomer.start();
-  await cluster.world.time.run(20_000);
-  expect(new Set(await cluster.appendTogether(newcomer, contexts))).toEqual(new Set([undefined]));
-  await b.start();
-  await cluster.world.time.run(60_000);
-  expect(await cluster.appendTogether(newcomer, contexts)).toEqual(each(2));
-});
+test.each(["the dead node's mark", "the survivor"])(
+  "a context that the silent node missed does not begin again when one replica is dead and the other replaced, as only %s tells",
+  async (witness) => {
+    using cluster = await ThreeNodes.balanced();
+    const [a, b, c] = cluster.nodes;
+    const heal = cluster.silence(c);
+    expect(await cluster.appendTogether(a, contexts)).toEqual(each(1));
+    if (witness === "the survivor") {
+      // It cannot report being balanced again without the silent node.
+      b.crash();
+      await b.start();
+      await cluster.world.time.run(6000);
+    }
+    await cluster.crash([a, b]);
+    heal();
+    a.isGone = true;
+    const newcomer = cluster.world.replace(a);
+    await newcomer.start();
+    await cluster.world.time.run(20_000);
+    if (witness === "the dead node's mark") {
+      c.crash();
+      await c.start();
+      await cluster.world.time.run(6000);
+    }
+    expect(await cluster.lengths(newcomer, contexts).catch(String)).toContain("do not answer");
+    expect(new Set(await cluster.appendTogether(newcomer, contexts))).toEqual(new Set([undefined]));
+    await b.start();
+    await cluster.world.time.run(60_000);
+    expect(await cluster.appendTogether(newcomer, contexts)).toEqual(each(2));
+  },
+);

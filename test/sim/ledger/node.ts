@@ -140,6 +140,7 @@ export class SimulatedNode {
     });
     const soleCopies = new program.SoleCopies(shared, { beginsMs: 1500 });
     const local = this.#parts.reads.watching(epochs.watching(ledger, replication), {
+      program,
       replication,
       parts: shared,
     });

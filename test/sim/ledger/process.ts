@@ -15,6 +15,10 @@ export class Process {
     return this.#isAlive;
   }
 
+  get isHeld(): boolean {
+    return this.#heldUntilMs >= this.#time.nowMs;
+  }
+
   end(): void {
     this.#isAlive = false;
   }
