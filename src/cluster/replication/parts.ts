@@ -60,7 +60,7 @@ export const replicationTiming = {
   /** For followers to take the committed sequences of a node that stops. */
   lastMarksMs: 250,
   /** For the answer to a small message, before the next one is sent without it. */
-  gatherMs: 50,
+  gatherMs: 200,
   retryMsMin: 50,
   retryMsMax: 2000,
 };

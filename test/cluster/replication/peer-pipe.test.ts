@@ -176,7 +176,7 @@ test.each([
     }
     await fake.time.run(1);
   }
-  await fake.time.run(100);
+  await fake.time.run(2 * replicationTiming.gatherMs);
   expect(fake.asked.map(({ atMs, request }) => [atMs, stored(request).results.length])).toEqual([
     [0, 2],
     [Math.min(answerMs, replicationTiming.gatherMs), 10],
