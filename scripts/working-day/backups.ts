@@ -6,10 +6,12 @@
 
 import { patienceMs } from "./applications.ts";
 import type { Journal } from "./journal.ts";
+import type { Outages } from "./outages.ts";
 import type { Server } from "./servers.ts";
 
 export interface BackupSettings {
   readonly server: Server;
+  readonly outages: Outages;
   readonly folder: string;
   readonly journal: Journal;
 }
@@ -25,16 +27,18 @@ export class Backups implements AsyncDisposable {
     this.#place = `${settings.folder}/backup`;
   }
 
-  /** Begins when the backup before it has ended. It may fail only if the server was away meanwhile. */
+  /** Begins when the backup before it has ended. It may fail only if the server or a node was away meanwhile. */
   take(): Promise<void> {
-    const { server, journal } = this.#settings;
+    const { server, outages, journal } = this.#settings;
     this.#last = this.#last.then(async () => {
       const { changes } = server;
+      const hasLackedNode = outages.watch();
       try {
         await this.#run(["backup", this.#place, "--url", server.url]);
         journal.count("backups");
       } catch (error) {
-        if (server.changes === changes && changes % 2 === 1) journal.differ(String(error));
+        if (server.changes === changes && changes % 2 === 1 && !hasLackedNode())
+          journal.differ(String(error));
         else journal.count("backups that a restart broke off");
       }
     });

@@ -24,6 +24,8 @@ export async function closingChecks(stage: Stage): Promise<Observation> {
   await untilExpired(stage);
   journal.note("comparing the ledger with the truth");
   const seen = await compare(stage, { server: servers[0], store });
+  // Each node has its own catalog and files.
+  if (stage.onCluster) for (const server of servers.slice(1)) await compare(stage, { server, store });
   for (const chat of staying) {
     const shown = Object.values(seen.shown.get(conversationIdOf(chat))?.lines ?? {}).flat();
     const uncertain = uncertainLines(chat);

@@ -15,7 +15,7 @@ import { workingHours } from "./working-hours.ts";
 /** Returns the exit code, after all processes have ended. */
 export async function runDay(day: Day): Promise<number> {
   const journal = new Journal(`${day.folder}/day.log`);
-  const store = day.onPostgres ? "PostgreSQL" : "a file";
+  const store = day.onPostgres ? "PostgreSQL" : day.onCluster ? "three nodes" : "a file";
   journal.note(`${day.chats} chats for ${day.minutes} min on ${store}, --seed ${day.seed}, in ${day.folder}`);
   const interrupted = new Promise<"interrupted">((resolve) => {
     for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)

@@ -4,12 +4,13 @@
  * @module
  */
 
-import { IncompleteErasureError, type LedgerClient } from "../../src/client/index.ts";
+import { IncompleteErasureError, type LedgerClient, readFailure } from "../../src/client/index.ts";
 import { SeededRandom } from "../../src/server/demo/random.ts";
 import { until } from "../../test/support/until.ts";
 import { patienceMs } from "./applications.ts";
 import type { Crowd } from "./crowd.ts";
 import type { Journal } from "./journal.ts";
+import type { Outages } from "./outages.ts";
 import { type Chat, isStored, isTraced, type Person } from "./truth.ts";
 
 /** An erasure that takes longer has failed. */
@@ -18,6 +19,7 @@ const erasureMsMax = 600_000;
 export interface ForgettingSettings {
   readonly seed: number;
   readonly ledger: LedgerClient;
+  readonly outages: Outages;
   readonly crowd: Crowd;
   readonly journal: Journal;
   /** Resolves when all servers are new. */
@@ -82,8 +84,10 @@ export class Forgetting {
     await this.#erase(person, false);
   }
 
-  async #erase({ id }: Person, mayBeIncomplete: boolean): Promise<boolean> {
-    const { ledger, journal } = this.#settings;
+  async #erase(person: Person, mayBeIncomplete: boolean): Promise<boolean> {
+    const { ledger, outages, journal } = this.#settings;
+    const { id } = person;
+    const hasLackedNode = outages.watch();
     const startMs = Date.now();
     try {
       const options = { allApplications: true, signal: AbortSignal.timeout(erasureMsMax) } as const;
@@ -96,6 +100,12 @@ export class Forgetting {
         journal.differ(`the erasure of ${id} names other users: ${otherUsers.join(", ")}`);
       return true;
     } catch (error) {
+      if (hasLackedNode() && readFailure(error).code === "UNAVAILABLE") {
+        journal.record(`incomplete for ${id} without a node: ${String(error)}`);
+        journal.count("  erased again after a node was away");
+        await outages.untilOver();
+        return await this.#erase(person, mayBeIncomplete);
+      }
       if (!(error instanceof IncompleteErasureError && mayBeIncomplete)) throw error;
       journal.record(`incomplete for ${id}: ${error.message}`);
       return false;

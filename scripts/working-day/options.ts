@@ -9,12 +9,13 @@ import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 
 export const usage =
-  "npm run working-day -- [--minutes 30] [--chats 100] [--postgres] [--memory-mib 512] [--seed N] [--from OLD_EXECUTABLE] [--to EXECUTABLE] [--folder DIR]";
+  "npm run working-day -- [--minutes 30] [--chats 100] [--postgres | --cluster] [--memory-mib 512] [--seed N] [--from OLD_EXECUTABLE] [--to EXECUTABLE] [--folder DIR]";
 
 export interface Options {
   readonly minutes: number;
   readonly chats: number;
   readonly onPostgres: boolean;
+  readonly onCluster: boolean;
   readonly memoryMib: number;
   readonly seed: number;
   readonly from: string | undefined;
@@ -30,6 +31,7 @@ export function parseOptions(args: readonly string[]): Options {
       minutes: { type: "string", default: "30" },
       chats: { type: "string", default: "100" },
       postgres: { type: "boolean", default: false },
+      cluster: { type: "boolean", default: false },
       "memory-mib": { type: "string", default: "512" },
       seed: { type: "string", default: String(Math.floor(Math.random() * 1e6)) },
       from: { type: "string" },
@@ -37,10 +39,12 @@ export function parseOptions(args: readonly string[]): Options {
       folder: { type: "string" },
     },
   });
+  if (values.postgres && values.cluster) throw new Error("--postgres excludes --cluster: give one of them");
   return {
     minutes: wholeNumber("--minutes", values.minutes, { min: 1, max: 120 }),
     chats: wholeNumber("--chats", values.chats, { min: 10, max: 1000 }),
     onPostgres: values.postgres,
+    onCluster: values.cluster,
     memoryMib: wholeNumber("--memory-mib", values["memory-mib"], { min: 256, max: 65_536 }),
     seed: wholeNumber("--seed", values.seed, { min: 0, max: 2 ** 32 }),
     from: executable("--from", values.from),

@@ -1,5 +1,5 @@
 /**
- * The ledger of the day: one server on a file, or two on one PostgreSQL database. Each keeps its port through restarts.
+ * The ledger of the day: one server on a file, two on one PostgreSQL database, or three nodes. Each keeps its port through restarts.
  *
  * @module
  */
@@ -71,6 +71,13 @@ export class Server implements AsyncDisposable {
       if (this.#process === started)
         this.#settings.journal.differ(`${this.name} has ended by itself with ${code}`);
     });
+  }
+
+  /** Freezes the process, whose connections stay open. */
+  async pauseDuring(work: () => Promise<void>): Promise<void> {
+    const paused = this.#process;
+    paused?.signal("SIGSTOP");
+    await work().finally(() => paused?.signal("SIGCONT"));
   }
 
   async stop(signal: "SIGTERM" | "SIGKILL"): Promise<void> {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { rmSync } from "node:fs";
 import { transcriptDifferences } from "./compare.ts";
 import { Forgetting } from "./forgetting.ts";
 import { type Levels, sampleLevels } from "./levels.ts";
@@ -11,19 +12,22 @@ import { show } from "./observed.ts";
 import { launchBrowser, watchConsole } from "./open-console.ts";
 import { pause } from "./pause.ts";
 import { expiringPatterns } from "./script.ts";
-import type { Launch } from "./servers.ts";
+import type { Launch, Server } from "./servers.ts";
 import type { Stage } from "./stage.ts";
 import { startOwned } from "./start-owned.ts";
 import { type Chat, conversationIdOf, isTraced } from "./truth.ts";
 
-const upgradeAt = [0.12, 0.22];
+const upgradeAt = [0.12, 0.22, 0.26];
 /** The second half has no restart, so that memory and lag can level off. */
 const killAt = { alone: 0.3, inErasure: 0.37, inBackup: 0.44 };
+const nodeFailsAt = { paused: 0.46, replaced: 0.48 };
+/** Longer than the other nodes usually take to declare a node dead. */
+const nodeAwayMs = 12_000;
 const backupEvery = 0.1;
 const turnsPerReading = 10;
 
 export async function workingHours(stage: Stage): Promise<Levels[]> {
-  const { seed, crowd, applications, ledger, journal, servers, durationMs, stack, folder } = stage;
+  const { seed, crowd, applications, ledger, journal, servers, outages, durationMs, stack, folder } = stage;
   const browser = await startOwned(stack, launchBrowser, (opened) => opened.close());
   const closing = new AbortController();
   const { signal } = closing;
@@ -31,9 +35,12 @@ export async function workingHours(stage: Stage): Promise<Levels[]> {
   const startMs = Date.now();
   const at = (share: number): Promise<void> => pause(startMs + share * durationMs - Date.now(), signal);
   const upgraded = upgrade(stage, at);
-  const forgetting = new Forgetting({ seed, ledger, crowd, journal, upgraded });
+  const forgetting = new Forgetting({ seed, ledger, outages, crowd, journal, upgraded });
   const afterTurn = turnFollower(stage, forgetting, upgraded);
-  const killed = upgraded.then(() => kill(stage, forgetting, at));
+  const killed = upgraded.then(async () => {
+    await kill(stage, forgetting, at);
+    if (stage.onCluster) await pauseAndReplace(stage, forgetting, at);
+  });
   const [levels] = await Promise.all([
     killed.then(() => Promise.all(servers.map((server) => sampleLevels(server, signal)))),
     Promise.all([killed, at(1)]).then(() => closing.abort()),
@@ -46,13 +53,15 @@ export async function workingHours(stage: Stage): Promise<Levels[]> {
 }
 
 async function upgrade(stage: Stage, at: (share: number) => Promise<void>): Promise<void> {
-  const { servers, journal, to } = stage;
+  const { servers, outages, journal, to } = stage;
   for (const [index, server] of servers.entries()) {
     await at(upgradeAt[index] ?? 0);
     journal.note(`upgrading ${server.name}`);
-    await server.stop("SIGTERM");
-    // New features wait until every server is new.
-    await server.start(server === servers.at(-1) ? withRetention(stage) : { executable: to, flags: [] });
+    await outages.during(async () => {
+      await server.stop("SIGTERM");
+      // New features wait until every server is new.
+      await server.start(server === servers.at(-1) ? withRetention(stage) : { executable: to, flags: [] });
+    });
   }
 }
 
@@ -61,15 +70,18 @@ async function kill(
   forgetting: Forgetting,
   at: (share: number) => Promise<void>,
 ): Promise<void> {
-  const { servers, journal, backups } = stage;
-  const killAll = async (chosen: Stage["servers"][number][], moment: string): Promise<void> => {
+  const { servers, outages, journal, backups } = stage;
+  const killAll = async (chosen: readonly Server[], moment: string, awayMs = 0): Promise<void> => {
     journal.note(`kill -9 of ${chosen.map(({ name }) => name).join(" and ")}${moment}`);
     journal.count("kills", chosen.length);
-    await Promise.all(chosen.map((server) => server.stop("SIGKILL")));
-    await Promise.all(chosen.map((server) => server.start(withRetention(stage))));
+    await outages.during(async () => {
+      await Promise.all(chosen.map((server) => server.stop("SIGKILL")));
+      await Bun.sleep(awayMs);
+      await Promise.all(chosen.map((server) => server.start(withRetention(stage))));
+    });
   };
   await at(killAt.alone);
-  await killAll([servers[0]], "");
+  await killAll([servers[0]], "", stage.onCluster ? nodeAwayMs : 0);
   await at(killAt.inErasure);
   await forgetting.begin("any");
   await Bun.sleep(50 + 250 * Math.random());
@@ -80,6 +92,32 @@ async function kill(
   await killAll([servers[0]], ", just after the start of a backup");
 }
 
+async function pauseAndReplace(
+  stage: Stage,
+  forgetting: Forgetting,
+  at: (share: number) => Promise<void>,
+): Promise<void> {
+  const { servers, outages, journal } = stage;
+  const [, paused, replaced] = servers;
+  if (paused === undefined || replaced === undefined) throw new Error("A cluster has three nodes");
+  await at(nodeFailsAt.paused);
+  journal.note(`pausing ${paused.name}, and forgetting a person meanwhile`);
+  journal.count("nodes paused");
+  await outages.during(() =>
+    paused.pauseDuring(async () => {
+      await Promise.all([forgetting.begin("any"), Bun.sleep(nodeAwayMs)]);
+    }),
+  );
+  await at(nodeFailsAt.replaced);
+  journal.note(`replacing ${replaced.name} with an empty node`);
+  journal.count("nodes replaced");
+  await outages.during(async () => {
+    await replaced.stop("SIGKILL");
+    rmSync(replaced.data, { recursive: true });
+    await replaced.start(withRetention(stage));
+  });
+}
+
 function withRetention({ to, traceAgeMs }: Stage): Launch {
   const flags = expiringPatterns.flatMap((pattern) => [
     "--retain-traces",
@@ -88,9 +126,9 @@ function withRetention({ to, traceAgeMs }: Stage): Launch {
   return { executable: to, flags };
 }
 
-async function backUp({ backups, durationMs }: Stage, closing: AbortSignal): Promise<void> {
+async function backUp({ backups, paceMs }: Stage, closing: AbortSignal): Promise<void> {
   for (;;) {
-    await pause(backupEvery * durationMs, closing);
+    await pause(backupEvery * paceMs, closing);
     if (closing.aborted) return;
     await backups.take();
   }
@@ -103,7 +141,7 @@ function turnFollower(
   upgraded: Promise<void>,
 ): (chat: Chat) => Promise<void> {
   // About one a minute among a hundred chats. A short day needs them sooner.
-  const turnsPerErasure = Math.min(200, 30 * stage.minutes);
+  const turnsPerErasure = Math.min(200, (30 * stage.paceMs) / 60_000);
   let turns = 0;
   return async (chat) => {
     const number = (turns += 1);
@@ -115,12 +153,18 @@ function turnFollower(
 }
 
 /** This is the only reading of traces that will expire: they must be whole until then. */
-async function readRunning({ applications, ledger, journal, traceAgeMs }: Stage, chat: Chat): Promise<void> {
+async function readRunning(stage: Stage, chat: Chat): Promise<void> {
+  const { applications, ledger, outages, journal, traceAgeMs } = stage;
   const mayHaveExpired = (): boolean =>
     chat.expires && Date.now() - (chat.turns[0]?.startedMs ?? 0) >= traceAgeMs;
   if (mayHaveExpired()) return;
   await applications.flush(chat.application);
+  const hasLackedNode = outages.watch();
   const shown = await show(ledger, chat);
+  if (hasLackedNode() && shown?.problem.includes("not answer") === true) {
+    await outages.untilOver();
+    return await readRunning(stage, chat);
+  }
   if (chat.person.isForgotten || mayHaveExpired()) return;
   journal.count("running chats compared");
   const place = `${conversationIdOf(chat)}, after turn ${chat.turns.length}`;

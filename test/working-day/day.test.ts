@@ -71,6 +71,16 @@ describe.skipIf(lacksPrevious || chromiumPath === undefined)(
     );
 
     test(
+      "on three nodes, of which one is killed, one paused and one replaced, equals the truth",
+      async () => {
+        const day = await runDay(["--cluster"]);
+        expectGoodDay(day);
+        expect(day.printed).toMatch(/^nodes paused +1$[^]*^nodes replaced +1$/m);
+      },
+      limitMs,
+    );
+
+    test(
       "leaves no process after an interruption",
       async () => expect(await runDay([], "upgrading")).toMatchObject({ code: 130, left: [] }),
       limitMs,

@@ -22,6 +22,7 @@ test.each([
   [["--from", import.meta.path], "give the path of an executable of the ledger"],
   [["--to", import.meta.dir], "give the path of an executable of the ledger"],
   [["--folder", import.meta.dir], "give a new or empty directory"],
+  [["--postgres", "--cluster"], "give one of them"],
   [["--hours", "8"], "--hours"],
   [["30"], "30"],
 ])("%j is refused", (args, message) => {
