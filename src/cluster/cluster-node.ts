@@ -110,7 +110,6 @@ export class ClusterNode {
     };
     this.catalog = new ClusterCatalog({
       cluster: parts,
-      rules: server.config,
       local,
       store: server.ledgerParts.store,
       ledger: () => this.ledger,
@@ -119,7 +118,7 @@ export class ClusterNode {
     this.erasures = new ClusterErasures(parts, local, this.catalog);
     const ownRows = sqliteConsumers(server.ledgerParts.store, (change) => local.commitConsumer(change));
     this.consumers = new ClusterConsumers(parts, ownRows, server.config.writeCopies);
-    this.index = new ClusterIndex(parts, new NodeIndex(parts, local.replicas), server.config);
+    this.index = new ClusterIndex(parts, new NodeIndex(parts, local.replicas));
     this.replicaCensus = new ReplicaCensus(parts, local.replicas);
     this.ledger = new ClusterLedger(parts, [
       ...this.replicaCensus.answers,

@@ -58,7 +58,7 @@ export function joinCluster(server: ServerInside): Extension {
     census: {
       memberIds: () => shared?.roster.members().map(({ nodeId }) => nodeId) ?? [],
       async list(range) {
-        if (node !== undefined) return await node.ledger.census(range, server.config);
+        if (node !== undefined) return await node.ledger.census(range);
         // A member of a cluster that was started without gossip.
         const others =
           shared?.roster.members().filter(({ nodeId }) => nodeId !== server.identity().nodeId) ?? [];

@@ -15,7 +15,6 @@ import { inLanes } from "../../system/in-lanes.ts";
 import { canDoWithout } from "../forwarding/missing-nodes.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
-import type { CopyRules } from "../rules/view.ts";
 import { decodePosition, encodePosition, type FollowedPlace } from "./cluster-position.ts";
 import { type NodeChanges, nodeStart } from "./node-changes.ts";
 import { type NodeContacts, nodesMissing } from "./node-contacts.ts";
@@ -23,7 +22,6 @@ import type { OwedWipe } from "./owed-wipe.ts";
 
 export interface ClusterFeedParts {
   readonly cluster: ClusterParts;
-  readonly rules: CopyRules;
   readonly store: Pick<Store, "order" | "head">;
   readonly contacts: NodeContacts;
   readonly reads: Pick<LedgerApi, "get">;
@@ -110,8 +108,8 @@ export class ClusterFeed implements CatalogFeed {
   }
 
   async #step(nodeId: string, before: FollowedPlace): Promise<NodeStep> {
-    const { cluster, rules, contacts } = this.#parts;
-    const { view } = cluster;
+    const { cluster, contacts } = this.#parts;
+    const { view, rules } = cluster;
     const isMember = view.roster().includes(nodeId);
     const changes = isMember ? await contacts.changesOf(nodeId, before) : undefined;
     if (changes === undefined) {
@@ -134,7 +132,8 @@ export class ClusterFeed implements CatalogFeed {
 
   /** Returns those of another node's new copies that this node has too. Without this, every catalog would read all that a new node gets. */
   async #storedHere(nodeId: string, copied: NodeChanges["copied"]): Promise<ReadonlySet<string>> {
-    const { cluster, rules, store } = this.#parts;
+    const { cluster, store } = this.#parts;
+    const { rules } = cluster;
     const stored = new Set<string>();
     // Where one copy is enough, this node may have another history.
     if (nodeId === cluster.view.selfId || rules.writeCopies === "1") return stored;
@@ -147,10 +146,11 @@ export class ClusterFeed implements CatalogFeed {
 
   /** Rejects unless the nodes that have answered show every acknowledged entry. */
   async #checkSilent(members: readonly NodeStep[]): Promise<void> {
-    const { cluster, rules, reads } = this.#parts;
+    const { cluster, reads } = this.#parts;
+    const { rules } = cluster;
     const silent = members.filter(({ place }) => place.isSilent).map(({ nodeId }) => nodeId);
     if (silent.length === 0) return;
-    if (!canDoWithout(silent, cluster.view, rules)) throw nodesMissing(cluster.view, silent);
+    if (!canDoWithout(silent, cluster)) throw nodesMissing(cluster.view, silent);
     const unsettled = members.flatMap(({ place }) => (place.isSilent ? [] : place.unsettled));
     if (unsettled.length === 0) return;
     // Only the silent node may know that these are committed, until a read makes another replica their leader.

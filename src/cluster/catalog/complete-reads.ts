@@ -11,12 +11,10 @@ import type { ListRange } from "../../record/ledger/store-port.ts";
 import { canDoWithout } from "../forwarding/missing-nodes.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
-import type { CopyRules } from "../rules/view.ts";
 import { type NodeContacts, nodesMissing } from "./node-contacts.ts";
 
 export interface CompleteReadsParts {
   readonly cluster: ClusterParts;
-  readonly rules: CopyRules;
   readonly contacts: NodeContacts;
   readonly ledger: () => Pick<LedgerApi, "get" | "list">;
 }
@@ -51,12 +49,12 @@ export class CompleteReads implements Pick<LedgerApi, "get" | "list"> {
   }
 
   #checkNodes(): void {
-    const { cluster, rules, contacts } = this.#parts;
+    const { cluster, contacts } = this.#parts;
     const { view } = cluster;
     if (!view.hasExchanged) throw notExchanged();
     const { unresponsive } = contacts;
     if (unresponsive.length > 0) throw nodesMissing(view, unresponsive);
     const unable = view.roster().filter((nodeId) => !view.isAlive(nodeId) || !view.canWrite(nodeId));
-    if (unable.length > 1 || !canDoWithout(this.#dead, view, rules)) throw nodesMissing(view, unable);
+    if (unable.length > 1 || !canDoWithout(this.#dead, cluster)) throw nodesMissing(view, unable);
   }
 }

@@ -30,17 +30,16 @@ export class NodeContacts {
 
   /** The nodes that have not answered although they count as alive, and that reads would wait for. */
   get unresponsive(): string[] {
-    const { view, rules } = this.#parts;
-    return [...othersAlive(view, this.#retryAtMs.keys())].filter(
-      (nodeId) => nodeId !== skippableNode(view, rules),
+    return [...othersAlive(this.#parts.view, this.#retryAtMs.keys())].filter(
+      (nodeId) => nodeId !== skippableNode(this.#parts),
     );
   }
 
   /** Returns undefined if another node does not answer. Rejects with StoreError or LedgerError if this one fails. */
   async changesOf(nodeId: string, place: NodePlace): Promise<NodeChanges | undefined> {
-    const { view, rules, relays, clock, timing } = this.#parts;
+    const { view, relays, clock, timing } = this.#parts;
     if (nodeId === view.selfId) return await this.#ownChanges(place);
-    if (!view.isAlive(nodeId) || nodeId === skippableNode(view, rules)) {
+    if (!view.isAlive(nodeId) || nodeId === skippableNode(this.#parts)) {
       this.#retryAtMs.delete(nodeId);
       return undefined;
     }

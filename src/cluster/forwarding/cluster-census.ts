@@ -3,7 +3,6 @@ import { checkListLimit } from "../../record/ledger/request-checks.ts";
 import type { ListRange } from "../../record/ledger/store-port.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { hasReason } from "../rules/failures.ts";
-import type { CopyRules } from "../rules/view.ts";
 import { askNode } from "./call-codecs.ts";
 import { forwardedList } from "./calls.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
@@ -21,7 +20,6 @@ export function ownCensus({ stored, local }: ClusterParts, range: ListRange): Pr
 export async function censusPages(
   parts: ClusterParts,
   range: ListRange,
-  rules: CopyRules,
 ): Promise<{ pages: ContextPage[]; unanswered: string[] }> {
   const { view, relays, timing } = parts;
   if (!view.hasExchanged) throw notExchanged();
@@ -42,6 +40,6 @@ export async function censusPages(
   const round = (): Promise<ContextPage[][]> => Promise.all(view.roster().map((nodeId) => ask(nodeId)));
   // A context that moves between two nodes while they answer is found the second time.
   const pages = [await round(), await round()].flat(2);
-  const missed = canDoWithout([...silent], view, rules) ? [] : [...silent];
+  const missed = canDoWithout([...silent], parts) ? [] : [...silent];
   return { pages, unanswered: missed.map((nodeId) => view.nameOf(nodeId)).sort() };
 }

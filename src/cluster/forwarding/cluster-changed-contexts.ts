@@ -24,8 +24,8 @@ const unknown: ChangeReport = { mark: "", changed: undefined, unsettled: [] };
 
 /** Joins the reports of all nodes. The mark is JSON with the mark of each node. */
 export async function changedOnAllNodes(parts: ClusterParts, range: ChangedRange): Promise<ChangeReport> {
-  const { local, view, relays, rules, timing } = parts;
-  const skipped = skippableNode(view, rules);
+  const { local, view, relays, timing } = parts;
+  const skipped = skippableNode(parts);
   const marks = new Map(JSON.parse(range.since || "[]") as [string, string][]);
   const nodeIds = [...new Set([view.selfId, ...view.roster()])];
   const reportOf = async (nodeId: string): Promise<ChangeReport> => {

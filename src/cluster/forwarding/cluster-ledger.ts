@@ -39,7 +39,6 @@ import {
   forwardedOrderSizes,
   forwardedOrderStart,
 } from "../following/order-calls.ts";
-import type { CopyRules } from "../rules/view.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { asLedgerError, refused } from "../../core/reasons.ts";
@@ -159,8 +158,8 @@ export class ClusterLedger implements LedgerApi {
   }
 
   /** As `Census.list`. */
-  async census(range: ListRange, rules: CopyRules): Promise<ContextPage> {
-    const { pages, unanswered } = await censusPages(this.#parts, range, rules);
+  async census(range: ListRange): Promise<ContextPage> {
+    const { pages, unanswered } = await censusPages(this.#parts, range);
     return { ...mergedList(pages, range), unanswered };
   }
 

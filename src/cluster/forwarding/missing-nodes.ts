@@ -5,25 +5,27 @@
  */
 
 import { copiesRequired } from "../../core/write-copies.ts";
-import type { ClusterView, CopyRules } from "../rules/view.ts";
+import { mayHaveShrunk } from "../rules/roster-history.ts";
+import type { ClusterParts } from "./cluster-parts.ts";
+
+type Parts = Pick<ClusterParts, "view" | "rules" | "hasher">;
 
 /** One node at most: a context may have only two replicas while it is being placed. */
-export function canDoWithout(
-  [nodeId, ...more]: readonly string[],
-  view: ClusterView,
-  rules: CopyRules,
-): boolean {
+export function canDoWithout([nodeId, ...more]: readonly string[], { view, rules, hasher }: Parts): boolean {
   if (nodeId === undefined) return true;
   if (more.length > 0 || copiesRequired(rules.writeCopies, rules.replicas) < 2) return false;
-  const wasHeard = view.placedAmong(nodeId) !== undefined;
-  return wasHeard && !view.mayKeepAlone(nodeId) && view.leftWith([nodeId]).length === 0;
+  const mark = view.placedAmong(nodeId);
+  if (mark === undefined || view.mayKeepAlone(nodeId)) return false;
+  // The second copy of an entry may have been on a node that is gone. A new or restarted node knows of that only by the mark.
+  return view.leftWith([nodeId]).length === 0 && !mayHaveShrunk(view.roster(), mark, hasher);
 }
 
 /**
  * Returns the silent node, if the others have all its acknowledged entries and can lead its contexts. It may only be slow, so it must
  * still be asked before an answer is called incomplete.
  */
-export function skippableNode(view: ClusterView, rules: CopyRules): string | undefined {
+export function skippableNode(parts: Parts): string | undefined {
+  const { view, rules } = parts;
   const roster = view.roster();
   const silent = roster.find((nodeId) => view.isSilent(nodeId));
   if (silent === undefined) return undefined;
@@ -32,5 +34,5 @@ export function skippableNode(view: ClusterView, rules: CopyRules): string | und
   );
   const replicas = Math.min(rules.replicas, roster.length);
   const canCommit = replicas > copiesRequired(rules.writeCopies, replicas);
-  return canCommit && canDoWithout(unable, view, rules) ? silent : undefined;
+  return canCommit && canDoWithout(unable, parts) ? silent : undefined;
 }

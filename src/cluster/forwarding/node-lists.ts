@@ -59,11 +59,11 @@ export async function listsOfAll<Range, Page extends Listed>(
   parts: ClusterParts,
   question: ListQuestion<Range, Page>,
 ): Promise<NodeLists<Page>> {
-  const { view, rules } = parts;
+  const { view } = parts;
   const others = view.roster().filter((nodeId) => nodeId !== view.selfId);
   // It has left, or has not found its cluster yet: nobody says here what there is.
   if (!view.hasExchanged && others.length === 0) throw notExchanged();
-  const skipped = question.asksAllNodes === true ? undefined : skippableNode(view, rules);
+  const skipped = question.asksAllNodes === true ? undefined : skippableNode(parts);
   if (skipped !== undefined) {
     const lists = await listsOf(
       parts,

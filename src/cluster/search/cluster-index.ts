@@ -24,7 +24,7 @@ import { type Answer, on } from "../forwarding/cluster-ledger.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { hasReason } from "../rules/failures.ts";
-import { type CopyRules, othersAlive } from "../rules/view.ts";
+import { othersAlive } from "../rules/view.ts";
 import {
   type CountAnswer,
   countCall,
@@ -37,7 +37,7 @@ import {
 import { bestCandidates, joinedRanges, sumOfStatistics } from "./joined-answers.ts";
 import type { NodeIndex } from "./node-index.ts";
 
-type IndexParts = Pick<ClusterParts, "view" | "relays" | "routing" | "timing">;
+type IndexParts = Pick<ClusterParts, "view" | "rules" | "hasher" | "relays" | "routing" | "timing">;
 
 /** The state of one search. */
 interface Search {
@@ -58,12 +58,10 @@ export class ClusterIndex implements EntryIndex {
   ];
   readonly #parts: IndexParts;
   readonly #here: NodeIndex;
-  readonly #rules: CopyRules;
 
-  constructor(parts: IndexParts, here: NodeIndex, rules: CopyRules) {
+  constructor(parts: IndexParts, here: NodeIndex) {
     this.#parts = parts;
     this.#here = here;
-    this.#rules = rules;
   }
 
   /** Takes the index of this node's store, and returns that of the cluster. */
@@ -147,7 +145,7 @@ export class ClusterIndex implements EntryIndex {
   }
 
   #skippingSearch(signal: AbortSignal): Search {
-    return { signal, failed: new Map(), skipped: skippableNode(this.#parts.view, this.#rules) };
+    return { signal, failed: new Map(), skipped: skippableNode(this.#parts) };
   }
 
   /** Returns undefined unless the query is about one context, and its leader answers. */
@@ -257,7 +255,7 @@ export class ClusterIndex implements EntryIndex {
   ): string[] {
     const { view } = this.#parts;
     const missing = view.roster().filter((nodeId) => !answers.has(nodeId));
-    if (canDoWithout(missing, view, this.#rules)) return [];
+    if (canDoWithout(missing, this.#parts)) return [];
     return missing.map((nodeId) => {
       const why = hasReason(failed.get(nodeId), "FORWARD_UNKNOWN")
         ? "is of an older version"

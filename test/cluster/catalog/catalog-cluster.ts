@@ -55,7 +55,6 @@ export class CatalogNode {
         view: { ...view, roster },
         clock: { ...clock, after: (delayMs, ring) => clock.after(delayMs / 500, ring) },
       },
-      rules: cluster.rules,
       local,
       store,
       ledger: () => this.ledger,

@@ -2,9 +2,10 @@
 
 import { expect, spyOn, test } from "bun:test";
 import { forwardedList } from "../../../src/cluster/forwarding/calls.ts";
+import { rosterMark } from "../../../src/cluster/rules/view.ts";
 import type { WriteCopies } from "../../../src/core/write-copies.ts";
 import type { ContextPage } from "../../../src/record/ledger/ledger-api.ts";
-import { input } from "../../support/ledger-world.ts";
+import { hasher, input } from "../../support/ledger-world.ts";
 import { type ReplicatedNode, ReplicatedWorld } from "../support/replicated-world.ts";
 
 const byId = { prefix: "", startAfter: "", limit: 0 };
@@ -14,7 +15,7 @@ const byTime = { prefix: "", before: undefined, limit: 0 };
 class ListedWorld extends ReplicatedWorld {
   constructor(writeCopies: WriteCopies = "majority") {
     super({ nodes: 3, replicas: 3, writeCopies });
-    for (const { view } of this.nodes) view.placedAmong = () => "all";
+    for (const { view } of this.nodes) view.placedAmong = () => rosterMark(view.roster(), hasher);
   }
 
   async begin(): Promise<Record<"leader" | "second" | "third", ReplicatedNode>> {

@@ -4,14 +4,14 @@ import { expect, test } from "bun:test";
 import { clusterTiming } from "../../../src/cluster/forwarding/cluster-parts.ts";
 import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import type { Peers } from "../../../src/cluster/peers/peers.ts";
-import type { ClusterView } from "../../../src/cluster/rules/view.ts";
+import { type ClusterView, rosterMark } from "../../../src/cluster/rules/view.ts";
 import { ClusterIndex } from "../../../src/cluster/search/cluster-index.ts";
 import { findCall, type FindQuestion } from "../../../src/cluster/search/index-calls.ts";
 import { NodeIndex } from "../../../src/cluster/search/node-index.ts";
 import { refused } from "../../../src/core/reasons.ts";
 import type { WriteCopies } from "../../../src/core/write-copies.ts";
 import type { Candidate, IndexQuery, IndexScope } from "../../../src/indexes/search/index-port.ts";
-import { input } from "../../support/ledger-world.ts";
+import { hasher, input } from "../../support/ledger-world.ts";
 import { turnClock } from "../../support/turn-clock.ts";
 import { until } from "../../support/until.ts";
 import { type ReplicatedNode, ReplicatedWorld } from "../support/replicated-world.ts";
@@ -36,6 +36,8 @@ async function entriesAt({ local }: ReplicatedNode, { share }: IndexScope): Prom
 }
 
 class SearchedWorld extends ReplicatedWorld {
+  /** The roster in which the nodes last reported being balanced. */
+  balancedAmong = this.nodes.map(({ nodeId }) => nodeId);
   readonly older = new Set<string>();
   /** Of the nodes that do not index all contexts. */
   readonly patterns = new Map<string, string[]>();
@@ -58,9 +60,12 @@ class SearchedWorld extends ReplicatedWorld {
         timing: clusterTiming,
         relays: relays as Partial<Peers> as Peers,
       };
-      const placed: ClusterView = { ...view, placedAmong: () => "mark" };
+      const placed: ClusterView = { ...view, placedAmong: () => rosterMark(this.balancedAmong, hasher) };
       const here = new NodeIndex({ ...parts, view }, node.local.replicas);
-      const index = new ClusterIndex({ ...parts, view: placed }, here, { replicas: 3, writeCopies });
+      const index = new ClusterIndex(
+        { ...parts, view: placed, hasher, rules: { replicas: 3, writeCopies } },
+        here,
+      );
       index.over({
         async statistics(scope) {
           const { length } = await entriesAt(node, scope);
@@ -253,4 +258,13 @@ test("a silent leader is asked only if the answer is incomplete without it", asy
   world.older.add(third.nodeId);
   expect(await world.found(second)).toEqual([1]);
   expect(world.answering).toContain(leader.nodeId);
+});
+
+test("a replacement names a dead node that shared its contexts with the lost one", async () => {
+  using world = new SearchedWorld("majority");
+  const [leader, second, replacement] = await world.begin();
+  world.kill(leader);
+  expect(await world.found(replacement)).toEqual([1]);
+  world.balancedAmong = [leader.nodeId, second.nodeId, "lost"];
+  expect(await world.found(replacement)).toEqual([1, expect.stringContaining("does not answer")]);
 });
