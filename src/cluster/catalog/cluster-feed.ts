@@ -12,6 +12,7 @@ import { copiesRequired } from "../../core/write-copies.ts";
 import { getDefaults, type LedgerApi } from "../../record/ledger/ledger-api.ts";
 import type { Store } from "../../record/ledger/store-port.ts";
 import { inLanes } from "../../system/in-lanes.ts";
+import { within } from "../../system/tasks/within.ts";
 import { canDoWithout } from "../forwarding/missing-nodes.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
 import { notExchanged } from "../replication/refusals.ts";
@@ -158,8 +159,12 @@ export class ClusterFeed implements CatalogFeed {
     if (replicas - silent.length < copiesRequired(rules.writeCopies, replicas))
       throw nodesMissing(cluster.view, silent);
     const contextIds = [...new Set(unsettled.map(({ contextId }) => contextId))];
+    // Nobody takes over from a node that still counts as alive, and a read may wait for it.
+    const isHanging = silent.some((nodeId) => cluster.view.isSilent(nodeId));
+    const giveUp = (): Promise<never> => Promise.reject(nodesMissing(cluster.view, silent));
     await inLanes(contextIds, takeoverLanes, async (contextId) => {
-      await reads.get({ ...getDefaults, contextId, limit: 1, maxBytes: 1 });
+      const read = reads.get({ ...getDefaults, contextId, limit: 1, maxBytes: 1 });
+      await (isHanging ? within(cluster.clock, cluster.timing.readRetryMs, read, giveUp) : read);
     });
   }
 

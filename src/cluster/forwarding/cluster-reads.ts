@@ -25,6 +25,8 @@ export interface Reading<Input, Output> {
   readonly answerMs?: number;
   /** True if the answer must show every acknowledged entry, as long as the context can have a leader. */
   readonly needsLatest?: boolean;
+  /** True if it may wait for entries, which a copy does not get while its leader is silent. */
+  readonly mayWait?: boolean;
   /** Answers it from this node's copy. */
   readonly local: () => Output | Promise<Output>;
 }
@@ -58,6 +60,7 @@ export class ClusterReads {
       call: forwardedGet,
       input: request,
       answerMs,
+      mayWait: minSequence > 0n,
       local: () => local.get(request, terms.signal),
     };
     if (request.anyCopy !== true) return await this.atHome({ ...reading, needsLatest: true }, terms);
@@ -139,7 +142,7 @@ export class ClusterReads {
             return clock.monotonicMs() - beganMs < this.#parts.timing.readRetryMs;
           return isHomeless(error) && !hasReason(error, "NO_HOME");
         },
-        fromCopy: needsLatest ? async () => await reading.local() : undefined,
+        fromCopy: needsLatest && reading.mayWait !== true ? async () => await reading.local() : undefined,
         here: async () => {
           const copy = await routing.readable(contextId);
           if (copy === "current") return await reading.local();

@@ -30,7 +30,7 @@ export async function acknowledgedAtMost(copy: LocalCopy, holders: readonly stri
   const ofSilent = rules.writeCopies === "1" ? 0 : Infinity;
   const latestAt = async (nodeId: string): Promise<number> => {
     if (nodeId === view.selfId) return copy.latest;
-    if (!view.isAlive(nodeId) || view.isSilent(nodeId)) return ofSilent;
+    if (!view.isAlive(nodeId) || (view.isSilent(nodeId) && rules.writeCopies !== "1")) return ofSilent;
     const holding = await askHolding(parts, nodeId, contextId);
     if (holding === undefined) return 0;
     // Other replicas than these may have acknowledged entries.
@@ -46,11 +46,25 @@ export async function acknowledgedAtMost(copy: LocalCopy, holders: readonly stri
  * history, under its epoch. One of them would have any further entry, and would have promised any later leader. Writes nothing.
  */
 export async function isConfirmed(copy: LocalCopy): Promise<boolean> {
-  const { contextId, parts } = copy;
-  const { view, rules } = parts;
-  if (!view.hasExchanged || !copy.isHolder || copy.isUnsettled) return false;
+  if (!copy.parts.view.hasExchanged || !copy.isHolder || copy.isUnsettled) return false;
   const own = await copy.holding().catch(() => undefined);
-  if (own === undefined || own.latest !== copy.committed || !agrees(own, own)) return false;
+  if (own === undefined || own.latest !== copy.committed || !(await isAgreed(copy, own))) return false;
+  // The copy may have been given up meanwhile.
+  return copy.isHolder && copy.committed >= own.latest;
+}
+
+/** Shows the entries that a majority has under one epoch. They are committed, but a silent leader does not say so. */
+export async function commitAgreed(copy: LocalCopy): Promise<void> {
+  if (copy.parts.rules.writeCopies !== "majority" || !copy.isHolder || !copy.isUnsettled) return;
+  const own = await copy.holding();
+  if (!(await isAgreed(copy, own))) return;
+  await copy.holdPromise(own.accepted, async () => copy.commit(own.latest));
+}
+
+/** Tells if enough replicas have exactly what this one has. */
+async function isAgreed({ contextId, parts }: LocalCopy, own: Holding): Promise<boolean> {
+  const { view, rules } = parts;
+  if (!agrees(own, own)) return false;
   const others = [...othersAlive(view, own.holders)].filter((nodeId) => !view.isSilent(nodeId));
   // Where one copy is enough, any replica may have an entry alone.
   const needed =
@@ -65,9 +79,7 @@ export async function isConfirmed(copy: LocalCopy): Promise<boolean> {
     if (theirs !== undefined && agrees(own, theirs)) agreeing += 1;
     if (agreeing >= needed) verdict.resolve(true);
   });
-  const isAgreed = await Promise.race([verdict.promise, Promise.all(asked).then(() => false)]);
-  // The copy may have been given up meanwhile.
-  return isAgreed && copy.isHolder && copy.committed >= own.latest;
+  return await Promise.race([verdict.promise, Promise.all(asked).then(() => false)]);
 }
 
 function agrees(own: Holding, theirs: Holding): boolean {

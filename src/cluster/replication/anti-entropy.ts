@@ -73,6 +73,12 @@ export class AntiEntropy {
     if (this.#returned.size > 0 && !this.#isRunning) this.#arm(this.#timing.returnedMs);
   }
 
+  /** A node answers again, which gossip may never have missed. */
+  returned(nodeId: string): void {
+    if (this.#returned.size === 0 && !this.#isRunning) this.#arm(this.#timing.returnedMs);
+    this.#returned.add(nodeId);
+  }
+
   /**
    * A context changes. During a comparison it differs for that reason, and has a leader that sees to its replicas. Where one copy is
    * enough it may have two, which only a comparison tells.

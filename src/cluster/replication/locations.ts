@@ -102,10 +102,11 @@ export class Locations {
       isSomewhere ||
       [...missing].some(isToAnswer) ||
       mayHave(this.#parts, contextId, [...missing], named) ||
-      couldHaveCommitted(
-        this.#parts,
-        unheardOf().filter((nodeId) => named.has(nodeId)),
-      );
+      (unheardOf().some((nodeId) => named.has(nodeId)) &&
+        couldHaveCommitted(
+          this.#parts,
+          [...named].filter((nodeId) => missing.has(nodeId) || !roster.includes(nodeId)),
+        ));
     const nobody = Promise.withResolvers<undefined>();
     const found = this.find(contextId, (nodeId, holding, hasObjection = false) => {
       missing.delete(nodeId);
@@ -163,7 +164,7 @@ export function claimOf(
 export function placedHolders(parts: PlacementParts, contextId: string): readonly string[] {
   const holders = bestPlaced(parts, contextId);
   const silent = holders.filter((nodeId) => parts.view.isSilent(nodeId));
-  if (silent.length === 0 || !canBeginWithout(parts, silent)) return holders;
+  if (silent.length === 0 || !canBeginWithout(parts, absentNodes(parts))) return holders;
   const answering = holders.filter((nodeId) => !silent.includes(nodeId));
   const isEnough = answering.length >= copiesRequired(parts.rules.writeCopies, holders.length);
   return isEnough ? [...answering, ...silent] : holders;
@@ -192,9 +193,12 @@ export function canBeginWithout({ view, rules, hasher }: PlacementParts, silent:
 
 /** False for a dead node, and for a silent one whose answer a new context does not need. */
 export function isWorthAsking(parts: PlacementParts, nodeId: string): boolean {
-  const { view, rules } = parts;
-  if (!view.isSilent(nodeId)) return view.isAlive(nodeId);
-  return rules.writeCopies !== "1" && !canBeginWithout(parts, [nodeId]);
+  const { view } = parts;
+  return view.isSilent(nodeId) ? !canBeginWithout(parts, absentNodes(parts)) : view.isAlive(nodeId);
+}
+
+function absentNodes({ view }: PlacementParts): string[] {
+  return view.roster().filter((nodeId) => !view.isAlive(nodeId) || view.isSilent(nodeId));
 }
 
 /** Tells if a context must wait for nodes that have not promised it: they are alive and needed, or {@link mayHave} it. */
@@ -249,8 +253,7 @@ function couldHaveCommitted(
 export function objectAfterLoss(parts: PlacementParts, contextId: string, asker: string): void {
   const { view, rules } = parts;
   if (rules.writeCopies === "1" || !view.hasExchanged) return;
-  const isAbsent = (nodeId: string): boolean => !view.isAlive(nodeId) || view.isSilent(nodeId);
-  const absent = view.roster().filter((nodeId) => nodeId !== asker && isAbsent(nodeId));
+  const absent = absentNodes(parts).filter((nodeId) => nodeId !== asker);
   if (absent.length === 0 || missingWith(parts, absent) === absent.length) return;
   if (mayHave(parts, contextId, absent)) throw unheard(contextId, absent, view);
 }

@@ -32,6 +32,7 @@ export class PeerPipe {
   readonly #nodeId: string;
   readonly #parts: ReplicationParts;
   readonly #retry: Retry;
+  readonly #recovered: () => void;
   /** Contexts that may have something to send, oldest first; true if a committed sequence alone is reason enough. */
   readonly #ready = new Map<PipedContext, boolean>();
   readonly #adoptions = new AdoptionQueue<PipedContext>();
@@ -47,7 +48,9 @@ export class PeerPipe {
   #isScheduled = false;
   #isStopped = false;
 
-  constructor(nodeId: string, parts: ReplicationParts) {
+  /** `recovered` is called when the follower answers again after a failure. */
+  constructor(nodeId: string, parts: ReplicationParts, recovered: () => void = () => {}) {
+    this.#recovered = recovered;
     this.#nodeId = nodeId;
     this.#parts = parts;
     this.#retry = new Retry(parts, replicationTiming);
@@ -113,6 +116,7 @@ export class PeerPipe {
 
   #answered(): void {
     this.#retry.succeeded();
+    if (this.#hasFailed) this.#recovered();
     this.#hasFailed = false;
     this.#keptBytes = 0;
   }

@@ -156,8 +156,11 @@ function whyNotBegin(
   const have = new Set(candidates.map(({ nodeId }) => nodeId));
   // Whoever was promised it before may have begun it with others that do not answer either, or that this node has not heard of.
   const named = new Set(candidates.flatMap((one) => one.holders));
-  const unknown = [...named].filter((nodeId) => !have.has(nodeId) && !view.isGone(nodeId));
-  if (unknown.length >= enough) return unheard(contextId, unknown, view);
+  const missing = [...named].filter((nodeId) => !have.has(nodeId));
+  const unknown = missing.filter((nodeId) => !view.isGone(nodeId));
+  // A member that is away can have committed entries with nodes that are gone.
+  const isMemberAway = silent.some((nodeId) => named.has(nodeId));
+  if ((isMemberAway ? missing : unknown).length >= enough) return unheard(contextId, unknown, view);
   if (holders.filter((nodeId) => have.has(nodeId)).length < enough)
     return tooFewHolders(contextId, holders, rules, view);
   return undefined;

@@ -107,6 +107,10 @@ export class Replicas {
 
   /** Writes what this node has promised and accepted; it counts from when that is on disk. */
   async save(state: ContextState, replica: Replica): Promise<void> {
+    const shared = sharedOf(state);
+    // A call that is asked again must not wait for a second sync.
+    const isStored = shared?.replica.committed === replica.committed && isStoredButForMark(shared, replica);
+    if (isStored && replica.digestItem === undefined) return;
     this.#replacing(state, replica);
     await this.#unit(state, { also: [written(replica)] }, () => {
       this.#saved(state, replica);

@@ -1,7 +1,7 @@
 import { frontierRoot } from "../../core/merkle/frontier.ts";
 import { answerSet, CallSets, type SetKind } from "../peers/call-sets.ts";
 import type { PeerAnswer, PeerCallKind, PeerRequest } from "../peers/messages.ts";
-import { acknowledgedAtMost, canHaveLeader, isConfirmed } from "./acknowledged.ts";
+import { acknowledgedAtMost, canHaveLeader, commitAgreed, isConfirmed } from "./acknowledged.ts";
 import { AntiEntropy, DigestKeeper } from "./anti-entropy.ts";
 import { ArchiveKeeper, type ArchiveKeeperParts } from "./archive-keeper.ts";
 import { ContextReplica, learnFrom } from "./context-replica.ts";
@@ -270,10 +270,14 @@ export class Replication {
     });
   }
 
-  /** True if this node is sound, and other replicas confirm that its copy shows every acknowledged entry. */
+  /** For a read whose leader is silent. True if this node is sound, and other replicas confirm that its copy shows every acknowledged entry. */
   async isConfirmed(contextId: string): Promise<boolean> {
     const { view } = this.#parts;
-    return view.canWrite(view.selfId) && (await this.#contexts.use(contextId, isConfirmed));
+    if (!view.canWrite(view.selfId)) return false;
+    return await this.#contexts.use(contextId, async (replica) => {
+      await commitAgreed(replica);
+      return await isConfirmed(replica);
+    });
   }
 
   /**
@@ -463,7 +467,11 @@ export class Replication {
 
   #create(contextId: string, state: ContextState): ContextReplica {
     return new ContextReplica(this.#parts, state, {
-      pipeTo: (nodeId) => this.#pipes.getOrInsertComputed(nodeId, () => new PeerPipe(nodeId, this.#parts)),
+      pipeTo: (nodeId) =>
+        this.#pipes.getOrInsertComputed(
+          nodeId,
+          () => new PeerPipe(nodeId, this.#parts, () => this.#antiEntropy.returned(nodeId)),
+        ),
       marks: this.#marks,
       archived: () => this.#archives.wake(),
       counts: this.#counts,

@@ -88,6 +88,12 @@ async function tryTakeover(
     copy.uses.holdersChanged();
     throw notHome(contextId);
   }
+  // Another creator won, and put itself first. If both led, each would answer reads without the other's entries.
+  const isOutranked = homeOf(known, view) === selfId && homeOf(holders, view) !== selfId;
+  if (isOutranked && isHolder && sameHolders(holders, former)) {
+    await copy.holdPromise(epoch, (now) => copy.save({ ...now, holders }));
+    throw notHome(contextId);
+  }
   await findDamage(copy, candidates, own);
   const best = bestCandidate(candidates, selfId);
   if (best !== undefined && best.nodeId !== selfId) await adoptFrom(copy, best, { ...claim, holders });

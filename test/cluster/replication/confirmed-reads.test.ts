@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { contextsNamed, ThreeNodes } from "./three-nodes.ts";
+import { contextsNamed, runningOn, ThreeNodes } from "./three-nodes.ts";
 
 test("reading contexts on which the replicas agree writes nothing, however often, also with a dead node", async () => {
   using cluster = await ThreeNodes.balanced();
@@ -31,4 +31,14 @@ test("a replica that missed an entry does not answer for a silent leader", async
   expect(await cluster.lengths(b, [contextId]).catch(() => "refused")).not.toEqual([1]);
   await cluster.crash([a]);
   for (const node of [b, c]) expect(await cluster.lengths(node, [contextId])).toEqual([2]);
+});
+
+test("an acknowledged entry is read although its leader fell silent before it told the mark", async () => {
+  using cluster = await ThreeNodes.balanced();
+  const [a, b] = cluster.nodes;
+  const contextId = cluster.contextOf([a]);
+  await cluster.world.time.meanwhile(cluster.append(a, contextId).then(() => cluster.silence(a)));
+  await cluster.world.time.run(100);
+  expect((await runningOn(b).replication.open(contextId)).isUnsettled).toBe(true);
+  expect(await cluster.lengths(b, [contextId])).toEqual([1]);
 });

@@ -67,6 +67,11 @@ describe("askEverybody()", () => {
     expect(await begin(answers([a, b, c, d, e]), placed)).toContain(`cannot begin without them: ${d}, ${e}`);
   });
 
+  test("waits for a dead node that was to keep it with one that is gone", async () => {
+    const answers = { b: promised(0, ["b", "c", "x"]), d: promised(0) };
+    expect(await begin(answers, ({ gone }) => gone.add("x"))).toContain("cannot begin without them: c;");
+  });
+
   test("goes without one that is dead", async () => {
     expect(await begin({ b: promised(0), d: promised(0) })).toBe("a,b,d");
   });

@@ -116,3 +116,20 @@ test.each(["the dead node's mark", "the survivor"])(
     expect(await cluster.appendTogether(newcomer, contexts)).toEqual(each(2));
   },
 );
+
+test("two nodes that create a context across their cut link end with one leader", async () => {
+  using cluster = await ThreeNodes.balanced();
+  const [a, b, c] = cluster.nodes;
+  const { network, time } = cluster.world;
+  network.cut(a.nodeId, b.nodeId);
+  network.cut(b.nodeId, a.nodeId);
+  for (const node of [a, b]) await cluster.appendTogether(node, contextsNamed(node.nodeId, 9));
+  await time.run(2000);
+  for (const [index, contextId] of contextsNamed("raced", 60).entries()) {
+    const later = time.sleep(index % 6).then(() => cluster.appendOnce(b, contextId, "second"));
+    await time.meanwhile(Promise.allSettled([cluster.appendOnce(a, contextId, "first"), later]));
+    await time.run(200);
+    const leaders = [a, b, c].filter((node) => runningOn(node).replication.isCurrent(contextId));
+    expect(leaders.length).toBeLessThan(2);
+  }
+});
