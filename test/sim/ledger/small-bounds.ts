@@ -13,7 +13,7 @@ export const smallBounds: readonly Edit[] = [
   },
   { find: "const fewEntries = 1000", replace: "const fewEntries = 1" },
   { find: "peerSetCallsMax: 256", replace: "peerSetCallsMax: 3" },
-  { find: "peerSetAnswerBytes: 16 * MiB", replace: "peerSetAnswerBytes: 200" },
+  { find: "peerSetAnswerBytes: 4 * MiB", replace: "peerSetAnswerBytes: 200" },
   { find: "const digestsAtOnce = 256", replace: "const digestsAtOnce = 2" },
   { find: "const smallContextBytes = 32 * 1024", replace: "const smallContextBytes = 500" },
 ];

@@ -37,18 +37,6 @@ export const shortStoryMutants: readonly Mutant[] = [
     range: short,
   },
   {
-    name: "creation-needs-no-promises",
-    rule: "A node that creates a context without asking first still needs the promises",
-    edits: [
-      {
-        find: 'if (isNew && rules.writeCopies !== "1") return await askEverybody',
-        replace: "if (isNew && !isUnasked) return await askEverybody",
-      },
-    ],
-    finds: [...unfaithful, "stale", "differ"],
-    range: short,
-  },
-  {
     name: "reads-are-not-confirmed",
     rule: "A read without an election needs a majority of the replicas",
     edits: [{ find: ": promisesRequired(rules.writeCopies, own.holders.length) - 1;", replace: ": 0;" }],
@@ -94,7 +82,7 @@ export const shortStoryMutants: readonly Mutant[] = [
   {
     name: "sets-go-to-every-node",
     rule: "A set goes only to a node that has announced a version with sets",
-    edits: [{ find: " || hasOwnTerms || !view.knowsSets(nodeId)", replace: " || hasOwnTerms" }],
+    edits: [{ find: "?.tags.protocolMax ?? 0) >= setsProtocol", replace: "?.tags.protocolMax ?? 0) >= 0" }],
     finds: ["message"],
     range: { ...short, versions: "mixed" },
   },

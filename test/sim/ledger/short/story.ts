@@ -179,7 +179,9 @@ async function checkEnd({ world, clients, changes, violated }: Stage): Promise<v
   // Only now, because a read can heal a context.
   const reads = clients.contextIds.map(async (contextId) => {
     const node = random.pick(world.present());
-    if (!(await clients.read(node, contextId)) && !(await clients.read(node, contextId)))
+    const isAnswered = (await clients.read(node, contextId)) || (await clients.read(node, contextId));
+    // A creation that failed may have named nodes that left. After a restart, they count as lost only ten minutes later.
+    if (!isAnswered && clients.acks.some((ack) => ack.contextId === contextId))
       violated(`unavailable: machine ${node.machine} of the healed cluster cannot read ${contextId}`);
   });
   await time.meanwhile(Promise.all(reads));
