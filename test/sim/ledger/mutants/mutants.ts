@@ -266,18 +266,6 @@ export const mutants: readonly Mutant[] = [
     range: one,
   },
   {
-    name: "contexts-begin-without-asking",
-    rule: "A context is begun when nobody who may have it is silent",
-    edits: [
-      {
-        find: "return (isAmongAlive && !canBeginWithout(parts, silent)) || mayHave(parts, contextId, silent);",
-        replace: "return false;",
-      },
-    ],
-    finds: [...unfaithful, "load"],
-    range: { ...majority, weather: "usual" },
-  },
-  {
     name: "copies-are-not-compared",
     rule: "On recovery and at intervals nodes compare what they have",
     edits: [

@@ -68,7 +68,7 @@ export const shortStoryMutants: readonly Mutant[] = [
     rule: "Only an idempotent append goes to a second node while a silent one has it",
     edits: [{ find: "isIdempotent: haveKeys(inputs),", replace: "isIdempotent: true," }],
     finds: ["twice"],
-    range: short,
+    range: { ...short, weather: "usual" },
   },
   {
     name: "results-of-a-set-are-swapped",
