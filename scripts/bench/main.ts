@@ -16,7 +16,8 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { type Line, verdictOf } from "./line.ts";
-import { docsFolder, readReport, renderReport } from "./report/files.ts";
+import { recordClusterLines } from "./report/cluster-lines.ts";
+import { dataFile, docsFolder, readReport, renderReport } from "./report/files.ts";
 import { refusalOfReportOptions } from "./report/options.ts";
 import type { Part } from "./report/repeat.ts";
 import { runReport } from "./report/run.ts";
@@ -39,7 +40,7 @@ import { catalog } from "./rows/catalog.ts";
 import { catalogOptionsOf, catalogParts } from "./rows/catalog/options.ts";
 import { chatRows } from "./rows/chats.ts";
 import { client } from "./rows/client.ts";
-import { clusterRows } from "./rows/cluster.ts";
+import { clusterCostRows, clusterRows } from "./rows/cluster.ts";
 import { consolePage } from "./rows/console.ts";
 import { conversationsList, conversationsRead } from "./rows/conversations.ts";
 import { conversationsCpu } from "./rows/conversations-cpu.ts";
@@ -132,6 +133,7 @@ const rows: readonly Row[] = [
   snapshotLarge,
   consolePage,
   ...clusterRows,
+  ...clusterCostRows,
   ...postgresRows,
 ];
 
@@ -144,15 +146,17 @@ rows: ${[...rowNames].join(" ")}
   --report           in place of rows: makes one run, and writes benchmarks.json, benchmarks.md, benchmarks-entries.md and images/benchmarks.svg
   --part NAME        --report: measures only this part, and keeps the other figures; may be repeated
   --render           writes the pages and the chart again from benchmarks.json, without measuring
-  --out FOLDER       --report and --render: the folder of these files; default docs
+  --record           rows cluster-costs: puts their lines into benchmarks.json, and renders the pages
+  --out FOLDER       --report, --render and --record: the folder of these files; default docs
   --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/internals/benchmarking.md
   --server COMMAND   starts the server; default dist/converge-ledger, from source: "bun src/main.ts"
-  --older-server FILE  rows live, chats, append-against-older, import-against-older, span-costs, span-rate, postgres-span-disk, expired-span-disk, conversations-cpu, catalog and everyday: the executable of an earlier release
+  --older-server FILE  rows live, chats, append-against-older, import-against-older, span-costs, span-rate, postgres-span-disk, expired-span-disk, conversations-cpu, catalog, cluster-costs and everyday: the executable of an earlier release
   --dir PATH         where data is written; default the system's directory for temporary files
   --rounds N         repetitions of each pair of measurements; default 3
   --seconds N        length of one measurement; default 2
   --failovers N      rows cluster-failover (for each timing), postgres-failover and -pause: how many faults; default 5
   --cluster-entries N  rows cluster-join and -mend: entries of the context, row cluster-idle: contexts; default 100000
+  --cluster-contexts A,B  row cluster-healing: the numbers of contexts at which a node is replaced; default 10000,100000
   --postgres-contexts N  row postgres-growth: contexts of the large ledger, 100 entries each; default 100000
   --agent-contexts N  rows of agents' load: contexts; agents-stored has 100 N entries, agents-idle 10 N contexts, search, why and console 10 N entries, conversations-list N conversations, import-against-older N records; default 100000
   --agent-seconds N  rows of agents' load: length of one turn; rows phoenix-spans, span-rate and postgres-span-disk: long chats of a round; default 10
@@ -185,6 +189,8 @@ export async function main(): Promise<number> {
       seconds: { type: "string", default: "2" },
       failovers: { type: "string", default: "5" },
       "cluster-entries": { type: "string", default: "100000" },
+      "cluster-contexts": { type: "string", default: "10000,100000" },
+      record: { type: "boolean", default: false },
       "postgres-contexts": { type: "string", default: "100000" },
       "agent-contexts": { type: "string", default: "100000" },
       "agent-seconds": { type: "string", default: "10" },
@@ -247,6 +253,19 @@ export async function main(): Promise<number> {
     positionals.length === 0
       ? rows.filter(({ onRequest }) => onRequest !== true)
       : rows.filter(({ name, group }) => positionals.some((word) => word === name || word === group));
+  if (!/^[1-9]\d*(,[1-9]\d*)*$/.test(values["cluster-contexts"])) {
+    console.error(
+      `--cluster-contexts is "${values["cluster-contexts"]}": give whole numbers, such as 1000,10000`,
+    );
+    return 2;
+  }
+  if (
+    values.record &&
+    !(chosen.every((row) => clusterCostRows.includes(row)) && existsSync(dataFile(folder)))
+  ) {
+    console.error(`--record takes only the rows of cluster-costs, and needs ${dataFile(folder)}`);
+    return 2;
+  }
   const needsLoad = values.report || chosen.some(({ needs }) => needs.includes("gcc"));
   await using scratch = await openScratch(values.dir);
   const bench = {
@@ -258,6 +277,10 @@ export async function main(): Promise<number> {
     seconds: Number(values.seconds),
     failovers: Number(values.failovers),
     clusterEntries: Number(values["cluster-entries"]),
+    clusterContexts: values["cluster-contexts"]
+      .split(",")
+      .map(Number)
+      .toSorted((a, b) => a - b),
     postgresContexts: Number(values["postgres-contexts"]),
     agentContexts: Number(values["agent-contexts"]),
     agentSeconds: Number(values["agent-seconds"]),
@@ -278,6 +301,7 @@ export async function main(): Promise<number> {
   const { lines, failed } = await runRows(bench, chosen);
   console.log(table(lines, format));
   if (values.json !== undefined) await Bun.write(values.json, JSON.stringify({ facts, lines }, null, 2));
+  if (values.record) await recordClusterLines(folder, lines);
   return failed || lines.some((line) => verdictOf(line) === "MISSED") ? 1 : 0;
 }
 

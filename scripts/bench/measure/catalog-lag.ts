@@ -4,7 +4,7 @@ import type { Ledger } from "../peers/ledger.ts";
 const catchUpMsMax = 900_000;
 const pollMs = 200;
 /** The catalog's job leaves a context for minutes after a slow reading. */
-const restingContextsMax = 20;
+export const restingContextsMax = 20;
 
 export async function catalogLag(ledger: Pick<Ledger, "metrics">): Promise<number> {
   return Number(/^converge_ledger_catalog_lag (\S+)$/m.exec(await ledger.metrics())?.[1] ?? 0);

@@ -15,6 +15,7 @@
 static const uint64_t SECOND_NS = 1000000000u, SILENCE_SECONDS_MAX = 60;
 
 static uint64_t rate, total, started_ns, warm_until_ns, deadline_ns, last_answer_ns;
+static bool goes_on_after_refusal;
 static uint64_t sent, answered, done, failed, entries, payload_bytes;
 
 static void ended(const pending_call *call, bool ok) {
@@ -34,7 +35,7 @@ static void ended(const pending_call *call, bool ok) {
 static uint64_t next_due_ns(uint64_t now) { return rate ? started_ns + sent * SECOND_NS / rate : now; }
 
 static bool has_more(uint64_t now) {
-  if (failed) return false;
+  if (failed && !goes_on_after_refusal) return false;
   return total ? sent < total : next_due_ns(now) < deadline_ns;
 }
 
@@ -76,6 +77,7 @@ int agents_main(void) {
   if (!connections) fail("calloc");
   for (size_t i = 0; i < count; i++) connections[i] = t->open(epoll, option_number("port", 0), calls_max, length_max, ended);
   rate = (uint64_t)option_number("rate", 0);
+  goes_on_after_refusal = option_number("may_be_refused", 0);
   total = (uint64_t)option_number("total", 0);
   last_answer_ns = started_ns = now_ns();
   warm_until_ns = started_ns + (uint64_t)option_number("warm_ms", 0) * 1000000u;

@@ -8,36 +8,41 @@ import { payload } from "../run/requests.ts";
 export const etcdPut = "/etcdserverpb.KV/Put";
 
 export interface Etcd extends AsyncDisposable {
+  /** Of the first member, like `port`. */
   readonly pid: number;
+  readonly pids: readonly number[];
   readonly port: number;
   /** Grows by one with every Put. */
   revision(): Promise<number>;
 }
 
-/** Starts a single etcd with an empty directory on the disk that our server uses. */
-export async function startEtcd(bench: Bench): Promise<Etcd> {
+/** Starts etcd with empty directories on the disk that our server uses. */
+export async function startEtcd(bench: Bench, memberCount = 1): Promise<Etcd> {
   const stack = new AsyncDisposableStack();
   const data = stack.use(await scratchDirectory(bench, "etcd"));
-  const port = await freePort();
-  const client = `http://127.0.0.1:${port}`;
-  const peer = `http://127.0.0.1:${await freePort()}`;
-  const { pid } = stack.use(
-    startChild([
-      ...["etcd", "--data-dir", data.path, "--name", "bench", "--log-level", "error"],
+  const urlOf = (port: number): string => `http://127.0.0.1:${port}`;
+  const members = await Array.fromAsync({ length: memberCount }, async (_, index) => ({
+    name: `bench-${index}`,
+    port: await freePort(),
+    peer: urlOf(await freePort()),
+  }));
+  const initialCluster = members.map(({ name, peer }) => `${name}=${peer}`).join();
+  const pids = members.map(({ name, port, peer }) => {
+    const child = startChild([
+      ...["etcd", "--data-dir", `${data.path}/${name}`, "--name", name, "--log-level", "error"],
       // Its default of 2 GiB is full after a minute of large values.
       ...["--quota-backend-bytes", String(8 * 2 ** 30)],
-      ...["--listen-client-urls", client, "--advertise-client-urls", client],
-      ...[
-        "--listen-peer-urls",
-        peer,
-        "--initial-advertise-peer-urls",
-        peer,
-        "--initial-cluster",
-        `bench=${peer}`,
-      ],
-    ]),
-  );
-  const health = async () => (await fetch(`${client}/health`)).ok;
+      ...["--listen-client-urls", urlOf(port), "--advertise-client-urls", urlOf(port)],
+      ...["--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer],
+      ...["--initial-cluster", initialCluster],
+    ]);
+    return stack.use(child).pid;
+  });
+  const [pid = 0] = pids;
+  const port = members[0]?.port ?? 0;
+  const client = urlOf(port);
+  const health = async (): Promise<boolean> =>
+    (await Promise.all(members.map((member) => fetch(`${urlOf(member.port)}/health`)))).every(({ ok }) => ok);
   try {
     await until("etcd is healthy", health, 60_000);
   } catch (error) {
@@ -46,6 +51,7 @@ export async function startEtcd(bench: Bench): Promise<Etcd> {
   }
   return {
     pid,
+    pids,
     port,
     revision: async () => {
       const answer = await fetch(`${client}/v3/kv/range`, {

@@ -37,6 +37,11 @@ export async function noIndexFlags({ server }: Bench): Promise<readonly string[]
   return (await runChild([...server, "serve", "--help"])).includes("--index ") ? ["--index", "none"] : [];
 }
 
+/** Returns a name such as "release 0.6.0". */
+export async function releaseOf(executable: string): Promise<string> {
+  return `release ${/\d+\.\d+\.\d+/.exec(await runChild([executable, "--version"]))?.[0] ?? "unknown"}`;
+}
+
 /** Starts our server with its index, on `data` or on an empty directory that is removed with it; `flags` are further ones of `serve`. */
 export async function startDefaultLedger(
   bench: Bench,

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Line } from "../line.ts";
 import type { Unit } from "../line.ts";
 
 /** The names of the measured systems on the page. */
@@ -159,6 +160,8 @@ export interface Report {
   readonly partSeconds: Record<string, number>;
   /** The parts that were measured again with `--part`. */
   readonly repeatedParts?: readonly string[];
+  /** From separate runs of the rows `cluster-costs`, each with its day. */
+  readonly clusterLines?: readonly (Line & { readonly date: string })[];
   isFinished: boolean;
 }
 

@@ -21,6 +21,8 @@ export interface Bench {
   readonly failovers: number;
   /** Entries that a node that joins a cluster has to fetch. */
   readonly clusterEntries: number;
+  /** The numbers of contexts at which a node is replaced, ascending. */
+  readonly clusterContexts: readonly number[];
   /** Contexts of the large ledger in PostgreSQL. */
   readonly postgresContexts: number;
   /** Contexts of the load of agents. The large ledgers have 100 entries for each, or 10 times as many contexts. */

@@ -4,12 +4,33 @@
  * @module
  */
 
+import { formatQuantity } from "../../table.ts";
 import { loads, type Report, type System, systemNames } from "../data.ts";
-import { type Blocks, count, figureTable, joinBlocks, rounded, samplesOf, sentence } from "./figures.ts";
+import {
+  type Blocks,
+  count,
+  figureTable,
+  joinBlocks,
+  markdownTable,
+  rounded,
+  samplesOf,
+  sentence,
+} from "./figures.ts";
 import { rankings } from "./ranking.ts";
 
 export function renderEntriesPage(report: Report): string {
-  const sections = [introduction, appends, reads, delivery, footprint, proofs, python, setups, method];
+  const sections = [
+    introduction,
+    appends,
+    reads,
+    delivery,
+    footprint,
+    proofs,
+    python,
+    setups,
+    clusterCosts,
+    method,
+  ];
   return joinBlocks(sections.flatMap((section) => section(report)));
 }
 
@@ -194,6 +215,22 @@ function setups(report: Report): Blocks {
       [`${loads.callers} writers`, "setupManyWritersRate"],
       ["one writer at rest, p50", "setupRestP50"],
     ]),
+  ];
+}
+
+function clusterCosts({ clusterLines = [] }: Report): Blocks {
+  if (clusterLines.length === 0) return [];
+  const days = [...new Set(clusterLines.map(({ date }) => date))].sort().join(" and ");
+  const rows = clusterLines.map(({ what, note, ours, against }) => [
+    note === undefined ? what : `${what} (${note})`,
+    formatQuantity(ours),
+    against === undefined ? "" : `${against.name}: ${formatQuantity(against)}`,
+    against === undefined ? "" : formatQuantity({ value: ours.value / against.value, unit: "x" }),
+  ]);
+  return [
+    "## What a cluster costs",
+    `Each of these was measured once, on ${days}, with [\`npm run bench -- cluster-costs\`](internals/benchmarking.md#what-a-cluster-costs). CPU time counts until the nodes are at rest. Less is better.`,
+    markdownTable(["what", "the ledger", "in the same run", "ratio"], rows),
   ];
 }
 
