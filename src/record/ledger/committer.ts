@@ -49,6 +49,9 @@ export interface CommitObserver extends HeadObserver {
 
 /** From this many entries on a batch is handed to the store before the one written last is answered. */
 const overlapEntriesMin = 256;
+/** With so many replicated units in a commit on average, a smaller batch than `gatheredEntriesMax` waits one turn for more. */
+const busySharedUnits = 4;
+const gatheredEntriesMax = 64;
 
 /** How long a failed commit counts if none follows: without load nobody learns that there is space again. */
 const troubleMs = 30_000;
@@ -82,6 +85,8 @@ export class Committer {
   #queue: Unit[] = [];
   #queuedEntries = 0;
   #queuedBytes = 0;
+  /** The recent mean of replicated units in a commit. */
+  #sharedUnits = 0;
   #appendWaitMs = 0;
   #refused: LedgerError | undefined;
   #refusedMs = Number.NEGATIVE_INFINITY;
@@ -201,12 +206,17 @@ export class Committer {
     while (this.#queue.length > 0) {
       let refused: LedgerError | undefined;
       // A small batch gains less from overlapping than the answers to the one before it gain from leaving at once.
-      if (this.#unsure.size > 0 || this.#queuedEntries < overlapEntriesMin) {
+      const gathers = this.#sharedUnits >= busySharedUnits && this.#queuedEntries < gatheredEntriesMax;
+      if (gathers || this.#unsure.size > 0 || this.#queuedEntries < overlapEntriesMin) {
         answer();
         answer = nothing;
       }
+      // A busy node of a cluster gets its work in many small messages. Those that have arrived already join this commit.
+      if (gathers) await this.#clock.yield();
       if (this.#unsure.size > 0) refused = await this.#settle();
       const batch = this.#takeBatch();
+      const sharedUnits = batch.reduce((sum, { state }) => sum + (state?.shared === undefined ? 0 : 1), 0);
+      this.#sharedUnits += (sharedUnits - this.#sharedUnits) / 16;
       if (refused === undefined) {
         const writing = this.#commit(batch);
         // While the store writes this batch, the one before it is answered.
