@@ -8,7 +8,7 @@ import type { LedgerError } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import { askNode } from "../forwarding/call-codecs.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
-import { skippableNode } from "../forwarding/missing-nodes.ts";
+import { skippableNode, unlessSkipped } from "../forwarding/missing-nodes.ts";
 import { type ClusterView, othersAlive } from "../rules/view.ts";
 import { forwardedNodeChanges, type NodeChanges, type NodePlace } from "./node-changes.ts";
 
@@ -46,9 +46,10 @@ export class NodeContacts {
     const beganMs = clock.monotonicMs();
     if (beganMs < (this.#retryAtMs.get(nodeId) ?? beganMs)) return undefined;
     try {
-      const changes = await askNode(relays, nodeId, forwardedNodeChanges, place, {
+      const asked = askNode(relays, nodeId, forwardedNodeChanges, place, {
         timeoutMs: timing.listMs,
       });
+      const changes = await unlessSkipped(this.#parts, asked, () => nodeId === skippableNode(this.#parts));
       this.#retryAtMs.delete(nodeId);
       return changes;
     } catch {

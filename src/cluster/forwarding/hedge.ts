@@ -4,7 +4,7 @@ import type { ClusterParts } from "./cluster-parts.ts";
 import { afterAttempts, callFailure } from "./outcomes.ts";
 
 /** A call that waits looks so often whether its node has fallen silent. */
-const lookEveryMs = 250;
+export const lookEveryMs = 250;
 
 export interface HedgedCall<Output> {
   readonly nodeId: string;

@@ -4,6 +4,8 @@
  * @module
  */
 
+import { within } from "../../system/tasks/within.ts";
+import { lookEveryMs } from "./hedge.ts";
 import { copiesRequired } from "../../core/write-copies.ts";
 import { mayHaveShrunk } from "../rules/roster-history.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
@@ -35,4 +37,16 @@ export function skippableNode(parts: Parts): string | undefined {
   const replicas = Math.min(rules.replicas, roster.length);
   const canCommit = replicas > copiesRequired(rules.writeCopies, replicas);
   return canCommit && canDoWithout(unable, parts) ? silent : undefined;
+}
+
+/** Waits for an answer, but only until the caller can do without it: then it resolves with undefined. */
+export async function unlessSkipped<Answer extends object>(
+  { clock }: Pick<ClusterParts, "clock">,
+  answer: Promise<Answer>,
+  isSkipped: () => boolean,
+): Promise<Answer | undefined> {
+  for (;;) {
+    const given = await within<Answer | undefined>(clock, lookEveryMs, answer, () => undefined);
+    if (given !== undefined || isSkipped()) return given;
+  }
 }

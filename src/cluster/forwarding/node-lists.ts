@@ -10,11 +10,13 @@ import type { ContextInfo, ContextPage, UncommittedTail } from "../../record/led
 import { longestCopies } from "../../record/ledger/recent-lists.ts";
 import type { ListRange } from "../../record/ledger/store-port.ts";
 import { inLanes } from "../../system/in-lanes.ts";
+import { within } from "../../system/tasks/within.ts";
 import { notExchanged } from "../replication/refusals.ts";
 import { hasReason } from "../rules/failures.ts";
 import { type AskedCall, askNode } from "./call-codecs.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
-import { skippableNode } from "./missing-nodes.ts";
+import { skippableNode, unlessSkipped } from "./missing-nodes.ts";
+import { notCurrent } from "./outcomes.ts";
 
 type Listed = Pick<ContextPage, "contexts" | "tails">;
 
@@ -63,17 +65,35 @@ export async function listsOfAll<Range, Page extends Listed>(
   const others = view.roster().filter((nodeId) => nodeId !== view.selfId);
   // It has left, or has not found its cluster yet: nobody says here what there is.
   if (!view.hasExchanged && others.length === 0) throw notExchanged();
-  const skipped = question.asksAllNodes === true ? undefined : skippableNode(parts);
-  if (skipped !== undefined) {
-    const lists = await listsOf(
-      parts,
-      question,
-      others.filter((nodeId) => nodeId !== skipped),
+  if (question.asksAllNodes === true) return await listsOf(parts, question, others);
+  const canSkip = (): boolean => skippableNode(parts) !== undefined;
+  const ofAll = canSkip() ? undefined : listsOf(parts, question, others);
+  return (
+    (ofAll && (await unlessSkipped(parts, ofAll, canSkip))) ??
+    (await listsWithoutSilent(parts, question, others)) ??
+    (await (ofAll ?? listsOf(parts, question, others)))
+  );
+}
+
+/** Returns undefined unless the lists are complete. */
+async function listsWithoutSilent<Range, Page extends Listed>(
+  parts: ClusterParts,
+  question: ListQuestion<Range, Page>,
+  others: readonly string[],
+): Promise<NodeLists<Page> | undefined> {
+  const skipped = skippableNode(parts);
+  // A look-up may wait for the silent node, as a context's leader.
+  const describe = (contextId: string): Promise<ContextInfo> =>
+    within(parts.clock, parts.timing.readRetryMs, question.describe(contextId), () =>
+      Promise.reject(notCurrent(undefined)),
     );
-    if (lists.unanswered.length === 0 && lists.pages.every(({ report }) => report !== undefined))
-      return lists;
-  }
-  return await listsOf(parts, question, others);
+  const lists = await listsOf(
+    parts,
+    { ...question, describe },
+    others.filter((nodeId) => nodeId !== skipped),
+  );
+  const isComplete = lists.unanswered.length === 0 && lists.pages.every(({ report }) => report !== undefined);
+  return isComplete ? lists : undefined;
 }
 
 async function listsOf<Range, Page extends Listed>(

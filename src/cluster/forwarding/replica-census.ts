@@ -58,11 +58,11 @@ export class ReplicaCensus {
     return { ...countReplicas(answers, staying, replicas), replicas, unanswered: unanswered.sort() };
   }
 
-  /** Returns undefined for a node that is dead, or too old to know the question. */
+  /** Returns undefined for a node that is dead, silent, or too old to know the question. */
   async #groupsOf(nodeId: string): Promise<readonly HolderGroup[] | undefined> {
     const { view, relays, timing } = this.#parts;
     if (nodeId === view.selfId) return await this.#ownGroups();
-    if (!view.isAlive(nodeId) || !view.knowsSets(nodeId)) return undefined;
+    if (!view.isAlive(nodeId) || view.isSilent(nodeId) || !view.knowsSets(nodeId)) return undefined;
     return await askNode(relays, nodeId, forwardedHolderGroups, undefined, { timeoutMs: timing.listMs });
   }
 

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Follower } from "./follower.ts";
 import type { LocalCopy } from "./local-copy.ts";
 import { askHolding, type ReplicationParts } from "./parts.ts";
 import { sameEpoch } from "../rules/epoch.ts";
@@ -54,7 +55,7 @@ export async function isConfirmed(copy: LocalCopy): Promise<boolean> {
 }
 
 /** Shows the entries that a majority has under one epoch. They are committed, but a silent leader does not say so. */
-export async function commitAgreed(copy: LocalCopy): Promise<void> {
+export async function commitAgreed(copy: Follower): Promise<void> {
   if (copy.parts.rules.writeCopies !== "majority" || !copy.isHolder || !copy.isUnsettled) return;
   const own = await copy.holding();
   if (!(await isAgreed(copy, own))) return;

@@ -44,6 +44,8 @@ export class ClusterReplication implements ReplicationView {
 
   async contextStatus(contextId: string, signal: AbortSignal): Promise<ContextStatus> {
     const { replication, view, rules } = this.#node.running;
+    // A node that is no replica is not told when the replicas change.
+    if (!(await replication.open(contextId)).isHolder) await replication.relocate(contextId);
     const nodeIds = await replication.keepers(contextId);
     const answers = await Promise.all(nodeIds.map((nodeId) => this.#ask(nodeId, contextId, signal)));
     if (!answers.some((answer) => !("error" in answer)))

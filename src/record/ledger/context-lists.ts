@@ -1,3 +1,4 @@
+import { compareCodePoints } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
 import type { ContextInfo, ContextPage, UncommittedTail } from "./ledger-api.ts";
 import type { LedgerInside } from "./ledger.ts";
@@ -22,8 +23,13 @@ export async function listContexts(
       tails.push(...tailsOf(stored, visible));
       contexts.push(...(await afterErasures(store, visible, range.withErased === true)));
       const more = contexts.length > limit;
-      if (more || stored.length < size)
-        return { contexts: contexts.slice(0, limit), more, ...(tails.length > 0 && { tails }) };
+      if (more || stored.length < size) {
+        const next = contexts[limit]?.contextId;
+        const onPage = tails.filter(
+          ({ contextId }) => next === undefined || compareCodePoints(contextId, next) < 0,
+        );
+        return { contexts: contexts.slice(0, limit), more, ...(onPage.length > 0 && { tails: onPage }) };
+      }
       startAfter = stored.at(-1)?.contextId ?? startAfter;
       await clock.yield();
     }

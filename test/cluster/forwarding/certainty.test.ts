@@ -8,6 +8,7 @@ import { type ClusterParts, clusterTiming } from "../../../src/cluster/forwardin
 import { mayAppendAgain } from "../../../src/cluster/forwarding/outcomes.ts";
 import { ClusterWorld } from "../support/cluster-world.ts";
 import { factsOf } from "../../support/ledger-world.ts";
+import { turnClock } from "../../support/turn-clock.ts";
 
 const nobodyKnows = new LedgerError("UNAVAILABLE", "others may have it", {
   reason: "NO_HOME",
@@ -48,7 +49,14 @@ test("the contexts of nodes behind cut links are listed too", async () => {
     },
   };
   const local = { list: async () => ({ contexts: [], more: false }) };
-  const parts = { view, local, peers, relays, timing: clusterTiming } as unknown as ClusterParts;
+  const parts = {
+    view,
+    local,
+    peers,
+    relays,
+    clock: turnClock,
+    timing: clusterTiming,
+  } as unknown as ClusterParts;
   expect(
     await listAll(parts, { prefix: "", startAfter: "", limit: 0 }, () => expect.unreachable()),
   ).toMatchObject({ unanswered: [] });

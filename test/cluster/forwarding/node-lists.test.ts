@@ -105,3 +105,23 @@ test.each(["one copy is enough", "all copies are needed", "another node fails", 
     expect(list).toHaveBeenCalledTimes(1);
   },
 );
+
+test("a list that already waits for a node goes on once that node is silent", async () => {
+  using world = new ListedWorld();
+  const { leader, third } = await world.begin();
+  third.ledger.handleForward = () => {
+    world.silent.add(third.nodeId);
+    return new Promise(() => {});
+  };
+  expect(linesOf(await leader.ledger.list(byId))).toEqual(["c@2"]);
+});
+
+test("a list does not wait for the look-up of a context whose leader hangs, and names that node", async () => {
+  using world = new ListedWorld();
+  const { leader, second } = await world.begin();
+  for (const node of world.nodes) loseMark(node, 1);
+  world.silent.add(leader.nodeId);
+  world.cut.add(`${second.nodeId}>${leader.nodeId}`);
+  second.ledger.describe = () => new Promise(() => {});
+  expect(linesOf(await second.ledger.list(byId))).toEqual(["c@1", second.view.nameOf(leader.nodeId)]);
+});

@@ -53,6 +53,7 @@ async function statusOf(nodes: Record<string, readonly Stored[]>, states: States
       hasExchanged: name !== states.starting,
       roster: () => Object.keys(nodes).map(idOf),
       isAlive: (nodeId: string) => nameOf(nodeId) !== states.dead,
+      isSilent: () => false,
       knowsSets: (nodeId: string) => nameOf(nodeId) !== states.older,
       isLeaving: (nodeId: string) => nameOf(nodeId) === states.leaving,
       nameOf,
