@@ -336,7 +336,7 @@ export const limits = {
     peerItemsMax: 8192,
     peerRowsMax: 65_536,
     peerSetCallsMax: 256,
-    peerSetAnswerBytes: 16 * MiB,
+    peerSetAnswerBytes: 4 * MiB,
     peerRunsMax: 4096,
     peerRunNodesMax: 65_536,
     peerBucketEntriesMax: 4096,

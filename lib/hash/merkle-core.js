@@ -97,7 +97,7 @@ function merkleCore(core) {
         placeSubtrees(frontier);
         let { size } = frontier;
         for (let at = 0; at < leaves.length; at += inputBytes) {
-            const piece = leaves.subarray(at, at + inputBytes);
+            const piece = leaves.length <= inputBytes ? leaves : leaves.subarray(at, at + inputBytes);
             const count = piece.length / hashBytes;
             input.set(piece);
             core.extend(size % 2 ** 32, Math.floor(size / 2 ** 32), count, profileCodes[profile]);
@@ -113,7 +113,8 @@ function merkleCore(core) {
         for (let level = 0, rest = size; rest > 0; level += 1, rest = Math.floor(rest / 2)) {
             if (rest % 2 === 0)
                 continue;
-            subtrees.set(packed.subarray(end - hashBytes, end), hashBytes * level);
+            // A view of a small array costs more than a copy.
+            subtrees.set(packed.slice(end - hashBytes, end), hashBytes * level);
             end -= hashBytes;
         }
     }
