@@ -4,12 +4,12 @@ import { releaseOf } from "../../peers/ledger.ts";
 import type { Bench } from "../../run/bench.ts";
 import { table } from "../../table.ts";
 import { agentLoad, alwaysNewContexts } from "../agents/load.ts";
-import { agentMessages } from "../agents/messages.ts";
+import { agentMessages, proseWriter } from "../agents/messages.ts";
 import { appendTemplates } from "../agents/templates.ts";
 import { ThreeNodes } from "./three-nodes.ts";
 
 /** Releases up to 0.6.0 would take an hour of CPU for 100,000. */
-const olderContextsMax = 1000;
+const olderContextsMax = 3000;
 
 /** The CPU time of replacing one of three nodes, and of idling afterwards. One cluster grows through all sizes. */
 export async function healingLines(bench: Bench): Promise<readonly Line[]> {
@@ -57,9 +57,14 @@ async function olderCost(bench: Bench, executable: string): Promise<NonNullable<
   };
 }
 
-/** Adds contexts of one message. */
+/** Adds contexts of one note. They are no conversations, so that the row measures replication and not the building of a catalog. */
 async function growTo(bench: Bench, nodes: ThreeNodes, contexts: number): Promise<void> {
-  const templates = await appendTemplates(bench, agentMessages());
+  const prose = proseWriter();
+  const notes = agentMessages().map(({ payload }) => ({
+    key: "note",
+    payload: Buffer.from(prose(payload.length)),
+  }));
+  const templates = await appendTemplates(bench, notes);
   const load = { port: nodes.port, templates, contexts: alwaysNewContexts, mayBeRefused: true };
   for (let calls = contexts - Math.max(...(await nodes.metric("contexts"))); calls > 0;)
     calls -= (await agentLoad(bench, { ...load, seconds: { calls } })).done;
