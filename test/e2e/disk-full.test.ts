@@ -1,6 +1,7 @@
 /** A full disk at the level of the executable: appends are refused, all else goes on, and appends come back by themselves. */
 
 import { expect, setDefaultTimeout, test } from "bun:test";
+import { randomBytes } from "node:crypto";
 import { rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { canMount, fillWith, mountTmpfs } from "../store/tmpfs.ts";
@@ -99,7 +100,7 @@ test.skipIf(!canMount)(
     using tmpfs = mountTmpfs(12 * 1024);
     await using source = await startServerProcess();
     for (let i = 0; i < 5; i += 1) {
-      const random = Buffer.alloc(4 * 1024 * 1024, crypto.getRandomValues(new Uint8Array(65_536)));
+      const random = randomBytes(4 * 1024 * 1024);
       await answerOf(fetchClient(source.url), `${service}/Append`, {
         ...append,
         payload: random.toString("base64"),
