@@ -153,7 +153,13 @@ export function claimOf(
   if (terms !== undefined && hasBegun(terms)) throw notHome(contextId);
   checkNobodyHas(parts, contextId, silent);
   if (objection !== undefined) throw objection;
-  return { holders: placedHolders(parts, contextId), isNew: true };
+  const holders = placedHolders(parts, contextId);
+  // Promises that name too many silent replicas would block the context until these are back, also once others could stand in.
+  const silentHolders = holders.filter((nodeId) => silent.includes(nodeId));
+  const { writeCopies } = parts.rules;
+  if (writeCopies !== "1" && silentHolders.length >= promisesRequired(writeCopies, holders.length))
+    throw unheard(contextId, silentHolders, parts.view);
+  return { holders, isNew: true };
 }
 
 /**

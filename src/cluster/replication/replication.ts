@@ -22,6 +22,7 @@ import { hasReason } from "../rules/failures.ts";
 import { hasBegun } from "../rules/terms.ts";
 import { homeOf } from "../rules/view.ts";
 import { LedgerError } from "../../core/errors.ts";
+import { promisesRequired } from "../../core/write-copies.ts";
 import type { ContextState } from "../../record/ledger/context-state.ts";
 import type { StoredEntry } from "../../record/ledger/store-port.ts";
 import { delay } from "../../system/tasks/delay.ts";
@@ -411,6 +412,8 @@ export class Replication {
     if (this.placedCopies.nodesPlaced < view.roster().length) return false;
     const holders = placedHolders(this.#parts, contextId);
     if (holders[0] !== view.selfId) return false;
+    // Where a minority of the nodes can be a majority of the replicas, none may be named before it has answered: see `claimOf`.
+    if (2 * promisesRequired(rules.writeCopies, holders.length) < view.roster().length) return false;
     try {
       await replica.ensureLead({ holders, isNew: true, isUnasked: true });
       return true;

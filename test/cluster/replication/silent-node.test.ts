@@ -133,3 +133,14 @@ test("two nodes that create a context across their cut link end with one leader"
     expect(leaders.length).toBeLessThan(2);
   }
 });
+
+test("a context begins once two of five nodes are dead, although it was tried with them as replicas", async () => {
+  using cluster = await ThreeNodes.balanced();
+  const [a] = cluster.nodes;
+  const joiners = await cluster.start(2);
+  const contextId = cluster.contextOf([a, ...joiners]);
+  for (const node of joiners) node.crash();
+  const early = cluster.append(a, contextId);
+  await cluster.world.time.run(20_000);
+  expect(await cluster.appendAll(a, [contextId])).toEqual([((await early) ?? 0) + 1]);
+});
