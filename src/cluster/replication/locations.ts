@@ -162,11 +162,7 @@ export function claimOf(
   return { holders, isNew: true };
 }
 
-/**
- * Returns who would keep a context that began now: the best placed nodes, or, if too many of these are dead for anything to be
- * committed, the best placed that are alive. Those move to where they belong once the others are back. A silent node comes last, so that
- * another one leads.
- */
+/** Returns who would keep a context that began now: the {@link bestPlaced}, with silent nodes last, so that another one leads. */
 export function placedHolders(parts: PlacementParts, contextId: string): readonly string[] {
   const holders = bestPlaced(parts, contextId);
   const silent = holders.filter((nodeId) => parts.view.isSilent(nodeId));
@@ -176,7 +172,11 @@ export function placedHolders(parts: PlacementParts, contextId: string): readonl
   return isEnough ? [...answering, ...silent] : holders;
 }
 
-function bestPlaced({ view, rules, hasher }: PlacementParts, contextId: string): readonly string[] {
+/**
+ * Returns the best placed nodes for a context, or, if too many of these are dead for anything to be committed, the best placed that are
+ * alive. Those move to where they belong once the others are back. Follows from gossip alone, so that nodes agree on it.
+ */
+export function bestPlaced({ view, rules, hasher }: PlacementParts, contextId: string): readonly string[] {
   const placed = placementOrder(contextId, stayingNodes(view), hasher);
   const best = placed.slice(0, rules.replicas);
   const alive = placed.filter((nodeId) => view.isAlive(nodeId) && view.canWrite(nodeId));

@@ -6,7 +6,14 @@ import { AntiEntropy, DigestKeeper } from "./anti-entropy.ts";
 import { ArchiveKeeper, type ArchiveKeeperParts } from "./archive-keeper.ts";
 import { ContextReplica, learnFrom } from "./context-replica.ts";
 import { ForkExchange } from "./fork-exchange.ts";
-import { canBeginWithout, claimOf, Locations, objectAfterLoss, placedHolders } from "./locations.ts";
+import {
+  bestPlaced,
+  canBeginWithout,
+  claimOf,
+  Locations,
+  objectAfterLoss,
+  placedHolders,
+} from "./locations.ts";
 import { MarkSweeps } from "./mark-sweeps.ts";
 import { OpenContexts, ReplicationCounts } from "./open-contexts.ts";
 import { askHolding, logFailure, type ReplicationParts, replicationTiming } from "./parts.ts";
@@ -192,8 +199,13 @@ export class Replication {
     if (!canBeginWithout(this.#parts, [route.nodeId])) return route;
     // An append without an idempotency key cannot be taken back from a node that turns out to hang.
     await this.#parts.checkSilence?.(route.nodeId);
-    const checked = this.#parts.view.isSilent(route.nodeId) ? await this.#routeAsKnown(contextId) : route;
-    return checked.kind === "here" ? checked : { ...checked, isProvisional: true };
+    if (this.#isKnown(contextId)) return await this.#routeAsKnown(contextId);
+    const { view } = this.#parts;
+    const creator = view.isSilent(route.nodeId)
+      ? homeOf(placedHolders(this.#parts, contextId), view)
+      : undefined;
+    if (creator === view.selfId) return { kind: "here" };
+    return { kind: "there", nodeId: creator ?? route.nodeId, isProvisional: true };
   }
 
   async #routeAsKnown(contextId: string): Promise<Route> {
@@ -238,7 +250,7 @@ export class Replication {
     if (terms !== undefined && isHolder) return terms.holders;
     const known = this.#locations.known(contextId);
     if (known !== undefined) return known;
-    return terms !== undefined && hasBegun(terms) ? terms.holders : placedHolders(this.#parts, contextId);
+    return terms !== undefined && hasBegun(terms) ? terms.holders : bestPlaced(this.#parts, contextId);
   }
 
   /**

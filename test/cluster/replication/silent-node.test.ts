@@ -144,3 +144,13 @@ test("a context begins once two of five nodes are dead, although it was tried wi
   await cluster.world.time.run(20_000);
   expect(await cluster.appendAll(a, [contextId])).toEqual([((await early) ?? 0) + 1]);
 });
+
+test("silence does not move the group of a context without entries, whose leader all nodes must agree on", async () => {
+  using cluster = await ThreeNodes.balanced();
+  const [a, , c] = cluster.nodes;
+  cluster.silence(c);
+  await cluster.appendTogether(a, contexts);
+  const { replication, parts } = runningOn(a);
+  const [first] = await replication.holdersOf(cluster.contextOf([c]));
+  expect([parts.view.isSilent(c.nodeId), first]).toEqual([true, c.nodeId]);
+});
