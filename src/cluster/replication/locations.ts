@@ -156,9 +156,14 @@ export function claimOf(
   const holders = placedHolders(parts, contextId);
   // Promises that name too many silent replicas would block the context until these are back, also once others could stand in.
   const silentHolders = holders.filter((nodeId) => silent.includes(nodeId));
-  const { writeCopies } = parts.rules;
-  if (writeCopies !== "1" && silentHolders.length >= promisesRequired(writeCopies, holders.length))
-    throw unheard(contextId, silentHolders, parts.view);
+  const { view, rules } = parts;
+  const isShort = holders.length - silentHolders.length < copiesRequired(rules.writeCopies, holders.length);
+  if (
+    rules.writeCopies !== "1" &&
+    isShort &&
+    silentHolders.some((nodeId) => view.isAlive(nodeId) && view.canWrite(nodeId))
+  )
+    throw unheard(contextId, silentHolders, view);
   return { holders, isNew: true };
 }
 
@@ -188,11 +193,11 @@ export function bestPlaced({ view, rules, hasher }: PlacementParts, contextId: s
 /**
  * Tells if a new context may treat live nodes like dead ones when they do not answer: they are a minority, and each has reported
  * being balanced among today's nodes, so that others know of every context that it has. Where one copy is enough, nobody promises a
- * new context, and a second creator would fork it.
+ * new context, and a second creator would fork it. Where all copies are needed, a silent replica would stop its appends.
  */
 export function canBeginWithout({ view, rules, hasher }: PlacementParts, silent: readonly string[]): boolean {
   const roster = view.roster();
-  if (rules.writeCopies === "1" || silent.length * 2 >= roster.length) return false;
+  if (rules.writeCopies !== "majority" || silent.length * 2 >= roster.length) return false;
   const mark = rosterMark(roster, hasher);
   return silent.every((nodeId) => view.placedAmong(nodeId) === mark && !view.mayKeepAlone(nodeId));
 }

@@ -207,7 +207,7 @@ export class Committer {
       let refused: LedgerError | undefined;
       // A small batch gains less from overlapping than the answers to the one before it gain from leaving at once.
       const gathers = this.#sharedUnits >= busySharedUnits && this.#queuedEntries < gatheredEntriesMax;
-      if (gathers || this.#unsure.size > 0 || this.#queuedEntries < overlapEntriesMin) {
+      if (this.#unsure.size > 0 || this.#queuedEntries < overlapEntriesMin) {
         answer();
         answer = nothing;
       }

@@ -2,6 +2,7 @@
 
 import { expect, test } from "bun:test";
 import { replicationTiming } from "../../../src/cluster/replication/parts.ts";
+import { CalmCluster } from "../../sim/ledger/calm-cluster.ts";
 import { contextsNamed, runningOn, ThreeNodes } from "./three-nodes.ts";
 
 const contexts = contextsNamed("new", 18);
@@ -134,16 +135,23 @@ test("two nodes that create a context across their cut link end with one leader"
   }
 });
 
-test("a context begins once two of five nodes are dead, although it was tried with them as replicas", async () => {
-  using cluster = await ThreeNodes.balanced();
-  const [a] = cluster.nodes;
-  const joiners = await cluster.start(2);
-  const contextId = cluster.contextOf([a, ...joiners]);
-  for (const node of joiners) node.crash();
-  const early = cluster.append(a, contextId);
-  await cluster.world.time.run(20_000);
-  expect(await cluster.appendAll(a, [contextId])).toEqual([((await early) ?? 0) + 1]);
-});
+test.each([
+  [3, "majority", 2],
+  [2, "majority", 2],
+  [3, "all", 1],
+] as const)(
+  "with %d replicas and %s, a context that was tried with %d crashed nodes begins once they are dead",
+  async (replicas, writeCopies, crashed) => {
+    using cluster = new CalmCluster(8, { replicas, writeCopies }, { hasServerTiming: true });
+    const [a] = await cluster.start(3);
+    const joiners = await cluster.start(crashed);
+    const contextId = cluster.contextOf([a, ...joiners]);
+    for (const node of joiners) node.crash();
+    const early = cluster.append(a, contextId);
+    await cluster.world.time.run(20_000);
+    expect(await cluster.appendAll(a, [contextId])).toEqual([((await early) ?? 0) + 1]);
+  },
+);
 
 test("silence does not move the group of a context without entries, whose leader all nodes must agree on", async () => {
   using cluster = await ThreeNodes.balanced();
