@@ -356,6 +356,19 @@ test("a server that does not lead, or whose lists may lack contexts, erases noth
   expect(await world.contexts()).toEqual(["chats/a"]);
 });
 
+test("nothing is erased while a node hangs, although lists do without it", async () => {
+  await using world = await startWorld();
+  await world.client.append("chats/a", "message", message);
+  const pass = openPass(world.ledger);
+  const list = pass.ledger.list.bind(pass.ledger);
+  pass.ledger.list = async (range) => ({
+    ...(await list(range)),
+    unanswered: range.asksAllNodes === true ? ["n-2"] : [],
+  });
+  await expect(world.roundAfter(31, ["*=30d"], { pass })).rejects.toThrow("n-2");
+  expect(await world.contexts()).toEqual(["chats/a"]);
+});
+
 test("a conversation that is dated in the future is kept and reported", async () => {
   await using world = await startWorld();
   await world.client.append("chats/a", "message", message);

@@ -169,11 +169,14 @@ describe("the contexts of a group", () => {
     expect(lists).toEqual([session, session, []]);
   });
 
-  test("stay while a node does not answer", async () => {
+  test.each(["is dead", "hangs"])("stay while a node %s", async (state) => {
     const world = ledgerWorld();
     const { ledger } = world;
     await append(ledger, "p/x/s");
-    const list: Ledger["list"] = async (range) => ({ ...(await ledger.list(range)), unanswered: ["b"] });
+    const list: Ledger["list"] = async (range) => ({
+      ...(await ledger.list(range)),
+      unanswered: state === "is dead" || range.asksAllNodes === true ? ["b"] : [],
+    });
     const peers: RetentionPeers = {
       leads: async () => true,
       ledger: { list, get: (asked) => ledger.get(asked) },

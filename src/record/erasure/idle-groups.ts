@@ -58,14 +58,15 @@ async function* pagesOf(
   root: string,
   withErased: boolean,
 ): AsyncGenerator<ContextPage, void> {
-  const first = await ledger.list({ prefix: root, startAfter: "", limit: 1, withErased });
+  const terms = { withErased, asksAllNodes: true };
+  const first = await ledger.list({ prefix: root, startAfter: "", limit: 1, ...terms });
   yield { ...first, contexts: first.contexts.filter(({ contextId }) => contextId === root) };
   for (let startAfter: string | undefined = ""; startAfter !== undefined;) {
     const page = await ledger.list({
       prefix: `${root}/`,
       startAfter,
       limit: limits.listContextsMax,
-      withErased,
+      ...terms,
     });
     yield page;
     startAfter = page.more ? page.contexts.at(-1)?.contextId : undefined;
