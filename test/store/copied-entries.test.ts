@@ -106,6 +106,16 @@ test("entries that are copied behind a head are compressed once it covers them, 
   expectIntact(model);
 });
 
+test("a move keeps the subtrees that appends behind the copy have completed", () => {
+  using model = new HeapModel(Infinity);
+  model.append(["copy"], 3);
+  copy(model, "copy", 20);
+  model.append(["copy"], 300);
+  model.mergeAll();
+  expect([rowsIn(model, "block"), rowsIn(model, "subtree")]).toEqual([0, 1]);
+  expectIntact(model);
+});
+
 test.each(["a discard", "a crash"])("nothing of an unpublished copy outlasts %s", (end) => {
   using model = new HeapModel(Infinity);
   const context = model.context("copy");

@@ -16,12 +16,14 @@ import type { Steps } from "../wipe/step-queue.ts";
 import type { HeapPlacer } from "./heap-placer.ts";
 import type { HeapView } from "./heap-view.ts";
 import type { HeapWriter } from "./heap-writer.ts";
+import type { LogMerger } from "./log-merger.ts";
 import type { MergePasses } from "./merge-passes.ts";
 import { rowFitsHeap } from "./plain-append.ts";
 
 interface MoverParts {
   readonly heap: HeapView;
   readonly writer: HeapWriter;
+  readonly merger: LogMerger;
   readonly placer: HeapPlacer;
   readonly passes: MergePasses;
 }
@@ -85,7 +87,7 @@ export class BlockMover {
   }
 
   #movePiece(range: Range): void {
-    const { writer, placer, passes } = this.#parts;
+    const { writer, merger, placer, passes } = this.#parts;
     const rows: NewRow[] = [];
     const take: Change = (row) => {
       // If its id is damaged, only `block_id` still keeps a retry from being stored twice.
@@ -96,8 +98,11 @@ export class BlockMover {
     let isMoved = false;
     try {
       isMoved = passes.attempt(() => {
+        // A merge may need the hashes of these entries for the frontier.
+        merger.settle(range.log);
         this.#blocks.rewrite(range, take, "throw");
         placer.place(range.log, toBlocks(rows, "heap"));
+        if (rows.length === 0) merger.reopen(range.log);
         placer.noteIfAllPlaced(range.log);
         writer.writeDigest();
       });

@@ -44,7 +44,7 @@ export class WritableHeap {
     const onDamage = (error: unknown): void => this.noteFailure(error);
     this.passes = new MergePasses(db, { heap, merger, stretches, tailEntries, onDamage });
     const placer = (this.placer = new HeapPlacer(db, this.writer, merger, stretches));
-    this.#mover = new BlockMover(db, { heap, placer, writer: this.writer, passes: this.passes });
+    this.#mover = new BlockMover(db, { heap, merger, placer, writer: this.writer, passes: this.passes });
   }
 
   /** True while there are steps that do not wait for a quiet time. */
