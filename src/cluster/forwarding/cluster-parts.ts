@@ -5,12 +5,15 @@ import type { Hasher } from "../../core/hasher.ts";
 import type { Clock } from "../../core/ports.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { ChangeFeed, LedgerApi, StoredKeys } from "../../record/ledger/ledger-api.ts";
+import type { Ledger } from "../../record/ledger/ledger.ts";
 import type { LocalOrder } from "../../record/ledger/order/local-order.ts";
 
 /** What it takes to answer for a whole cluster. What may restart is read again for each step: it throws UNAVAILABLE meanwhile. */
 export interface ClusterParts {
   /** This node's own part, of which clients see the committed prefix. */
-  readonly local: LedgerApi & StoredKeys & { readonly order: LocalOrder } & ChangeFeed;
+  readonly local: LedgerApi &
+    StoredKeys & { readonly order: LocalOrder } & ChangeFeed &
+    Pick<Ledger, "readableSizeOf">;
   /** Lists what is on its disk, committed or not; without it, `local` is asked. */
   readonly stored?: LedgerApi["list"];
   readonly routing: ContextRouting;

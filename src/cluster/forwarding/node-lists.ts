@@ -26,7 +26,7 @@ export interface TailReport {
   readonly report?:
     | {
         readonly tails: readonly UncommittedTail[];
-        /** The contexts of the tails that it leads. Their entries are still on their way, and not acknowledged. */
+        /** The contexts of the tails that it leads, and of which its page shows all that was acknowledged. */
         readonly led: readonly string[];
       }
     | undefined;
@@ -50,9 +50,17 @@ export interface NodeLists<Page> {
 
 const describeLanes = 16;
 
-export function withReport<Page extends Listed>({ routing }: ClusterParts, page: Page): Page & TailReport {
-  const { tails = [] } = page;
-  const led = tails.map(({ contextId }) => contextId).filter((contextId) => routing.isCurrent(contextId));
+export function withReport<Page extends Listed>(
+  { routing, local }: ClusterParts,
+  page: Page,
+): Page & TailReport {
+  const { contexts, tails = [] } = page;
+  const shown = new Map(contexts.map(({ contextId, head }) => [contextId, head.latest]));
+  // The page may have been read before this node settled as the leader, and learned what is committed.
+  const isLed = (contextId: string): boolean =>
+    routing.isCurrent(contextId) &&
+    (local.readableSizeOf(contextId) ?? Infinity) <= (shown.get(contextId) ?? 0);
+  const led = tails.map(({ contextId }) => contextId).filter(isLed);
   return { ...page, report: { tails, led } };
 }
 

@@ -57,10 +57,21 @@ test.each([0, 1])(
 
 test("a list does not look up the entries that a leader has yet to commit", async () => {
   using world = new ListedWorld();
-  const { second } = await world.begin();
+  const { leader, second } = await world.begin();
   for (const node of world.nodes) loseMark(node, 1);
+  leader.local.readableSizeOf = () => 1;
   await expectLists(second, ["c@1"]);
 });
+
+test.each([0, 1])(
+  "a leader does not vouch for a page of %d entries that it read before it knew of more",
+  async (shown) => {
+    using world = new ListedWorld();
+    const { leader, second } = await world.begin();
+    for (const node of world.nodes) loseMark(node, shown);
+    for (const node of [leader, second]) await expectLists(node, ["c@2"]);
+  },
+);
 
 test("lists and the changes for quotas are complete without a silent leader", async () => {
   using world = new ListedWorld();
