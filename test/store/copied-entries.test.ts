@@ -1,6 +1,9 @@
 /** Entries that are loaded, or copied from another node, are stored like appended ones. */
 
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
+import * as fs from "node:fs";
+import { DiskRoom } from "../../src/record/store/room/disk-room.ts";
+import { WriteAheadLog } from "../../src/record/store/write-ahead-log.ts";
 import { moveToBlocks } from "./block-load.ts";
 import { headOf, HeapModel, type ModelContext, type ModelRow } from "./heap-model.ts";
 import { sampleHead, sampleRow } from "./sample-rows.ts";
@@ -52,6 +55,20 @@ function appendedBytes(model: HeapModel, count: number): number {
   const rows = nextSpans(model, context, count);
   publish(model, context, rows, rows);
   return storedBytes(model, context);
+}
+
+function roomOf({ db, writer }: HeapModel): DiskRoom {
+  return new DiskRoom(db, new WriteAheadLog(db), writer.heap);
+}
+
+/** Empties the write-ahead log, and makes the file system report so many free KiB. */
+function leaveFree({ db }: HeapModel, kibibytes: number): Disposable {
+  db.run("PRAGMA wal_checkpoint(TRUNCATE)");
+  return spyOn(fs, "statfsSync").mockReturnValue({
+    blocks: 1e6,
+    bavail: kibibytes,
+    bsize: 1024,
+  } as fs.StatsFs);
 }
 
 function expectIntact(model: HeapModel): void {
@@ -113,6 +130,43 @@ test("a move keeps the subtrees that appends behind the copy have completed", ()
   model.append(["copy"], 300);
   model.mergeAll();
   expect([rowsIn(model, "block"), rowsIn(model, "subtree")]).toEqual([0, 1]);
+  expectIntact(model);
+});
+
+test("the reserve for erasure grows with the blocks that a move has joined", () => {
+  using model = new HeapModel(Infinity);
+  model.append(["copy"], 3);
+  copy(model, "copy", 60);
+  const room = roomOf(model);
+  {
+    using _ = leaveFree(model, 8192);
+    room.look();
+    model.mergeAll();
+  }
+  expect(rowsIn(model, "block")).toBe(0);
+  using _ = leaveFree(model, 40);
+  expect(room.look()).toBe(roomOf(model).look() ?? expect.unreachable());
+});
+
+test.each([
+  { lacking: "the write-ahead log", freeKiB: 900, entries: 60, leftByCompact: 60 },
+  { lacking: "the reserve", freeKiB: 1000, entries: 20, leftByCompact: 0 },
+])("a move waits while there is no room for $lacking", ({ freeKiB, entries, leftByCompact }) => {
+  using model = new HeapModel(Infinity);
+  model.db.run("CREATE TABLE ballast AS SELECT zeroblob(12000000)");
+  model.append(["copy"], 3);
+  copy(model, "copy", entries);
+  roomOf(model);
+  const unmoved = (): number => model.number("SELECT total(count) FROM block");
+  {
+    using _ = leaveFree(model, freeKiB);
+    model.mergeAll();
+    expect(unmoved()).toBe(entries);
+    Array.from(model.writer.heap.repack());
+    expect(unmoved()).toBe(leftByCompact);
+  }
+  Array.from(model.writer.heap.repack());
+  expect(unmoved()).toBe(0);
   expectIntact(model);
 });
 

@@ -9,6 +9,7 @@ import type { Database } from "bun:sqlite";
 import type { NewRow } from "../../ledger/store-port.ts";
 import { BlockIds } from "../entries/block-ids.ts";
 import { BlockWriter, type Change, type Range } from "../entries/block-writer.ts";
+import type { Block } from "../entries/frame.ts";
 import { toBlocks } from "../entries/packed-blocks.ts";
 import { unlessDamaged } from "../sqlite-failure.ts";
 import { prepareAll, type Statements } from "../statements.ts";
@@ -20,12 +21,19 @@ import type { LogMerger } from "./log-merger.ts";
 import type { MergePasses } from "./merge-passes.ts";
 import { rowFitsHeap } from "./plain-append.ts";
 
+/** `compact` is asked for to make room, so only its moves may use the reserve of the disk. */
+export type MoveUrgency = "background" | "compact";
+
+/** Tells if the disk has room to move these blocks to `heap`. Called between transactions. */
+export type MoveAdmission = (blocks: readonly Block[], urgency: MoveUrgency) => boolean;
+
 interface MoverParts {
   readonly heap: HeapView;
   readonly writer: HeapWriter;
   readonly merger: LogMerger;
   readonly placer: HeapPlacer;
   readonly passes: MergePasses;
+  readonly admit: MoveAdmission;
 }
 
 /** Commits wait for a step. An entry and a transaction count as the bytes that take about as long. */
@@ -47,17 +55,16 @@ export class BlockMover {
 
   /** Moves the entries of all contexts. */
   moveAll(): Steps<void> {
-    return this.move(this.#logsWithBlocks());
+    return this.move(this.#logsWithBlocks(), "compact");
   }
 
-  /** Moves the entries of each log that follow `after`, as far as its head covers them. */
-  *move(logs: Iterable<readonly [log: number, after: number]>): Steps<void> {
+  /** Moves the entries of each log that follow `after`, as far as its head covers them and the disk has room. */
+  *move(logs: Iterable<readonly [log: number, after: number]>, urgency: MoveUrgency): Steps<void> {
     let spent = 0;
     for (const [log, start] of logs) {
       for (let after: number | undefined = start; after !== undefined;) {
         const piece = this.#nextPiece(log, after);
-        if (piece !== undefined) this.#movePiece(piece);
-        after = piece?.through;
+        after = piece !== undefined && this.#movePiece(piece, urgency) ? piece.through : undefined;
         spent += piece?.cost ?? cost.entry;
         if (spent < cost.stepMax) continue;
         spent = 0;
@@ -86,23 +93,21 @@ export class BlockMover {
     return piece.through > after ? piece : undefined;
   }
 
-  #movePiece(range: Range): void {
-    const { writer, merger, placer, passes } = this.#parts;
-    const rows: NewRow[] = [];
-    const take: Change = (row) => {
-      // If its id is damaged, only `block_id` still keeps a retry from being stored twice.
-      if (!rowFitsHeap(row) || this.#ids.isMisplaced(row)) return row;
-      rows.push(row);
-      return undefined;
-    };
+  /** Returns false if the disk has no room for it. */
+  #movePiece(range: Range, urgency: MoveUrgency): boolean {
+    const { writer, merger, placer, passes, admit } = this.#parts;
+    const rows = unlessDamaged(() => this.#movableRows(range)) ?? [];
+    if (rows.length === 0) return true;
+    const blocks = toBlocks(rows, "heap");
+    if (!admit(blocks, urgency)) return false;
+    const moved = new Set(rows.map(({ sequence }) => sequence));
     let isMoved = false;
     try {
       isMoved = passes.attempt(() => {
         // A merge may need the hashes of these entries for the frontier.
         merger.settle(range.log);
-        this.#blocks.rewrite(range, take, "throw");
-        placer.place(range.log, toBlocks(rows, "heap"));
-        if (rows.length === 0) merger.reopen(range.log);
+        this.#blocks.rewrite(range, (row) => (moved.has(row.sequence) ? undefined : row), "throw");
+        placer.place(range.log, blocks);
         placer.noteIfAllPlaced(range.log);
         writer.writeDigest();
       });
@@ -110,6 +115,19 @@ export class BlockMover {
       if (isMoved) writer.committed();
       else writer.rolledBack();
     }
+    return true;
+  }
+
+  /** Writes nothing, because it changes no row. */
+  #movableRows(range: Range): NewRow[] {
+    const rows: NewRow[] = [];
+    const note: Change = (row) => {
+      // If its id is damaged, only `block_id` still keeps a retry from being stored twice.
+      if (rowFitsHeap(row) && !this.#ids.isMisplaced(row)) rows.push(row);
+      return row;
+    };
+    this.#blocks.rewrite(range, note, "throw");
+    return rows;
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Database } from "bun:sqlite";
 import { isFull, sqliteCode } from "../sqlite-failure.ts";
 import type { Steps } from "../wipe/step-queue.ts";
-import { BlockMover } from "./block-mover.ts";
+import { BlockMover, type MoveAdmission } from "./block-mover.ts";
 import { HeapPlacer } from "./heap-placer.ts";
 import { HeapRemover } from "./heap-remover.ts";
 import { HeapView } from "./heap-view.ts";
@@ -24,6 +24,8 @@ export class WritableHeap {
   readonly remover: HeapRemover;
   readonly placer: HeapPlacer;
   readonly passes: MergePasses;
+  /** Set by whoever watches the room on the disk. */
+  admitMove: MoveAdmission = () => true;
   readonly #db: Database;
   readonly #stretches: StretchWriter;
   readonly #mover: BlockMover;
@@ -44,7 +46,15 @@ export class WritableHeap {
     const onDamage = (error: unknown): void => this.noteFailure(error);
     this.passes = new MergePasses(db, { heap, merger, stretches, tailEntries, onDamage });
     const placer = (this.placer = new HeapPlacer(db, this.writer, merger, stretches));
-    this.#mover = new BlockMover(db, { heap, merger, placer, writer: this.writer, passes: this.passes });
+    const admit: MoveAdmission = (blocks, urgency) => this.admitMove(blocks, urgency);
+    this.#mover = new BlockMover(db, {
+      heap,
+      merger,
+      placer,
+      writer: this.writer,
+      passes: this.passes,
+      admit,
+    });
   }
 
   /** True while there are steps that do not wait for a quiet time. */
@@ -55,7 +65,7 @@ export class WritableHeap {
   /** Plans to move the entries of a log that follow `after` from `block` to `heap`. */
   planMove(log: number, after: number): void {
     this.#unmoved.set(log, Math.min(after, this.#unmoved.get(log) ?? after));
-    this.#moving ??= this.#mover.move(this.#takeUnmoved());
+    this.#moving ??= this.#mover.move(this.#takeUnmoved(), "background");
   }
 
   /** Plans a repair if the cause of a failure is a damaged pointer. */

@@ -47,7 +47,10 @@ export interface CommitSize {
 }
 
 /** Returns about how much a commit adds to the file: at most, unless `compresses`, which takes as long as the commit. */
-export function commitSize({ blocks, heads }: PackedCommit, compresses = false): CommitSize {
+export function commitSize(
+  { blocks, heads }: Pick<PackedCommit, "blocks" | "heads">,
+  compresses = false,
+): CommitSize {
   let bytes = heads.length * overheadBytes.head;
   let largestBlock = 0;
   for (const block of blocks) {

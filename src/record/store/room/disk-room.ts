@@ -9,7 +9,9 @@ import type { Database } from "bun:sqlite";
 import type { CatalogWrite } from "../catalog-store.ts";
 import { limits } from "../../../core/limits.ts";
 import { type ErasureStep, NoRoomError, type StoreError } from "../../ledger/store-port.ts";
+import type { Block } from "../entries/frame.ts";
 import { blockBytesMax } from "../entries/packed-blocks.ts";
+import type { MoveUrgency } from "../heap/block-mover.ts";
 import type { WritableHeap } from "../heap/writable-heap.ts";
 import type { IndexWrite } from "../indexes/index-writer.ts";
 import type { PackedCommit } from "../packed-commit.ts";
@@ -77,6 +79,7 @@ export class DiskRoom {
     this.#db = db;
     this.#wal = wal;
     this.#heap = heap;
+    heap.admitMove = (blocks, urgency) => this.#admitMove(blocks, urgency);
   }
 
   /** Returns true if the commit is let in although entries are not. */
@@ -87,7 +90,7 @@ export class DiskRoom {
     // It is written twice, to the write-ahead log and to the file.
     this.#allowance -= 2 * bytes + commit.heads.length * mergeBytes.log + transactionBytesMin;
     const usesReserve = (this.#allowance < 0 || this.#hold.isHeld) && this.#admitMeasured(commit, bytes);
-    if (largestBlock > (this.#largestBlock ?? Infinity)) this.#largestBlock = undefined;
+    this.#noteBlock(largestBlock);
     return usesReserve;
   }
 
@@ -179,6 +182,22 @@ export class DiskRoom {
     if (kind === "staged") this.#stagedBytes -= plainBytes;
     const fitting = Math.min(spare(space) - margin, space.outside - transactionBytesMin) / 2;
     throw new NoRoomError("commit", shortageText(space, bytes), Math.max(0, fitting));
+  }
+
+  /** A move frees about as many pages as it takes, but it joins short blocks into long ones, whose erasure needs more room. */
+  #admitMove(blocks: readonly Block[], urgency: MoveUrgency): boolean {
+    const { bytes, largestBlock } = commitSize({ blocks, heads: [] });
+    const space = ableToDelete(this.#measure(), largestBlock);
+    if (urgency === "background" && spare(space) < 0) return false;
+    // The write-ahead log gets the pages that are freed as well as the new ones.
+    if (space.outside < largestBlock + transactionBytesMin || !this.#fits(space, 2 * bytes)) return false;
+    this.#noteBlock(largestBlock);
+    return true;
+  }
+
+  /** Call it after the last measurement before the block is written. */
+  #noteBlock(erasureBytes: number): void {
+    if (erasureBytes > (this.#largestBlock ?? Infinity)) this.#largestBlock = undefined;
   }
 
   /** A merge frees a few pages, which is no reason to take appends again. */
