@@ -37,10 +37,7 @@ export class CompleteReads implements Pick<LedgerApi, "get" | "list"> {
   /** A dead node whose contexts the others have does not count as unanswered. */
   async list(range: ListRange): Promise<ContextPage> {
     this.#checkNodes();
-    const { view } = this.#parts.cluster;
-    const dead = this.#dead.map((nodeId) => view.nameOf(nodeId));
-    const { unanswered = [], ...page } = await this.#parts.ledger().list(range);
-    return { ...page, unanswered: unanswered.filter((name) => !dead.includes(name)) };
+    return await this.#parts.ledger().list({ ...range, withoutNodes: this.#dead });
   }
 
   get #dead(): string[] {

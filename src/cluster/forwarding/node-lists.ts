@@ -32,7 +32,10 @@ export interface TailReport {
     | undefined;
 }
 
-export interface ListQuestion<Range, Page> extends Pick<ListRange, "withErased" | "asksAllNodes"> {
+export interface ListQuestion<Range, Page> extends Pick<
+  ListRange,
+  "withErased" | "asksAllNodes" | "withoutNodes"
+> {
   readonly call: AskedCall<Range, Page & TailReport>;
   readonly range: Range;
   readonly ownPage: () => Promise<Page>;
@@ -70,7 +73,8 @@ export async function listsOfAll<Range, Page extends Listed>(
   question: ListQuestion<Range, Page>,
 ): Promise<NodeLists<Page>> {
   const { view } = parts;
-  const others = view.roster().filter((nodeId) => nodeId !== view.selfId);
+  const { withoutNodes = [] } = question;
+  const others = view.roster().filter((nodeId) => nodeId !== view.selfId && !withoutNodes.includes(nodeId));
   // It has left, or has not found its cluster yet: nobody says here what there is.
   if (!view.hasExchanged && others.length === 0) throw notExchanged();
   if (question.asksAllNodes === true) return await listsOf(parts, question, others);

@@ -252,6 +252,8 @@ export interface ListRange {
   readonly withErased?: boolean;
   /** True if a cluster must name a node that hangs, even if the list is complete without it. */
   readonly asksAllNodes?: boolean;
+  /** The ids of nodes whose acknowledged entries the others have too. A cluster neither asks nor names them. */
+  readonly withoutNodes?: readonly string[];
 }
 
 /** Contexts by the `appendedAtNs` of their heads, then by their ids, both descending. */

@@ -182,6 +182,19 @@ test("while a live node does not answer, fresh rows do, and no read waits for it
   expect(await read.catch(String)).toContain("is unavailable");
 });
 
+test("a list that does without a dead node has the contexts that only it knew to be committed", async () => {
+  using cluster = new CatalogCluster();
+  const { leader, outsider } = await cluster.begin();
+  for (const { local } of cluster.nodes) local.visible = async () => [];
+  leader.kill();
+  const { contexts, unanswered } = await outsider.source.parts.ledger.list({
+    prefix: "",
+    startAfter: "",
+    limit: 0,
+  });
+  expect([contexts.map(({ contextId }) => contextId), unanswered]).toEqual([["chat"], []]);
+});
+
 test("the catalog takes in new entries without asking a silent node", async () => {
   using cluster = new CatalogCluster();
   const { leader, third, outsider } = await cluster.begin();
