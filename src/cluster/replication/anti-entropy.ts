@@ -52,6 +52,8 @@ export class AntiEntropy {
   readonly #changing = new Set<string>();
   /** How many contexts this comparison has had to look through. */
   #listed = 0;
+  /** Before this time, only a node that is back is compared with. */
+  #restEndMs = 0;
   #alive: ReadonlySet<string>;
   #isRunning = false;
   #isStopped = false;
@@ -102,23 +104,27 @@ export class AntiEntropy {
   }
 
   async #round(): Promise<void> {
+    const { clock, digests, log, view } = this.#parts;
     this.#isRunning = true;
     this.#listed = 0;
-    const others = [...othersAlive(this.#parts.view)];
+    const others = [...othersAlive(view)];
     const [returned] = this.#returned;
     const nodeId = returned ?? others[Math.floor(this.#parts.random() * others.length)];
     if (returned !== undefined) this.#returned.delete(returned);
     try {
-      if (nodeId !== undefined && others.includes(nodeId) && this.#parts.view.hasExchanged)
+      // Until they are in the sums, changed contexts take memory.
+      if (returned === undefined && clock.monotonicMs() < this.#restEndMs) await digests.settle();
+      else if (nodeId !== undefined && others.includes(nodeId) && view.hasExchanged)
         await this.#compare(nodeId);
     } catch (error) {
-      const { log, view } = this.#parts;
       logFailure(log, "a comparison with another node failed", error, { node: view.nameOf(nodeId ?? "") });
     } finally {
       this.#isRunning = false;
       this.#changing.clear();
-      const restMs = Math.max(this.#timing.intervalMs, this.#listed * restPerContextMs);
-      this.#arm(this.#returned.size > 0 ? this.#timing.returnedMs : restMs);
+      const { intervalMs, returnedMs } = this.#timing;
+      const restMs = this.#listed * restPerContextMs;
+      if (restMs > intervalMs) this.#restEndMs = clock.monotonicMs() + restMs;
+      this.#arm(this.#returned.size > 0 ? returnedMs : intervalMs);
     }
   }
 

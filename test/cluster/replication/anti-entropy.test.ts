@@ -1,8 +1,12 @@
-import { expect, test } from "bun:test";
+import { expect, mock, test } from "bun:test";
 import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import type { Replicas } from "../../../src/cluster/replication/replicas.ts";
 import type { Replica } from "../../../src/cluster/store/tables.ts";
-import { AntiEntropy, DigestKeeper } from "../../../src/cluster/replication/anti-entropy.ts";
+import {
+  AntiEntropy,
+  antiEntropyTiming,
+  DigestKeeper,
+} from "../../../src/cluster/replication/anti-entropy.ts";
 import { FakeParts, unreachable } from "./fake-parts.ts";
 
 const epoch = { counter: 1, nodeId: "a" };
@@ -24,7 +28,10 @@ function replicasOf(kept: Kept): Replicas {
 }
 
 /** Node a compares with node b; what is nudged becomes equal, unless it is stuck. */
-function world({ own, theirs, stuck = new Set() }: { own: Kept; theirs: Kept; stuck?: Set<string> }) {
+function world(
+  { own, theirs, stuck = new Set() }: { own: Kept; theirs: Kept; stuck?: Set<string> },
+  intervalMs = antiEntropyTiming.intervalMs,
+) {
   const fake = new FakeParts();
   fake.roster = ["a", "b"];
   const contexts = { open: unreachable, use: unreachable };
@@ -38,23 +45,28 @@ function world({ own, theirs, stuck = new Set() }: { own: Kept; theirs: Kept; st
   const parts = { ...fake.parts, replicas: replicasOf(own) };
   // The sums are made anew for each comparison, as those of a node that was restarted.
   const fresh = (): DigestKeeper => new DigestKeeper({ ...parts, contexts });
+  const settle = mock(async (): Promise<void> => {});
   const digests = {
+    settle,
     unsettled: new Set<string>(),
     differing: (nodeId: string, timeoutMs: number) => fresh().differing(nodeId, timeoutMs),
     buckets: (nodeId: string, request: PeerRequest<"buckets">) => fresh().buckets(nodeId, request),
   } as Partial<DigestKeeper> as DigestKeeper;
-  const compared = new AntiEntropy({
-    ...parts,
-    digests,
-    nudge: async (contextId) => {
-      nudged.push(contextId);
-      if (stuck.has(contextId)) unreachable();
-      const value = theirs.get(contextId) ?? own.get(contextId) ?? 0;
-      own.set(contextId, value);
-      theirs.set(contextId, value);
+  const compared = new AntiEntropy(
+    {
+      ...parts,
+      digests,
+      nudge: async (contextId) => {
+        nudged.push(contextId);
+        if (stuck.has(contextId)) unreachable();
+        const value = theirs.get(contextId) ?? own.get(contextId) ?? 0;
+        own.set(contextId, value);
+        theirs.set(contextId, value);
+      },
     },
-  });
-  return { fake, nudged, compared, run: (ms: number) => fake.time.run(ms) };
+    { ...antiEntropyTiming, intervalMs },
+  );
+  return { fake, nudged, compared, settle, run: (ms: number) => fake.time.run(ms) };
 }
 
 const filled = (count: number, value = 1): Kept =>
@@ -87,4 +99,14 @@ test("contexts that stay different do not keep the others from being seen to, no
   expect(nudged).toContain("z");
   // Two parts of all contexts every 30 s or so, with a page of 256 a message.
   expect(fake.asked.length).toBeLessThan(60);
+});
+
+test("a node rests after listing many contexts, and still brings its sums up to date meanwhile", async () => {
+  const own = filled(10_000);
+  const { compared, settle, run } = world({ own, theirs: filled(10_000).set("z", 1) }, 1000);
+  await run(15_000);
+  expect(compared.counts.rounds).toBe(1);
+  expect(settle.mock.calls.length).toBeGreaterThan(8);
+  await run(30_000);
+  expect(compared.counts.rounds).toBeGreaterThan(1);
 });
