@@ -247,7 +247,8 @@ export class PeerPipe {
     } catch (error) {
       const isOfNode = !(error instanceof LedgerError) || nodeReasons.has(error.facts.reason);
       trouble = isOfNode ? "node" : "context";
-      this.#hasFailed = isOfNode;
+      if (isOfNode) this.#hasFailed = true;
+      else this.#answered();
       const { log, view } = this.#parts;
       const facts = { node: view.nameOf(this.#nodeId), context: request.contextId };
       logFailure(log, "a follower did not take a history", error, facts);

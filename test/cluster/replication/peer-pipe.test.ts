@@ -1,4 +1,4 @@
-import { expect, spyOn, test } from "bun:test";
+import { expect, mock, spyOn, test } from "bun:test";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { delay } from "../../../src/system/tasks/delay.ts";
@@ -142,6 +142,20 @@ test("PeerPipe does not let other contexts wait for one that a follower cannot t
     expect(sound.lead?.committed).toBe(entry);
   }
   expect(damaged.lead?.committed).toBe(0);
+});
+
+test("PeerPipe tells that a follower is back, also if its first answer is an error about one context", async () => {
+  const fake = new FakeParts();
+  fake.answer = unreachable;
+  const recovered = mock((): void => {});
+  new PeerPipe("b", fake.parts, recovered).wake(new Context("damaged", 7), true);
+  await fake.time.run(1000);
+  expect(recovered).not.toHaveBeenCalled();
+  fake.answer = () => {
+    throw new LedgerError("DATA_LOSS", "its copy is damaged", { reason: "OWN_COPY_DAMAGED" });
+  };
+  await fake.time.run(20_000);
+  expect(recovered).toHaveBeenCalledTimes(1);
 });
 
 test("PeerPipe tells the home who has been promised more", async () => {
