@@ -1,6 +1,6 @@
 import { addCount } from "../../core/add-count.ts";
 import { hasReason, ofContext } from "../rules/failures.ts";
-import { othersAlive } from "../rules/view.ts";
+import { othersToTry } from "../rules/view.ts";
 import { asHome, askAgain, callFailure, isHomeless, notCurrent } from "./outcomes.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
 import { LinkShares } from "./link-shares.ts";
@@ -143,7 +143,7 @@ export class ClusterWatches {
   async #openAny(request: WatchRequest, nodes: readonly string[]): Promise<SharedSource> {
     const { view } = this.#parts;
     let failure: unknown = noCopy(request.contextId);
-    for (const nodeId of othersAlive(view, nodes)) {
+    for (const nodeId of othersToTry(view, nodes)) {
       try {
         return await this.#openShared(nodeId, request);
       } catch (error) {

@@ -3,7 +3,7 @@ import { LedgerError } from "../../core/errors.ts";
 import type { Share } from "../../core/shared-pool.ts";
 import { busy } from "../peers/peers.ts";
 import { hasReason } from "../rules/failures.ts";
-import { othersAlive } from "../rules/view.ts";
+import { othersToTry } from "../rules/view.ts";
 import type { AskedCall } from "./call-codecs.ts";
 import { afterAttempts, askAgain, callFailure, disputed, isMisrouted, isUnreachable } from "./outcomes.ts";
 import { hedged } from "./hedge.ts";
@@ -94,7 +94,7 @@ export class Forwarder {
       remedy: "start one of them",
       retryAfterMs: 1000,
     });
-    for (const nodeId of othersAlive(view, holders)) {
+    for (const nodeId of othersToTry(view, holders)) {
       try {
         return await this.#send(nodeId, asked, clock.monotonicMs(), { suffix: anyCopySuffix });
       } catch (error) {
@@ -152,7 +152,7 @@ export class Forwarder {
   ): Promise<Output> {
     const { routing, view, clock } = this.#parts;
     const { timeoutMs = Number.POSITIVE_INFINITY } = asked.terms;
-    for (const nodeId of othersAlive(view, await routing.locate(asked.contextId))) {
+    for (const nodeId of othersToTry(view, await routing.locate(asked.contextId))) {
       if (nodeId === home) continue;
       // Nobody waits for it any more.
       if (clock.monotonicMs() - beganMs >= timeoutMs) break;

@@ -77,6 +77,15 @@ export function* othersAlive(
   for (const nodeId of nodeIds) if (nodeId !== view.selfId && view.isAlive(nodeId)) yield nodeId;
 }
 
+/** Like {@link othersAlive}, for a call that any of the nodes can answer: silent ones come last. */
+export function othersToTry(view: ClusterView, nodeIds: Iterable<string>): Generator<string, void> {
+  const rank = (nodeId: string): number => Number(view.isSilent(nodeId));
+  return othersAlive(
+    view,
+    [...nodeIds].toSorted((a, b) => rank(a) - rank(b)),
+  );
+}
+
 /** Returns the nodes among which contexts are placed: those of the roster that stay, or all of it if none does. */
 export function stayingNodes(view: Pick<ClusterView, "roster" | "isLeaving">): readonly string[] {
   const roster = view.roster();

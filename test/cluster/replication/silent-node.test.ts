@@ -1,7 +1,8 @@
 /** One of three nodes does not answer, and gossip still calls it alive. All times are simulated. */
 
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { replicationTiming } from "../../../src/cluster/replication/parts.ts";
+import { assert } from "../../../src/core/assert.ts";
 import { CalmCluster } from "../../sim/ledger/calm-cluster.ts";
 import { contextsNamed, runningOn, ThreeNodes } from "./three-nodes.ts";
 
@@ -161,4 +162,24 @@ test("silence does not move the group of a context without entries, whose leader
   const { replication, parts } = runningOn(a);
   const [first] = await replication.holdersOf(cluster.contextOf([c]));
   expect([parts.view.isSilent(c.nodeId), first]).toEqual([true, c.nodeId]);
+});
+
+test("a node that is no replica opens a watch at a replica that answers", async () => {
+  using cluster = new CalmCluster(8, { replicas: 3, writeCopies: "majority" }, { hasServerTiming: true });
+  const [a, b, c, outsider] = await cluster.start(4);
+  assert(c !== undefined && outsider !== undefined, "there are four nodes");
+  const { time } = cluster.world;
+  const contextId = cluster.contextOf([c, a, b]);
+  await cluster.appendAll(outsider, [contextId]);
+  runningOn(c).process.hold(60_000);
+  await cluster.appendAll(outsider, [cluster.contextOf([outsider])]);
+  await time.run(2000);
+  const { cluster: ledger, parts } = runningOn(outsider);
+  expect([parts.view.isAlive(c.nodeId), parts.view.isSilent(c.nodeId)]).toEqual([true, true]);
+  const request = { contextId, key: "", from: { sequence: 0 }, heartbeatMs: 0, resets: true, proofs: false };
+  const sink = { entries: () => true, heartbeat: () => true, caughtUp() {}, reset() {}, ended() {} };
+  // The simulation has no streams, so the first attempt is the last.
+  using open = spyOn(parts.peers, "open");
+  await time.meanwhile(ledger.watch(request, sink)).catch(() => {});
+  expect(open.mock.calls.map(([nodeId]) => nodeId)).toEqual([a?.nodeId ?? ""]);
 });
