@@ -6,8 +6,9 @@ import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { fetchClient } from "../support/fetch-client.ts";
 import { freePort } from "../support/free-port.ts";
 import { Journal } from "../support/journal.ts";
+import { scrape } from "../support/scrape.ts";
 import { type ServerProcess, startServerProcess } from "../support/server-process.ts";
-import { patienceMs } from "../support/until.ts";
+import { patienceMs, until } from "../support/until.ts";
 
 setDefaultTimeout(6 * patienceMs);
 
@@ -36,6 +37,10 @@ test("contexts go on with the copies that are left, once the others are known to
     await using b = await start("b", ...join);
     await using c = await start("c", ...join);
     await appendToAll();
+    // The other two make a majority without it.
+    await until("the first node has every entry", async () => {
+      return (await scrape(a.url)).value("converge_ledger_entries") >= journal.acknowledgedCount;
+    });
     await b.kill();
     await c.kill();
   }
