@@ -198,8 +198,8 @@ export async function learnFrom(replica: ContextReplica, nodeId: string): Promis
     await replica.learn(holding);
     const { terms, isHolder } = replica;
     if (terms === undefined || !isHolder || compareEpochs(holding.accepted, terms.accepted) <= 0) return;
-    const { holders } = holding;
-    if (homeOf(holders, view) === view.selfId) await replica.ensureLead({ holders, isNew: false });
+    const { holders, accepted: since } = holding;
+    if (homeOf(holders, view) === view.selfId) await replica.ensureLead({ holders, isNew: false, since });
   } catch (error) {
     logFailure(log, "another node's list of a context's replicas was not applied", error);
   }

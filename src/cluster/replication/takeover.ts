@@ -34,6 +34,8 @@ export interface NewContext {
   readonly isNew: boolean;
   /** True if nobody was asked. Then only the first epoch is tried, which deposes no leader if the context exists. */
   readonly isUnasked?: boolean;
+  /** The epoch under which another node has accepted `holders`, if this node has them from there. */
+  readonly since?: Epoch;
 }
 
 /** Makes this node the leader of a context. Rejects with UNAVAILABLE if it is not to be, or not enough replicas promise. */
@@ -52,13 +54,17 @@ export async function takeOver(copy: Follower, claim: NewContext): Promise<void>
 /** With the history and the holders that stand among those of enough holders. */
 async function tryTakeover(
   copy: Follower,
-  { holders: newHolders, isNew, isUnasked = false }: NewContext,
+  { holders: newHolders, isNew, isUnasked = false, since = noEpoch }: NewContext,
 ): Promise<void> {
   const { contextId, terms, isHolder, leader, parts } = copy;
   const { view, rules } = parts;
   const { selfId } = view;
   const former = terms !== undefined && isHolder ? terms.holders : newHolders;
-  const left = isNew ? undefined : holdersLeft(parts, former);
+  const { promised = noEpoch, accepted = noEpoch } = terms ?? {};
+  // A change that this node has missed may have lost its majority, although the former holders have one.
+  const lists = compareEpochs(since, accepted) > 0 ? [former, newHolders] : [former];
+  const lost = isNew ? undefined : lists.find((of) => holdersLeft(parts, of) !== undefined);
+  const left = lost && holdersLeft(parts, lost);
   const known = left ?? former;
   // Others may have accepted later holders: those that promise tell, and then count.
   const isLeader = [known, newHolders].some((of) => homeOf(of, view) === selfId);
@@ -69,7 +75,6 @@ async function tryTakeover(
   const standsIn = rules.writeCopies !== "1" && known.some((nodeId) => view.isSilent(nodeId));
   const isCreation = isNew && terms === undefined && known[0] === selfId && !standsIn;
   if (isUnasked && !isCreation) throw notHome(contextId);
-  const { promised = noEpoch, accepted = noEpoch } = terms ?? {};
   const epoch = isCreation
     ? { counter: 1, nodeId: selfId }
     : nextEpoch(selfId, [leader.heard, promised, accepted], parts.epochStep);
@@ -77,7 +82,7 @@ async function tryTakeover(
   const own = await promiseMyself(copy, { ...claim, holders: former }, isCreation);
   const ask = async (): Promise<Promises> => {
     const round = { ...claim, own, seen: (other: Epoch) => leader.hear(other) };
-    if (left !== undefined) return await askWithoutLost(parts, round, former);
+    if (lost !== undefined) return await askWithoutLost(parts, round, lost);
     if (isNew && rules.writeCopies !== "1") return await askEverybody(parts, round);
     if (isCreation) return { holders: known, candidates: [own] };
     return await askForPromises(parts, round);
