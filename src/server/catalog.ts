@@ -32,6 +32,8 @@ export interface CatalogFeature extends Feature {
 const partName = "catalog";
 const damageNotice = "catalog-damage";
 const lanesPerThread = 4;
+/** In a cluster, reads that run side by side share their messages to other nodes. Each may keep `shares.smallReadBytes`. */
+const clusterLanesMin = 16;
 
 export function catalogFeature(server: Foundation): CatalogFeature {
   const { storage, postgres, local, clock, notices } = server;
@@ -95,6 +97,7 @@ function catalogOf(server: Foundation): Catalog {
       threads: threadCount,
     });
   const readsWait = cluster !== undefined || postgres !== undefined || threadCount > 0;
+  const lanes = readsWait ? lanesPerThread * Math.max(1, threadCount) : 1;
   const parts = {
     threads: createReadingThreads(threadCount, log),
     store: postgres?.catalog ?? fileCatalogOf(server),
@@ -108,7 +111,7 @@ function catalogOf(server: Foundation): Catalog {
     onDamage: (listener: () => void) => local.onDamage(listener),
     wipe: () => storage.store.wipe(),
     generation: config.indexGeneration,
-    lanes: readsWait ? lanesPerThread * Math.max(1, threadCount) : 1,
+    lanes: cluster === undefined ? lanes : Math.max(lanes, clusterLanesMin),
     clock,
     random: systemRandom,
     log,
