@@ -13,7 +13,7 @@ interface Target {
   readonly port: number;
   readonly pids: readonly number[];
   readonly templates: Templates;
-  readonly warmSeconds: number;
+  readonly warmCalls: number;
   /** Waits until the work of so many acknowledged entries is done. */
   finish(entries: number): Promise<void>;
 }
@@ -68,7 +68,7 @@ async function ledgerCosts(bench: Bench, executable?: string): Promise<Costs> {
     pids: nodes.pids,
     templates: await appendTemplates(bench, agentMessages()),
     // The compiler of each node needs tens of thousands of appends.
-    warmSeconds: 2.5 * bench.agentSeconds,
+    warmCalls: Math.ceil(4000 * bench.agentSeconds),
     finish: async (entries) => {
       await nodes.stored(entries);
       await nodes.atRest();
@@ -82,7 +82,7 @@ async function etcdCosts(bench: Bench): Promise<Costs> {
     port: etcd.port,
     pids: etcd.pids,
     templates: await putTemplates(bench, agentMessages()),
-    warmSeconds: 0.2 * bench.agentSeconds,
+    warmCalls: Math.ceil(800 * bench.agentSeconds),
     finish: async (entries) => {
       if ((await etcd.revision()) <= entries) throw new Error("etcd lacks values that it has acknowledged");
       await waitUntilQuiet(bench, etcd.pids);
@@ -91,10 +91,10 @@ async function etcdCosts(bench: Bench): Promise<Costs> {
 }
 
 async function costsOf(bench: Bench, target: Target): Promise<Costs> {
-  const { port, pids, templates, warmSeconds } = target;
+  const { port, pids, templates, warmCalls } = target;
   const load = { port, templates, contexts: knownContexts(bench), mayBeRefused: true };
   let entries = 0;
-  for (const seconds of ["each-context", warmSeconds] as const)
+  for (const seconds of ["each-context", { calls: warmCalls }] as const)
     entries += (await agentLoad(bench, { ...load, seconds })).entries;
   await waitUntilQuiet(bench, pids);
   const measure = async (contexts: number): Promise<Cost> => {
