@@ -37,7 +37,9 @@ export class CompleteReads implements Pick<LedgerApi, "get" | "list"> {
   /** A dead node whose contexts the others have does not count as unanswered. */
   async list(range: ListRange): Promise<ContextPage> {
     this.#checkNodes();
-    return await this.#parts.ledger().list({ ...range, withoutNodes: this.#dead });
+    const page = await this.#parts.ledger().list({ ...range, withoutNodes: this.#dead });
+    this.#checkNodes();
+    return page;
   }
 
   get #dead(): string[] {

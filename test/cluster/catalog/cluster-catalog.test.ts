@@ -195,6 +195,19 @@ test("a list that does without a dead node has the contexts that only it knew to
   expect([contexts.map(({ contextId }) => contextId), unanswered]).toEqual([["chat"], []]);
 });
 
+test("a list fails if a second node dies while it is made", async () => {
+  using cluster = new CatalogCluster();
+  const { leader, third, outsider } = await cluster.begin();
+  leader.kill();
+  const visible = outsider.local.visible.bind(outsider.local);
+  outsider.local.visible = (heads) => {
+    third.kill();
+    return visible(heads);
+  };
+  const page = outsider.source.parts.ledger.list({ prefix: "", startAfter: "", limit: 0 });
+  expect(await page.then(() => "answered", String)).toContain("unavailable");
+});
+
 test("the catalog takes in new entries without asking a silent node", async () => {
   using cluster = new CatalogCluster();
   const { leader, third, outsider } = await cluster.begin();
