@@ -1,4 +1,4 @@
-import { compareEpochs, type Epoch } from "../rules/epoch.ts";
+import { compareEpochs, type Epoch, laterEpoch, noEpoch } from "../rules/epoch.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import { promisesRequired } from "../../core/write-copies.ts";
 import { isWorthAsking, Locations, mustWaitFor } from "./locations.ts";
@@ -201,18 +201,20 @@ export async function checkLost(
 /**
  * Asks everybody to promise an epoch of a context of which only `round.holders` are left of `former`, so that it goes on with what they
  * have: what only the others had is lost with them. If some know of later holders, those count. Rejects with UNAVAILABLE if too few of these
- * promise, or anybody does not answer who may know of such.
+ * promise, or anybody does not answer who may know of such. `since` is the epoch of `former`, if this node has not accepted it.
  */
 export async function askWithoutLost(
   parts: ReplicationParts,
   round: PromiseRound,
   former: readonly string[],
+  since: Epoch = noEpoch,
 ): Promise<Promises> {
   const { view, rules } = parts;
   const { contextId, holders, own } = round;
   const { candidates, silent } = await askAll(parts, round);
+  const known = laterEpoch(own.accepted, since);
   const changed = candidates.filter(
-    (one) => compareEpochs(one.accepted, own.accepted) > 0 && !sameHolders(one.holders, former),
+    (one) => compareEpochs(one.accepted, known) > 0 && !sameHolders(one.holders, former),
   );
   const latest = bestCandidate(changed, own.nodeId);
   if (latest !== undefined) {

@@ -61,10 +61,10 @@ async function tryTakeover(
   const { selfId } = view;
   const former = terms !== undefined && isHolder ? terms.holders : newHolders;
   const { promised = noEpoch, accepted = noEpoch } = terms ?? {};
-  // A change that this node has missed may have lost its majority, although the former holders have one.
-  const lists = compareEpochs(since, accepted) > 0 ? [former, newHolders] : [former];
-  const lost = isNew ? undefined : lists.find((of) => holdersLeft(parts, of) !== undefined);
-  const left = lost && holdersLeft(parts, lost);
+  // A change that this node has missed may have lost its majority, whether or not the former holders have one.
+  const isChangeLost = compareEpochs(since, accepted) > 0 && holdersLeft(parts, newHolders) !== undefined;
+  const last = isChangeLost ? { holders: newHolders, since } : { holders: former, since: noEpoch };
+  const left = isNew ? undefined : holdersLeft(parts, last.holders);
   const known = left ?? former;
   // Others may have accepted later holders: those that promise tell, and then count.
   const isLeader = [known, newHolders].some((of) => homeOf(of, view) === selfId);
@@ -82,7 +82,7 @@ async function tryTakeover(
   const own = await promiseMyself(copy, { ...claim, holders: former }, isCreation);
   const ask = async (): Promise<Promises> => {
     const round = { ...claim, own, seen: (other: Epoch) => leader.hear(other) };
-    if (lost !== undefined) return await askWithoutLost(parts, round, lost);
+    if (left !== undefined) return await askWithoutLost(parts, round, last.holders, last.since);
     if (isNew && rules.writeCopies !== "1") return await askEverybody(parts, round);
     if (isCreation) return { holders: known, candidates: [own] };
     return await askForPromises(parts, round);

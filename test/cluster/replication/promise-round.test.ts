@@ -132,14 +132,18 @@ function promisedBy(accepted: number, holders: readonly string[]): PrepareResult
   };
 }
 
-async function ask(answers: Readonly<Record<string, PrepareResult>>, dead: readonly string[] = []) {
+async function ask(
+  answers: Readonly<Record<string, PrepareResult>>,
+  dead: readonly string[] = [],
+  since = noEpoch,
+) {
   const fake = new FakeParts();
   for (const nodeId of dead) fake.dead.add(nodeId);
   fake.answer = ({ to }) => answers[to] ?? unreachable();
   const rest = { committed: 0, latest: 3, root: new Uint8Array(32) };
   const own = { nodeId: "a", accepted: { counter: 2, nodeId: "x" }, holders: former, ...rest };
   const round = { contextId: "c", epoch: lostEpoch, holders: ["a"], own, seen: () => {} };
-  return await askWithoutLost(fake.parts, round, former).then(
+  return await askWithoutLost(fake.parts, round, former, since).then(
     ({ holders }) => holders,
     (error: Error) => error.message,
   );
@@ -192,6 +196,12 @@ describe("askWithoutLost()", () => {
     expect(await ask({ c: later }, ["b", "d"])).toContain("does not lead");
     // Of two changes the last one counts.
     expect(await ask({ b: promisedBy(4, ["a", "b", "x"]), c: later, d: nothing })).toEqual(["a", "b", "x"]);
+  });
+
+  test("does not go back to holders from before the lost ones, which this node has only heard of", async () => {
+    const [earlier, since] = [promisedBy(3, ["a", "b", "c"]), { counter: 4, nodeId: "x" }];
+    expect(await ask({ b: earlier, c: nothing, d: nothing }, [], since)).toEqual(["a"]);
+    expect(await ask({ b: earlier, c: nothing }, ["d"], since)).toContain("cannot begin without them: d");
   });
 
   test("does not while anybody does not answer who may know of later holders", async () => {
