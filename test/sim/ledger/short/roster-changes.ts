@@ -30,6 +30,17 @@ export class RosterChanges {
       if (await this.#make(random.pick(kinds), apartMs, chosen)) return;
   }
 
+  /** A replacement may have left before anybody heard of it. Its predecessor is then still a dead member, for the operator to forget. */
+  forgetPredecessors(): void {
+    const { nodes, swim } = this.#world;
+    const present = this.#world.present();
+    for (const departed of nodes.filter(({ isLeaving, isGone }) => isLeaving && isGone)) {
+      const lost = departed.machine;
+      if (nodes.some((node) => node !== departed && node.machine === lost))
+        for (const { machine } of present) swim.forget(machine, lost);
+    }
+  }
+
   async #make(
     kind: (typeof kinds)[number],
     apartMs: number,

@@ -165,6 +165,7 @@ async function checkEnd({ world, clients, changes, violated }: Stage): Promise<v
   await comeToRest(
     world,
     async (report) => {
+      changes.forgetPredecessors();
       changes.departures.check(report);
       if (!isBalanced(world)) report(`balance: ${viewsOf(world).join("; ")}`);
       for (const contextId of clients.contextIds) {
