@@ -149,9 +149,9 @@ async function askReplication({ client, signal }: Session): Promise<ReplicationS
 function replicationLine(summary: ReplicationSummary): string {
   if ("error" in summary) return `replication unknown: ${summary.error}`;
   const { state, contexts, replicated, replicas, unanswered } = summary;
-  const count = `${replicated} of ${contexts} contexts have ${replicas} ${replicas === 1 ? "replica" : "replicas"}`;
   if (state === "unknown")
-    return `replication unknown: no count from ${unanswered.join(", ")} (down, or an older version); on the other nodes ${count}`;
+    return `replication unknown: no count from ${unanswered.join(", ")} (down, or an older version)`;
+  const count = `${replicated} of ${contexts} contexts have ${replicas} ${replicas === 1 ? "replica" : "replicas"}`;
   const share = state === "complete" ? "" : ` (${Math.floor((100 * replicated) / contexts)}%)`;
   return `replication ${state}: ${count}${share}`;
 }

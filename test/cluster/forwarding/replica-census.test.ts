@@ -69,7 +69,7 @@ test("an empty replacement learns with one call for each node how many contexts 
   expect(status).toEqual({ contexts: 2100, replicated: 0, replicas: 3, unanswered: [], called: ["a", "b"] });
 });
 
-test("a context counts once the replacement is its replica, whether or not the lost node still is", async () => {
+test("a context counts once the replacement is its replica, and the lost node is none", async () => {
   const done: Stored[] = [
     [2, "abc"],
     [1, "cba"],
@@ -78,7 +78,7 @@ test("a context counts once the replacement is its replica, whether or not the l
   const all: Stored[] = [...done, [5, "abx"]];
   expect(await statusOf({ a: all, b: all, c: [...done, [3, "abx"]] })).toMatchObject({
     contexts: 12,
-    replicated: 7,
+    replicated: 3,
   });
 });
 

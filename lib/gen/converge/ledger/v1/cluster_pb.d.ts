@@ -491,7 +491,8 @@ export type GetReplicationStatusResponse = Message<"converge.ledger.v1.GetReplic
      */
     contexts: bigint;
     /**
-     * Those of them that have `replicas` replicas on nodes that answered and are not leaving. A replica may still lack recent entries.
+     * Those of them that have `replicas` replicas on nodes that are not leaving, and none on a node that is lost or did not answer.
+     * A replica may still lack recent entries.
      *
      * @generated from field: uint64 replicated = 2;
      */
