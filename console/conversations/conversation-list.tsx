@@ -82,10 +82,12 @@ function CostLegend({ of: { conversations } }: { readonly of: Listing }): JSX.El
   return (
     <p class="list-end muted">
       {spends.some(({ estimatedCalls }) => estimatedCalls > 0) && (
-        <span>~ estimated from tokens{listDate && `, with the price list of ${listDate}`}</span>
+        <span>
+          Costs with “about” are estimated from tokens{listDate && `, with the price list of ${listDate}`}
+        </span>
       )}
       {missingRates !== "" && <span>{missingRates}</span>}
-      {spends.some(({ unpricedCalls }) => unpricedCalls > 0) && <span>+ some calls have no price</span>}
+      {spends.some(({ unpricedCalls }) => unpricedCalls > 0) && <span>Some calls have no price</span>}
     </p>
   );
 }

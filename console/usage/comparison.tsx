@@ -8,9 +8,10 @@ import type { JSX } from "preact";
 import type { LabelValueUsage, UsageReport } from "../../src/client/usage.ts";
 import { labelOf } from "../../src/core/labels.ts";
 import { spendNote } from "../../src/core/money.ts";
-import { costPerTurnText, percentText } from "../../src/core/turn-figures.ts";
+import { percentText } from "../../src/core/turn-figures.ts";
 import { withoutControls } from "../../src/core/utf8.ts";
 import { labelText } from "../filters/label-menu.tsx";
+import { turnCostText } from "../shell/cost-text.ts";
 import { count, counted, durationText } from "../shell/format.ts";
 import { Remarks } from "../shell/lists.tsx";
 import { Badge, Text, Time } from "../shell/parts.tsx";
@@ -119,7 +120,7 @@ function ValueCells({ of: usage, label }: ValueProps): JSX.Element {
         thumbsDown > 0 && { feedback: "down" },
       )}
       {cell(
-        costPerTurnText(usage.spend, turns) ?? "–",
+        turnCostText(usage.spend, turns),
         "a turn",
         usage.spend?.total !== undefined && { sort: "cost" },
         spendNote(usage.spend),
@@ -148,7 +149,7 @@ function NewFailures({ of: { newFailures, newFailureCount = 0 }, label }: ValueP
               <Text of={failure.error} />
             </span>
           </a>
-          <span class="muted">{count(failure.count)}×</span>
+          <span class="muted">{failure.count === 1 ? "once" : `${count(failure.count)} times`}</span>
         </li>
       ))}
       {others > 0 && (

@@ -7,8 +7,9 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import type { DayUsage, UsageReport } from "../../src/client/usage.ts";
-import { moneyText, spendNote } from "../../src/core/money.ts";
+import { spendNote } from "../../src/core/money.ts";
 import { withoutControls } from "../../src/core/utf8.ts";
+import { costText } from "../shell/cost-text.ts";
 import { localTime } from "../shell/format.ts";
 import { Text } from "../shell/parts.tsx";
 import { amountOf, barsOf, type Measure, scaleTopOf, type Series, seriesOf, spendOf } from "./day-bars.ts";
@@ -97,7 +98,7 @@ function amountText(rows: readonly DayUsage[], measure: Measure): string {
   if (rows.length === 0) return "no calls";
   const amount = amountOf(rows, measure);
   if (measure === "tokens") return tokensText(amount);
-  return amount === undefined ? "no price" : moneyText(spendOf(rows));
+  return amount === undefined ? "no price" : costText(spendOf(rows));
 }
 
 /** The bars cover the period up to today. All time is bounded by its calls alone. */

@@ -6,8 +6,8 @@
 
 import type { JSX } from "preact";
 import type { UsageInterval, UsageReport } from "../../src/client/usage.ts";
-import { moneyText } from "../../src/core/money.ts";
 import { percentText } from "../../src/core/turn-figures.ts";
+import { costText } from "../shell/cost-text.ts";
 import { count, counted, durationText } from "../shell/format.ts";
 import { timesText } from "../shell/period-name.ts";
 import { scaleTopOf } from "./day-bars.ts";
@@ -32,7 +32,7 @@ const drawings = {
     filters: { sort: "cost" },
     colours: ["series-0"],
     amountsOf: ({ spend }) => (spend?.calls && spend.total === undefined ? undefined : [spend?.total ?? 0]),
-    linesOf: ({ spend }) => [["Cost", moneyText(spend)]],
+    linesOf: ({ spend }) => [["Cost", costText(spend)]],
     topOf: scaleTopOf,
     scaleText: spendScaleText("cost"),
   },

@@ -6,8 +6,9 @@
 
 import type { JSX } from "preact";
 import type { UsageReport, UsageTotals } from "../../src/client/usage.ts";
-import { moneyText, spendNote } from "../../src/core/money.ts";
+import { spendNote } from "../../src/core/money.ts";
 import { percentText } from "../../src/core/turn-figures.ts";
+import { costText } from "../shell/cost-text.ts";
 import { count, durationText, localTime } from "../shell/format.ts";
 import { listLink } from "./links.ts";
 
@@ -61,7 +62,7 @@ const figures: readonly Figure[] = [
     read: ({ spend }) =>
       spend?.total === undefined
         ? undefined
-        : { value: spend.total, text: moneyText(spend), isPartial: spend.unpricedCalls > 0 },
+        : { value: spend.total, text: costText(spend), isPartial: spend.unpricedCalls > 0 },
     noteOf: ({ spend }) => spendNote(spend),
   },
   {

@@ -16,7 +16,7 @@ export interface SpendFigures {
   readonly missingRates?: readonly string[];
 }
 
-const smallestShown = 0.0001;
+export const smallestShown = 0.0001;
 
 /** Returns a text such as `$1,204.50` or `$0.0031`. Only a free call is `$0.00`. */
 export function dollarText(amount: number): string {

@@ -20,6 +20,6 @@ export function percentText(part: number, whole: number): string {
 }
 
 /** A turn often costs less than a cent, and releases cannot be compared by one digit. */
-function comparableText(amount: number): string {
+export function comparableText(amount: number): string {
   return amount > 0 && amount < 0.1 ? `$${twoDigits.format(amount)}` : dollarText(amount);
 }

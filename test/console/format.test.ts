@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { failureText } from "../../console/conversations/failure-text.ts";
+import { costText, turnCostText } from "../../console/shell/cost-text.ts";
 import { ageText, durationText, localTime } from "../../console/shell/format.ts";
 
 test("a time is the reader's, and relative within a day", () => {
@@ -23,6 +24,26 @@ test("a duration has the unit that suits it", () => {
   expect([0.2, 81, 999.7, 1440, 12_300, 300_000, 3 * 86_400_000].map(durationText).join()).toBe(
     "<1 ms,81 ms,1 s,1.4 s,12 s,5 min,3 d",
   );
+});
+
+test.each([
+  [0.02, 0, 0, "$0.02"],
+  [0.02, 1, 0, "about $0.02"],
+  [0.02, 0, 1, "at least $0.02"],
+  [0.02, 1, 1, "about $0.02 or more"],
+  [0.000042, 0, 1, "at least $0.000042"],
+  [0, 0, 0, "$0.00"],
+  [undefined, 0, 2, "–"],
+])(
+  "a cost of %p with %d estimated and %d unpriced calls reads %j",
+  (total, estimatedCalls, unpricedCalls, text) => {
+    expect(costText({ total, calls: 2, estimatedCalls, unpricedCalls, listDate: "" })).toBe(text);
+  },
+);
+
+test("the cost of a turn has the words of its sum, and two digits", () => {
+  const spend = { total: 0.00174, calls: 2, estimatedCalls: 2, unpricedCalls: 0, listDate: "" };
+  expect([turnCostText(spend, 2), turnCostText(spend, 0)]).toEqual(["about $0.00087", "–"]);
 });
 
 test.each([

@@ -72,9 +72,9 @@ describe.skipIf(lacksChromium)("labels in the console (needs Chromium)", () => {
       (await compared().all()).map((row) => row.locator("td").allInnerTexts()),
     );
     expect(figures.map((cells) => cells.slice(1))).toEqual([
-      ["4", "50%", "1", "~$0.020", expect.stringMatching(/^[789](\.\d)? s$/)],
-      ["2", "50%", "0", "~$0.020", "1 s"],
-      ["1", "0%", "0", "~$0.020", "1 s"],
+      ["4", "50%", "1", "about $0.020", expect.stringMatching(/^[789](\.\d)? s$/)],
+      ["2", "50%", "0", "about $0.020", "1 s"],
+      ["1", "0%", "0", "about $0.020", "1 s"],
     ]);
     const newFailures = compared().first().getByRole("list", { name: "New failures" }).getByRole("link");
     expect(await newFailures.allInnerTexts()).toEqual(["get_order No such order"]);

@@ -84,7 +84,7 @@ describe.skipIf(lacksChromium)("Usage in Chromium", () => {
     await using tab = await open(`${server.url}/console/usage?during=2026-03`);
     const { page } = tab;
     expect(await page.getByRole("list", { name: "Totals" }).innerText()).toMatch(
-      /3\s+↑ up from 1.*33.3%.*1 of 3 failed; 33.3% of turns.*~\$0.29\+.*price list of \d{4}-.*1 of 3 calls has no price.*900 ms/s,
+      /3\s+↑ up from 1.*33.3%.*1 of 3 failed; 33.3% of turns.*about \$0.29 or more.*price list of \d{4}-.*1 of 3 calls has no price.*900 ms/s,
     );
     expect(await table(page, "Tools").getByRole("rowheader").allInnerTexts()).toEqual([
       "track_parcel",
