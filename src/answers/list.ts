@@ -23,6 +23,7 @@ import { type ListRequest, needsRows, type Question, questionOf, usersOf } from 
 import { Ranking } from "./list/ranking.ts";
 import { type ListCall, listCallOf } from "./list/source.ts";
 import { TextFilter } from "./list/text-filter.ts";
+import { TypedFilter } from "./list/typed-filter.ts";
 import { PageStates } from "./page-states.ts";
 import type { ConversationCall } from "./conversation-call.ts";
 import { ScanReader, unansweredGaps } from "./scan-reader.ts";
@@ -105,6 +106,7 @@ async function readPage(call: ListCall, question: Question, { view }: RowSource)
   const prices = question.order === "cost" ? call.pricer.version : undefined;
   checkPrices(question.token, prices);
   const text = question.words && (await TextFilter.open(call, question.words));
+  const typed = question.typedWords && new TypedFilter(call, question.typedWords);
   const source = text?.narrowed(chats) ?? chats;
   const { after, nowMs, rankingKey = crypto.randomUUID() } = question.token;
   const keyAt = (position: RowPosition | undefined): string =>
@@ -114,7 +116,7 @@ async function readPage(call: ListCall, question: Question, { view }: RowSource)
       formatListToken({ after: position, rankingKey, prices }, question.sort),
     ].join(" ");
   const ranking = keptRankings.take(keyAt(after)) ?? new Ranking(question.order, source, after);
-  const page = new Page(call, question, source, text);
+  const page = new Page(call, question, source, text ?? typed);
   await page.fill(ranking);
   const isKept = source.cursors !== "exact" && ranking.state === "open";
   if (isKept) {

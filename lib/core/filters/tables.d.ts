@@ -279,6 +279,14 @@ export declare const conversationFilters: {
             readonly maxLength: 1000;
         };
     };
+    /** For a search box over one user's chats: the words of `text` may be unfinished, and in different messages. Servers up to 0.6.0 ignore it. */
+    readonly asTyped: {
+        readonly kind: "flag";
+        readonly help: "for a search box over one user's chats: the words of text may be unfinished, and spread over the title and the messages";
+        readonly only: readonly ["javascript"];
+        readonly isCounted: false;
+        readonly isHint: true;
+    };
     /** A coding agent's editing tools have changed this file, or one of these. A relative path is the end of a path. */
     readonly changedFile: {
         readonly kind: "texts";
@@ -623,6 +631,14 @@ export declare const listFilters: {
             readonly help: "One message has all these words.";
             readonly maxLength: 1000;
         };
+    };
+    /** For a search box over one user's chats: the words of `text` may be unfinished, and in different messages. Servers up to 0.6.0 ignore it. */
+    readonly asTyped: {
+        readonly kind: "flag";
+        readonly help: "for a search box over one user's chats: the words of text may be unfinished, and spread over the title and the messages";
+        readonly only: readonly ["javascript"];
+        readonly isCounted: false;
+        readonly isHint: true;
     };
     /** A coding agent's editing tools have changed this file, or one of these. A relative path is the end of a path. */
     readonly changedFile: {

@@ -169,6 +169,13 @@ export const conversationFilters = {
         http: { guesses: ["q", "query", "search"] },
         mcp: { help: "One message has all these words.", maxLength: 1000 },
     },
+    asTyped: {
+        kind: "flag",
+        help: "for a search box over one user's chats: the words of text may be unfinished, and spread over the title and the messages",
+        only: ["javascript"],
+        isCounted: false,
+        isHint: true,
+    },
     changedFile: {
         kind: "texts",
         field: "changedFiles",

@@ -32,6 +32,7 @@ const ignored = {
   feedback: "",
   sort: "",
   byId: false,
+  asTyped: false,
   limit: 0,
   pageToken: "",
 };

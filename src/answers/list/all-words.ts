@@ -49,7 +49,7 @@ export class AllWords {
 }
 
 /** It goes on to the sentence of the last word, if that is near. */
-function sentenceAt(text: string, at: number, lastWordAt: number): string {
+export function sentenceAt(text: string, at: number, lastWordAt: number): string {
   const lead =
     text
       .slice(Math.max(0, at - leadLengthMax), at)

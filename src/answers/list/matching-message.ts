@@ -33,7 +33,7 @@ function rankOf({ role, parts, isSideCall, dropped }: PlacedMessage): number {
   return (role === "user" || role === "assistant") && parts.some(({ kind }) => kind === "text") ? 0 : 1;
 }
 
-function textOfPart(part: Part): string {
+export function textOfPart(part: Part): string {
   switch (part.kind) {
     case "call":
       return `${part.name} ${textOfJson(part.arguments)}`;

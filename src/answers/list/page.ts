@@ -16,6 +16,8 @@ import type { Chat, ChatSource, ListCall } from "./source.ts";
 import type { TextFilter } from "./text-filter.ts";
 import { verdictOf } from "./verdict.ts";
 
+type WordFilter = Pick<TextFilter, "matchIn">;
+
 const candidatesPerRead = 50;
 /** With words, each is read from its entries. */
 const searchedPerRead = 5;
@@ -34,9 +36,9 @@ export class Page {
   readonly #question: Question;
   readonly #source: ChatSource;
   readonly #call: ListCall;
-  readonly #text: TextFilter | undefined;
+  readonly #text: WordFilter | undefined;
 
-  constructor(call: ListCall, question: Question, source: ChatSource, text: TextFilter | undefined) {
+  constructor(call: ListCall, question: Question, source: ChatSource, text: WordFilter | undefined) {
     this.after = question.token.after;
     this.#question = question;
     this.#source = source;

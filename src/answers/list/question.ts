@@ -20,6 +20,7 @@ import { frameworks } from "../../readers/formats/formats.ts";
 import { FileFilter } from "./file-filter.ts";
 import { endOfRank, type ListOrder, ordersBySort } from "./order.ts";
 import { type ListToken, parseListToken } from "./page-token.ts";
+import { type TypedWord, typedWordsOf } from "./typed-words.ts";
 
 export type ListRequest = Omit<ListConversationsRequest, "$typeName">;
 
@@ -27,6 +28,8 @@ export interface Question extends Omit<ListRequest, "during" | "timeZone" | "byI
   readonly order: ListOrder;
   readonly during: RowQuery["during"];
   readonly words: AllWords | undefined;
+  /** With `asTyped`, in the place of `words`. */
+  readonly typedWords: readonly TypedWord[] | undefined;
   readonly files: FileFilter | undefined;
   readonly feedbackTest: FeedbackTest | undefined;
   readonly token: ListToken;
@@ -46,12 +49,14 @@ export function questionOf(request: ListRequest): Question {
   const token = parseListToken(request.pageToken, request.sort, "page_token");
   const nowMs = during === "" ? undefined : (token.nowMs ?? Date.now());
   const beginsAtUntil = order === "updatedAtNs" && untilNs > 0n && untilNs <= limits.timeNsMax;
+  const typedWords = request.asTyped ? typedWordsOf(request.text) : [];
   return {
     ...request,
     limit: request.limit || limits.conversationsDefault,
     sinceNs: request.sinceNs < limits.timeNsMax ? request.sinceNs : limits.timeNsMax,
     order,
-    words: /^[\s*]*$/.test(request.text) ? undefined : new AllWords(request.text),
+    words: request.asTyped || /^[\s*]*$/.test(request.text) ? undefined : new AllWords(request.text),
+    typedWords: typedWords.length === 0 ? undefined : typedWords,
     prefixes: distinctPrefixes(request.prefixes),
     files: request.changedFiles.length === 0 ? undefined : new FileFilter(request.changedFiles),
     feedbackTest: request.feedback === "" ? undefined : parseFeedbackFilter(request.feedback),
@@ -65,8 +70,9 @@ export function needsRows(question: Question): boolean {
   const { user, source, agent, tool, model, error, finish, feedback, words, files, prefixes, labels } =
     question;
   return (
-    [user, source, agent, tool, model, error, finish, feedback, words, files].some(Boolean) ||
-    prefixes.length + labels.length > 0
+    [user, source, agent, tool, model, error, finish, feedback, words, question.typedWords, files].some(
+      Boolean,
+    ) || prefixes.length + labels.length > 0
   );
 }
 

@@ -198,6 +198,14 @@ export const conversationFilters = {
     http: { guesses: ["q", "query", "search"] },
     mcp: { help: "One message has all these words.", maxLength: 1000 },
   },
+  /** For a search box over one user's chats: the words of `text` may be unfinished, and in different messages. Servers up to 0.6.0 ignore it. */
+  asTyped: {
+    kind: "flag",
+    help: "for a search box over one user's chats: the words of text may be unfinished, and spread over the title and the messages",
+    only: ["javascript"],
+    isCounted: false,
+    isHint: true,
+  },
   /** A coding agent's editing tools have changed this file, or one of these. A relative path is the end of a path. */
   changedFile: {
     kind: "texts",

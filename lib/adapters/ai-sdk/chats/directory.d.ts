@@ -5,7 +5,7 @@
  */
 import { type LedgerClient } from "../../../client/index.js";
 export interface ChatListOptions {
-    /** Only the chats whose title, or one of whose messages, has all these words. */
+    /** What the user has typed so far. Each word must begin a word of the title or of any message. */
     readonly text?: string | undefined;
     /** `nextPageToken` of the page before, which had the same `text`. */
     readonly pageToken?: string | undefined;

@@ -49,7 +49,7 @@ async function listChats({ ledger, userPrefix, onError }, options) {
         throw new ChatRefusal(400, `limit is out of range: give a whole number from 1 to ${limits.conversationsMax}`);
     const prefix = await userPrefix();
     const { conversations, nextPageToken, gaps } = await ledger
-        .conversations({ prefix, text: text.trim() || undefined, pageToken, limit })
+        .conversations({ prefix, text: text.trim() || undefined, asTyped: true, pageToken, limit })
         .catch(refuse);
     if (gaps.length > 0)
         onError(new Error(`the list of chats may be incomplete: ${gaps.join("; ")}`));

@@ -14,7 +14,7 @@ import { ChatRefusal } from "./refusal.ts";
 import { checkedId } from "./request.ts";
 
 export interface ChatListOptions {
-  /** Only the chats whose title, or one of whose messages, has all these words. */
+  /** What the user has typed so far. Each word must begin a word of the title or of any message. */
   readonly text?: string | undefined;
   /** `nextPageToken` of the page before, which had the same `text`. */
   readonly pageToken?: string | undefined;
@@ -110,7 +110,7 @@ async function listChats(
     );
   const prefix = await userPrefix();
   const { conversations, nextPageToken, gaps } = await ledger
-    .conversations({ prefix, text: text.trim() || undefined, pageToken, limit })
+    .conversations({ prefix, text: text.trim() || undefined, asTyped: true, pageToken, limit })
     .catch(refuse);
   if (gaps.length > 0) onError(new Error(`the list of chats may be incomplete: ${gaps.join("; ")}`));
   const chats: ListedChat[] = [];

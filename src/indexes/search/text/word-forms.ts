@@ -79,6 +79,16 @@ export function foldedCharacter(character: string): string {
   return character.replaceAll(invisible, "").normalize("NFKC");
 }
 
+/** Returns a word in small letters and without accents, but not its stem. */
+export function foldedSpelling(spelling: string): string {
+  return lowered(withoutAccents(spelling));
+}
+
+/** Splits an identifier without separators, such as `useChat2`. */
+export function piecesOf(segment: string): string[] {
+  return segment.match(pieces) ?? [];
+}
+
 function analyzed(spelling: string): Word {
   if (/^[A-Z]?[a-z]+$/.test(spelling)) return singleTerm(termOf(spelling));
   if (hexadecimalId.test(spelling)) return singleTerm(spelling);
@@ -90,7 +100,7 @@ function analyzed(spelling: string): Word {
   let hasRandomId = false;
   for (const segment of segments) {
     const isHash = /^(?=.*\d)(?=.*\D)[\da-f]{12,}$/i.test(segment);
-    const split = isHash ? [] : (segment.match(pieces) ?? []);
+    const split = isHash ? [] : piecesOf(segment);
     const isRandom = isHash || isRandomId(segment, split);
     hasRandomId ||= isRandom;
     if (isRandom || split.length === 1) parts.push(termOf(segment));
@@ -122,9 +132,15 @@ function withoutAccents(spelling: string): string {
     .replaceAll(arabicDigits, (digit) => String(digit.charCodeAt(0) % 16));
 }
 
+function lowered(piece: string): string {
+  const small = piece.toLowerCase();
+  return nonAscii.test(small)
+    ? small.replaceAll(specialLetters, (letter) => plainLetters[letter] ?? letter)
+    : small;
+}
+
 function termOf(piece: string): string {
-  let term = piece.toLowerCase();
-  if (nonAscii.test(term)) term = term.replaceAll(specialLetters, (letter) => plainLetters[letter] ?? letter);
+  const term = lowered(piece);
   if (term.length > termLengthMax) return term.slice(0, termLengthMax).toWellFormed();
   return /^[a-z]+$/.test(term) ? stemOf(term) : term;
 }

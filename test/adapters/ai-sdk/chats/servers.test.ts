@@ -13,6 +13,14 @@ import { integrationsOf, sendSpans, startTracing } from "./tracing.ts";
 
 setDefaultTimeout(4 * patienceMs);
 
+async function expectTypedSearch(writerUrl: string, readerUrl: string): Promise<void> {
+  const chat = storedChat({ url: writerUrl, userId: "typist" });
+  await chat.say("What is Kubernetes?", "An ingress and more.");
+  await chat.store.rename(chat.id, "Zebra");
+  const { store } = storedChat({ url: readerUrl, userId: "typist" });
+  expect((await store.list({ text: "zeb kube ingr" })).chats).toMatchObject([{ id: chat.id }]);
+}
+
 test.skipIf(lacksPostgres)("a chat at two servers of one database (needs postgres)", async () => {
   using folder = temporaryDirectory();
   await using postgres = await startPostgres();
@@ -21,6 +29,7 @@ test.skipIf(lacksPostgres)("a chat at two servers of one database (needs postgre
   await using other = await startServerProcess({ flags });
   await expectChatAcross([one.url, other.url, other.url]);
   await expectChatAcross([one.url, one.url, other.url]);
+  await expectTypedSearch(one.url, other.url);
 });
 
 test("a chat at three nodes of a cluster, whose files keep no word of it", async () => {
@@ -33,6 +42,7 @@ test("a chat at three nodes of a cluster, whose files keep no word of it", async
     await until("all have it", () => createLedgerClient({ url }).append("ready", "k", "v", { minCopies: 3 }));
   await expectChatAcross([a.url, b.url, c.url]);
   await expectChatAcross([b.url, c.url, a.url]);
+  await expectTypedSearch(a.url, c.url);
   expect([a, b, c].flatMap(({ data }) => filesWith(data, "Where is Faro", "And Beja"))).toEqual([]);
 });
 

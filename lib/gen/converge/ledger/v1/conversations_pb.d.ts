@@ -161,6 +161,13 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
      * @generated from field: string finish = 25;
      */
     finish: string;
+    /**
+     * For a search box: the words of text may be unfinished, and spread over the title and the messages. The conversations are read one
+     * by one, so give a prefix or a user. Servers up to version 0.6.0 ignore it, and match whole words in one message.
+     *
+     * @generated from field: bool as_typed = 26;
+     */
+    asTyped: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.ListConversationsRequest.
@@ -172,7 +179,7 @@ export declare const ListConversationsRequestSchema: GenMessage<ListConversation
  */
 export type CountConversationsRequest = Message<"converge.ledger.v1.CountConversationsRequest"> & {
     /**
-     * Its filters apply, except failed, waiting and feedback.
+     * Its filters apply, except failed, waiting, feedback and as_typed.
      *
      * @generated from field: converge.ledger.v1.ListConversationsRequest list = 1;
      */
