@@ -46,6 +46,7 @@ export function SearchPage(): JSX.Element {
         limit: hitsPerPage,
         around,
         current: true,
+        messagesFirst: !isOutside,
         pageToken,
         signal,
       };

@@ -82,6 +82,7 @@ export const searchNames = {
     vector: true,
     vectorModel: true,
     meaning: true,
+    messagesFirst: true,
     pageToken: true,
 };
 function filterNames(table) {

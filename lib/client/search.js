@@ -26,6 +26,7 @@ export async function search(options, send) {
         ...(vector !== undefined && { vector: vectorBytes(checkedVector(vector, vectorModel)) }),
         vectorModel,
         withoutMeaning: !meaning,
+        messagesFirst: options.messagesFirst ?? false,
         pageToken,
     };
     const answer = await send(request).catch((error) => {

@@ -111,6 +111,7 @@ export const searchNames: OptionNames<SearchOptions> = {
   vector: true,
   vectorModel: true,
   meaning: true,
+  messagesFirst: true,
   pageToken: true,
 };
 

@@ -38,6 +38,8 @@ export interface SearchOptions extends SelectionOptions {
   readonly vectorModel?: string | undefined;
   /** False to rank by words alone on a server that has an embedding or rerank endpoint. */
   readonly meaning?: boolean | undefined;
+  /** Puts the messages in which a user or an assistant says a word before all other hits. Servers up to 0.6.0 ignore it. */
+  readonly messagesFirst?: boolean | undefined;
   /** `nextPageToken` of the previous page. */
   readonly pageToken?: string | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -104,6 +106,7 @@ export async function search(
     ...(vector !== undefined && { vector: vectorBytes(checkedVector(vector, vectorModel)) }),
     vectorModel,
     withoutMeaning: !meaning,
+    messagesFirst: options.messagesFirst ?? false,
     pageToken,
   };
   const answer = await send(request).catch((error: unknown) => {

@@ -13,6 +13,12 @@ import { messagesOf as geminiMessages } from "./formats/gemini/messages.ts";
 import { parseJson } from "./formats/values.ts";
 import type { Message } from "./message.ts";
 
+/** A hit, or an entry that may become one. */
+interface Found {
+  readonly context: string;
+  readonly entry: Pick<SearchHit["entry"], "key" | "payload">;
+}
+
 const transcriptKey = /^(?:(?:codex|gemini)-line:|line:[a-z_-]+$)/;
 const subagentSuffix = /\/subagents%2F[^/]*$/;
 /** Codex's events repeat its messages, and either may be the hit. */
@@ -25,12 +31,12 @@ const rolesOfEvents: ReadonlyMap<unknown, string> = new Map([
 ]);
 const talkRoles: ReadonlySet<unknown> = new Set(["user", "assistant", "prompt"]);
 
-export function isOfTranscript({ entry }: SearchHit): boolean {
+export function isOfTranscript({ entry }: Found): boolean {
   return transcriptKey.test(entry.key) || entry.key === toolOutputKey;
 }
 
 /** True for what the person or the agent has said, and for an entry outside transcripts. */
-export function isPreferred(hit: SearchHit): boolean {
+export function isPreferred(hit: Found): boolean {
   return !isOfTranscript(hit) || talkRoles.has(roleOf(hit));
 }
 
@@ -40,7 +46,7 @@ export function conversationOf({ conversation, context }: SearchHit): string {
 }
 
 /** Returns the role of the line's text, or else `reasoning` or `tool`. Undefined for bookkeeping, and for a very large line. */
-export function roleOf({ entry: { key, payload }, context }: SearchHit): string | undefined {
+export function roleOf({ entry: { key, payload }, context }: Found): string | undefined {
   if (subagentSuffix.test(context)) return "subagent";
   if (key === toolOutputKey) return "tool";
   const line = asObject(parseJson(payload));

@@ -34,6 +34,8 @@ const postponedShare = 0.25;
 /** After so many bytes of postponed entries, all are due. An entry counts as at least `postponedBytesMin`. */
 const postponedBytesMax = 2 ** 20;
 const postponedBytesMin = 2048;
+/** After so many deferred entries or bytes, all are due. The rest of the search's limits is for its hits. */
+const deferredMax = { entries: 2000, bytes: 16 * 2 ** 20 } as const;
 /** Of equal scores a postponed candidate is first, however many others the index has named so far. */
 const byRank = (a: Candidate, b: Candidate): number =>
   b.score - a.score || Number(b.isPostponed ?? false) - Number(a.isPostponed ?? false);
@@ -65,6 +67,9 @@ export class Candidates {
   readonly #seen = new Set<string>();
   readonly #promoted = new Set<string>();
   #waiting: Candidate[] = [];
+  /** Undefined once they are due. */
+  #deferred: Candidate[] | undefined = [];
+  #deferredBytes = 0;
   #asked = 0;
   #hasAll = false;
   #postponedBytes = 0;
@@ -78,7 +83,12 @@ export class Candidates {
 
   /** True if the index has no candidate that was not passed. */
   get isExhausted(): boolean {
-    return this.#hasAll && this.#waiting.length === 0;
+    return this.#hasAll && this.#waiting.length === 0 && !this.#deferred?.length;
+  }
+
+  /** False once the deferred candidates have come back. */
+  get mayDefer(): boolean {
+    return this.#deferred !== undefined;
   }
 
   /** Returns at most `count`; none at the end or at the bound. */
@@ -87,6 +97,7 @@ export class Candidates {
     while (isUsedUp() && !this.#hasAll && this.#asked < limits.searchCandidatesMax) await this.#ask(signal);
     if (isUsedUp() && !this.#hasAll && this.#skipped > 0 && this.#refills < refillsMax)
       await this.#refill(signal);
+    if (this.#waiting.length === 0) this.#endDeferring();
     return this.#waiting.slice(0, count);
   }
 
@@ -108,6 +119,18 @@ export class Candidates {
       this.#postponedBytes = 0;
     }
     this.#waiting.sort(byRank);
+  }
+
+  /** The candidate comes again with its score, after all that are not deferred. */
+  defer(candidate: Candidate, bytes: number): undefined {
+    const count = this.#deferred?.push(candidate) ?? 0;
+    this.#deferredBytes += bytes;
+    if (count >= deferredMax.entries || this.#deferredBytes >= deferredMax.bytes) this.#endDeferring();
+  }
+
+  #endDeferring(): void {
+    if (this.#deferred?.length) this.#waiting = [...this.#waiting, ...this.#deferred].sort(byRank);
+    this.#deferred = undefined;
   }
 
   /** The candidate comes next, unless it was promoted before. It may come again in its own place. */

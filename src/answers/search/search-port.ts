@@ -33,6 +33,8 @@ export interface SearchRequest {
   readonly vector?: Vector | undefined;
   /** True to rank by words alone. */
   readonly withoutMeaning?: boolean | undefined;
+  /** True to put what users and assistants have said before all other hits of a text. */
+  readonly messagesFirst?: boolean | undefined;
   /** Empty for the first page. */
   readonly pageToken: string;
   /** Counts the bytes of entries in memory, like `GetInput.hold`. */

@@ -17,6 +17,7 @@ import { Candidates, type CandidateSource, rankingSource } from "./candidates.ts
 import { HitFolding } from "./conversations/hit-folding.ts";
 import { NarrowedIndex } from "./conversations/narrowed-index.ts";
 import { SearchConversations } from "./conversations/search-conversations.ts";
+import { SpokenEntries } from "./conversations/spoken-entries.ts";
 import { CurrentVersions, nameOf, type VersionParts } from "./current-versions.ts";
 import { excerptOf } from "../../indexes/search/documents/excerpt.ts";
 import { fieldTest } from "../../indexes/search/documents/fields.ts";
@@ -82,6 +83,7 @@ export class SearchRun {
   readonly #steps: StepMatcher | undefined;
   readonly #folding: HitFolding;
   readonly #conversations: SearchConversations;
+  readonly #spoken: SpokenEntries | undefined;
   readonly #reader: HitReader;
   readonly #versions: CurrentVersions | undefined;
   readonly #room = new AnswerRoom();
@@ -125,6 +127,8 @@ export class SearchRun {
     if (request.current === true)
       this.#versions = new CurrentVersions({ ...parts, reader: this.#reader, byKey: request.newest, signal });
     this.#hasWords = this.#matcher.query.words.length > 0;
+    if (request.messagesFirst === true && this.#hasWords)
+      this.#spoken = new SpokenEntries(call, this.#matcher.query);
     this.#isRanked = this.#hasWords || request.vector !== undefined;
     this.#isPagedByRank = this.#isRanked || request.groupBy !== undefined;
     this.#nextSlice = timeSlices(parts.clock, sliceMs);
@@ -220,7 +224,7 @@ export class SearchRun {
       return [];
     }
     // The scores stay in their places, so that they still fall.
-    const moved = order.flatMap((at) => best[at] ?? []);
+    const moved = (this.#spoken?.keptFirst(order) ?? order).flatMap((at) => best[at] ?? []);
     this.#waiting = best.map((match, at) => ({ ...(moved[at] ?? match), score: match.score }));
     return order;
   }
@@ -340,17 +344,20 @@ export class SearchRun {
     if (steps?.length === 0) return undefined;
     const admitted = await this.#conversations.admit(contextId, entry);
     if (admitted === undefined) return undefined;
+    const named = { contextId, entry, ...admitted };
+    const isSpoken = candidates.mayDefer && (await this.#spoken?.has(named));
+    if (isSpoken === false && candidates.mayDefer)
+      return candidates.defer(candidate, read.stored.wire.length);
     const postpone =
       this.#isRanked && !isPostponed ? this.#postponing(candidate, read, candidates) : undefined;
     if (postpone !== undefined && (await this.#conversations.names.isHistory(contextId, entry)))
       return postpone();
-    const excerpt = this.#isRanked
-      ? await this.#folding.take({ contextId, entry, ...admitted }, postpone)
-      : this.#beginningOf(read);
+    const excerpt = this.#isRanked ? await this.#folding.take(named, postpone) : this.#beginningOf(read);
     if (excerpt === undefined) return undefined;
     this.#taken.add(name);
     // A large entry is shortened at once, because its bytes are given back while the hit waits.
     const match = { contextId, score, steps, found: new AnswerRoom().fit(value, excerpt) };
+    if (isSpoken === true) this.#spoken?.countHit();
     this.#conversations.countHit(contextId, admitted.name);
     return admitted.name === undefined ? match : { ...match, conversation: admitted.name.id };
   }

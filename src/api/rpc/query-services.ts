@@ -73,6 +73,7 @@ export function queryMethods(
         near: !message.withoutNeighbours,
         vector: vector.length === 0 && vectorModel === "" ? undefined : vectorFromBytes(vectorModel, vector),
         withoutMeaning,
+        messagesFirst: message.messagesFirst,
         conversation: message.conversation || undefined,
         user: message.user || undefined,
         groupBy: message.groupBy || undefined,

@@ -107,7 +107,11 @@ function textsOf(message: PlacedMessage): string[] {
 }
 
 /** Returns undefined if the text does not match. */
-async function matchedWords(text: string, query: QueryText, pause: Pause): Promise<string[] | undefined> {
+export async function matchedWords(
+  text: string,
+  query: QueryText,
+  pause: Pause,
+): Promise<string[] | undefined> {
   const match = new TextMatch(query, 0);
   for (const cursor = newWordCursor(); cursor.at < text.length; await pause())
     visitWordsUntil(text, cursor, Math.min(text.length, cursor.at + stepLength), match.visit);

@@ -198,6 +198,13 @@ export type SearchRequest = Message<"converge.ledger.v1.SearchRequest"> & {
      * @generated from field: repeated string prefixes = 14;
      */
     prefixes: string[];
+    /**
+     * With text: the messages in which a user or an assistant says one of the words come before all other hits, whatever their scores.
+     * Servers up to version 0.6.0 ignore it.
+     *
+     * @generated from field: bool messages_first = 15;
+     */
+    messagesFirst: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.SearchRequest.

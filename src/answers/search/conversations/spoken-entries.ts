@@ -1,0 +1,78 @@
+/**
+ * Tells the entries in which a user or an assistant says a word of the query. An entry alone does not tell who speaks, or whether it
+ * only repeats a message, so its conversation is read.
+ *
+ * @module
+ */
+
+import { limits } from "../../../core/limits.ts";
+import { entryTextOf } from "../../../indexes/search/documents/passages.ts";
+import type { QueryText } from "../../../indexes/search/text/query-text.ts";
+import type { PlacedMessage } from "../../../readers/conversation.ts";
+import { isOfTranscript, isPreferred } from "../../../readers/hit-roles.ts";
+import { LedgerPort, type ReadingCall } from "../../../readers/ledger-port.ts";
+import { readConversation } from "../../../readers/read-conversation.ts";
+import { boundedCall, unlessUnreadable } from "./bounded-reads.ts";
+import type { NamedEntry } from "./hit-folding.ts";
+import { matchedWords } from "./originals.ts";
+
+/** The sequences of the matching messages, by their contexts. */
+type Places = ReadonlyMap<string, ReadonlySet<bigint>>;
+
+const conversationBytesMax = 4 * 2 ** 20;
+const conversationsMax = 300;
+
+export class SpokenEntries {
+  readonly #call: ReadingCall;
+  readonly #query: QueryText;
+  /** By main context. Undefined if the conversation was not read. */
+  readonly #places = new Map<string, Places | undefined>();
+  #hits = 0;
+
+  constructor(call: ReadingCall, query: QueryText) {
+    this.#call = boundedCall(call, limits.searchReadBytesMax / 2);
+    this.#query = query;
+  }
+
+  /** Of a conversation that it cannot read, it takes all stored entries, and no span. */
+  async has({ contextId, entry, name }: NamedEntry): Promise<boolean> {
+    if (name === undefined || entryTextOf(entry).source?.isToolCall === true) return false;
+    const line = { context: contextId, entry };
+    if (isOfTranscript(line)) return isPreferred(line);
+    if (!this.#places.has(name.half) && this.#places.size < conversationsMax)
+      this.#places.set(name.half, await this.#read(name.half));
+    const places = this.#places.get(name.half);
+    if (places === undefined) return entry.key !== "span";
+    // A logged message has the place of its span.
+    if (entry.key === "log") return places.has(contextId);
+    return places.get(contextId)?.has(BigInt(entry.sequence)) === true;
+  }
+
+  countHit(): void {
+    this.#hits += 1;
+  }
+
+  /** Takes the reranked positions of the first hits, and puts those that were counted before the others again. */
+  keptFirst(order: readonly number[]): number[] {
+    return order.toSorted((a, b) => Number(a >= this.#hits) - Number(b >= this.#hits));
+  }
+
+  async #read(half: string): Promise<Places | undefined> {
+    using port = new LedgerPort(boundedCall(this.#call, conversationBytesMax));
+    const read = readConversation(port.reads(half), half, port.options);
+    const conversation = await unlessUnreadable(this.#call, read);
+    if (conversation === undefined) return undefined;
+    const places = new Map<string, Set<bigint>>();
+    for (const message of conversation.messages) {
+      if ((await matchedWords(spokenTextOf(message), this.#query, this.#call.pause)) === undefined) continue;
+      const sequences = places.getOrInsertComputed(message.contextId, () => new Set());
+      for (const sequence of [message.sequence, ...(message.alsoIn ?? [])]) sequences.add(sequence);
+    }
+    return places;
+  }
+}
+
+function spokenTextOf({ role, parts, isSideCall }: PlacedMessage): string {
+  if ((role !== "user" && role !== "assistant") || isSideCall === true) return "";
+  return parts.flatMap((part) => (part.kind === "text" ? part.text : [])).join("\n");
+}
