@@ -7,6 +7,8 @@ import type { LocalMemory } from "../api/mcp/local-memory.ts";
 /** Where a command's output goes. */
 export interface Sink {
   readonly isTerminal: boolean;
+  /** The width of a terminal that tells it. */
+  readonly columns?: number | undefined;
   /** Resolves when more may be written. Throws {@link ClosedPipeError} once nobody reads any more. */
   write(data: string | Uint8Array): Promise<void>;
 }
@@ -85,6 +87,7 @@ function streamSink(stream: NodeJS.WriteStream): Sink {
   });
   return {
     isTerminal: stream.isTTY ?? false,
+    columns: stream.columns || undefined,
     write: async (data) => {
       if (failure !== undefined) throw closedOr(failure);
       await new Promise<void>((resolve, reject) => {

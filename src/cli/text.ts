@@ -4,6 +4,7 @@ import type { ReadableMark } from "../core/erasure.ts";
 import { reservedPrefix } from "../core/own-contexts.ts";
 import { textIfUtf8 } from "../core/utf8.ts";
 import type { Epoch } from "../gen/converge/ledger/v1/cluster_pb.ts";
+import { widthOf } from "./fit.ts";
 
 /**
  * Characters that could move a terminal's cursor, hide text or reorder it: controls, line and
@@ -144,9 +145,12 @@ export function row(cells: readonly (string | number | bigint)[]): string {
 
 /** Returns lines of padded columns, for a terminal. The first row is the heading. */
 export function table(rows: readonly (readonly string[])[]): string {
-  const widthOf = (column: number): number => Math.max(...rows.map((cells) => cells[column]?.length ?? 0));
-  const widths = (rows[0] ?? []).map((_, column) => widthOf(column));
-  const padded = rows.map((cells) => cells.map((cell, column) => cell.padEnd(widths[column] ?? 0)));
+  const widths = (rows[0] ?? []).map((_, column) =>
+    Math.max(...rows.map((cells) => widthOf(cells[column] ?? ""))),
+  );
+  const padded = rows.map((cells) =>
+    cells.map((cell, column) => cell + " ".repeat(Math.max(0, (widths[column] ?? 0) - widthOf(cell)))),
+  );
   return padded.map((cells) => `${cells.join("  ").trimEnd()}\n`).join("");
 }
 

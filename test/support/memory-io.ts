@@ -10,9 +10,15 @@ export interface MemoryIoOptions {
   readonly env?: Readonly<Record<string, string>>;
   readonly input?: string;
   readonly isTerminal?: boolean;
+  readonly columns?: number;
 }
 
-export function memoryIo({ env = {}, input = "", isTerminal = false }: MemoryIoOptions = {}): MemoryIo {
+export function memoryIo({
+  env = {},
+  input = "",
+  isTerminal = false,
+  columns,
+}: MemoryIoOptions = {}): MemoryIo {
   const out = memorySink(isTerminal);
   const err = memorySink(isTerminal);
   return {
@@ -24,7 +30,7 @@ export function memoryIo({ env = {}, input = "", isTerminal = false }: MemoryIoO
       },
       close: () => {},
     },
-    stdout: out.sink,
+    stdout: { ...out.sink, columns },
     stderr: err.sink,
     onInterrupt: () => () => {},
     written: { out: out.text, err: err.text },

@@ -10,6 +10,7 @@ import { type Grammar, serverCommand } from "../command.ts";
 import { countsTextOf, pipedLineOf, terminalTableOf } from "../conversation-lines.ts";
 import { UsageError } from "../errors.ts";
 import { filterOptions, givenFilters } from "../filter-options.ts";
+import { wrapped } from "../fit.ts";
 import { namesTextSetting, notify, notRecordedTextFor } from "../notices.ts";
 import { countUpTo, outputOptions } from "../options.ts";
 import { BarLine } from "../progress.ts";
@@ -49,6 +50,7 @@ Examples:
 
 Piped text has these columns, separated by tabs: conversation, last change, source, user, turns, tokens, failures,
 first question. A terminal and --json also have the title, start, duration, cost, last answer or error, and open requests.
+A narrow terminal gets fewer columns and shorter texts. "show" also takes an id that has … in the place of its middle.
 --download has a line for each answer with a thumb down or a note, and for those that --feedback, --failed, --error or --finish
 select. An erasure cannot reach such a file.
 "converge-ledger show CTX" prints a conversation. "converge-ledger senders" shows why one is missing or incomplete.`,
@@ -79,6 +81,9 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
     const wanted = { ...filters, ...order, limit: flags.all === true ? undefined : flags.limit };
     return await downloadAnswers(session, wanted, flags);
   }
+  const width = (json ? undefined : io.stdout.columns) ?? Infinity;
+  const tell = (notice: string, message: string, facts?: object): Promise<void> =>
+    notify(session, notice, wrapped(message, width).join("\n"), facts);
   const limit = flags.all === true ? limits.conversationsMax : flags.limit;
   let { pageToken = "" } = flags;
   let isEmpty = true;
@@ -93,22 +98,25 @@ export const conversationsCommand = serverCommand(grammar, async (session, given
     await progress.clear();
     if (json) await io.stdout.write(conversations.map((each) => `${JSON.stringify(each)}\n`).join(""));
     else if (!io.stdout.isTerminal) await io.stdout.write(conversations.map(pipedLineOf).join(""));
-    else if (conversations.length > 0) await io.stdout.write(terminalTableOf(conversations));
-    for (const gap of gaps) await notify(session, "incomplete", `incomplete: ${escapeText(gap)}`);
+    else if (conversations.length > 0)
+      await io.stdout.write(terminalTableOf(conversations, { width, sort: order.sort }));
+    for (const gap of gaps) await tell("incomplete", `incomplete: ${escapeText(gap)}`);
     upgradeNotice ||= page.behind?.notice ?? "";
     isEmpty &&= conversations.length === 0;
     for (const { firstQuestion, problem } of conversations)
       if (firstQuestion === "(not recorded)" && !namesTextSetting(problem)) textProblems.add(problem);
     pageToken = page.nextPageToken;
   } while (flags.all === true && pageToken !== "");
-  if (upgradeNotice !== "") await notify(session, "outdated", escapeText(upgradeNotice));
+  if (upgradeNotice !== "") await tell("outdated", escapeText(upgradeNotice));
   // A time zone alone selects nothing.
   const isFiltered = [given, flags.pageToken, ...Object.values({ ...chosen, timeZone: "" })].some(Boolean);
-  if (isEmpty) await notify(session, "empty", await emptyText(session, isFiltered));
-  if (chosen.changedFile !== undefined) await notify(session, "unseen-changes", unseenChangesText);
-  if (textProblems.size > 0) await notify(session, "not-recorded", notRecordedTextFor([...textProblems]));
-  if (pageToken !== "")
-    await notify(session, "next-page", `for the next page, add --page-token ${pageToken}`, { pageToken });
+  if (isEmpty) await tell("empty", await emptyText(session, isFiltered));
+  if (chosen.changedFile !== undefined) await tell("unseen-changes", unseenChangesText);
+  if (textProblems.size > 0) await tell("not-recorded", notRecordedTextFor([...textProblems]));
+  // A token that is broken into lines could not be copied.
+  if (pageToken.length > width) await tell("next-page", "there are more; add --all, or a higher --limit");
+  else if (pageToken !== "")
+    await tell("next-page", `for the next page, add --page-token ${pageToken}`, { pageToken });
 });
 
 async function repositoryFilters(

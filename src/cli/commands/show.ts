@@ -5,6 +5,7 @@ import { entryUnlessContext } from "../entry-or-context.ts";
 import { UsageError } from "../errors.ts";
 import { namesTextSetting, notify, notRecordedTextFor } from "../notices.ts";
 import { wholeNumber } from "../options.ts";
+import { wholeId } from "../shortened-id.ts";
 
 const grammar = {
   description: "print the messages of a conversation, with tool calls beside their results",
@@ -32,8 +33,9 @@ Each message names its entry as CTX@SEQ, which --input, "why" and "prove" take. 
 } as const satisfies Grammar;
 
 /** `show CTX`: prints a conversation. */
-export const showCommand = serverCommand(grammar, async (session, given, { input, index }) => {
+export const showCommand = serverCommand(grammar, async (session, id, { input, index }) => {
   const { client, io, json, signal } = session;
+  const given = await wholeId(session, id);
   const entry = await entryUnlessContext(session, given);
   if (index !== undefined && (input !== true || entry === undefined))
     throw new UsageError("--index chooses an answer of one entry; give CTX@SEQ and --input");
