@@ -86,9 +86,11 @@ interface ListProps {
 export function FeedbackList({ of, isApart = false }: ListProps): JSX.Element | null {
   if (of.length === 0) return null;
   const drawn = ({ thumb, score, name, label, note, author, time, message }: Feedback): JSX.Element => {
-    const rating = [name, score === undefined ? "" : `${Number(score.toPrecision(6))}`, label].filter(
-      Boolean,
-    );
+    const rating = [
+      name === userVoteName ? "from the user" : name,
+      score === undefined ? "" : `${Number(score.toPrecision(6))}`,
+      label,
+    ].filter(Boolean);
     return (
       <li>
         {thumb !== "" && <Badge tone={thumb === "up" ? "good" : "bad"}>thumb {thumb}</Badge>}

@@ -71,7 +71,7 @@ export function LabelChanges({ of: changes }: { readonly of: readonly LabelChang
     <p class="label-changes remark">
       {changes.slice(0, changesMax).map(({ name, before, after }) => (
         <span>
-          <Text of={name} /> {listed(before)} → <b>{listed(after)}</b>
+          <Text of={name} /> changed from {listed(before)} to <b>{listed(after)}</b>
         </span>
       ))}
       {changes.length > changesMax && <span>and {count(changes.length - changesMax)} more</span>}

@@ -20,10 +20,10 @@ const statuses = [
 ] as const;
 const fullCountLabels = { offered: "Count all", running: "Counting…", done: "Count again" } as const;
 
-/** Returns `141`, or `1,000+` if counting has stopped there. */
+/** Returns `141`, or `at least 1,000` if counting has stopped there. */
 export function tallyText(tally: ConversationCounts["all"] | undefined): string {
   if (tally === undefined || (tally.atLeast && tally.count === 0)) return "–";
-  return count(tally.count) + (tally.atLeast ? "+" : "");
+  return (tally.atLeast ? "at least " : "") + count(tally.count);
 }
 
 export function FilterBar({

@@ -93,8 +93,8 @@ function consumerLag({ entries, lowerBound, seconds }: ConsumerLag): JSX.Element
   return (
     <>
       <Badge tone={seconds < lateSeconds ? "plain" : "warn"}>
-        {count(entries)}
-        {lowerBound && "+"} behind
+        {lowerBound && "at least "}
+        {count(entries)} behind
       </Badge>{" "}
       <span class="muted">the oldest for {age(seconds)}</span>
     </>

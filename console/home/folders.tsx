@@ -38,6 +38,6 @@ export function Folders({ prefix }: { readonly prefix: string }): JSX.Element | 
 
 function countsOf({ contexts, entries, more }: Folder): string {
   const of = (value: number, one: string, many: string): string =>
-    more ? `${count(value)}+ ${many}` : counted(value, one, many);
+    more ? `at least ${count(value)} ${many}` : counted(value, one, many);
   return `${of(contexts, "context", "contexts")} · ${of(entries, "entry", "entries")}`;
 }

@@ -60,7 +60,7 @@ export function QuestionForm({ question, onRepeat }: FormProps): JSX.Element {
       <label class="question-words">Words{input("q", 'refund, or "an exact phrase"')}</label>
       <label class="grow">Context prefix{input("prefix", "all contexts")}</label>
       <label>
-        Time
+        Period
         <select value={isTyped ? typedRange : since} onChange={(event) => choose(event.currentTarget.value)}>
           {Array.from(presets, ([value, name]) => (
             <option value={value}>{name}</option>

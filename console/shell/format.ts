@@ -47,7 +47,7 @@ export function ageText(date: Date, now: Date): string {
 
 /** Returns `81 ms`, `1.4 s`, `12 s`, `5 min`, `3 h` or `2 d`. */
 export function durationText(ms: number): string {
-  if (ms > 0 && ms < 1) return "<1 ms";
+  if (ms > 0 && ms < 1) return "under 1 ms";
   const seconds = Math.round(ms) / 1000;
   if (seconds < 1) return `${Math.round(ms)} ms`;
   if (seconds < 120) return `${Number(seconds.toFixed(seconds < 10 ? 1 : 0))} s`;

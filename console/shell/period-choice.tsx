@@ -2,19 +2,17 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { submitted } from "./parts.tsx";
 import { periodName, periodNames } from "./period-name.ts";
-import { changedLink, go, lastPeriod, periodChoice, route } from "./router.ts";
+import { changedLink, go, periodChoice } from "./router.ts";
 
 const otherDays = "other days";
 const dayMs = 86_400_000;
 
-/** The period of the top bar. On a page that has no period, the choice is kept for the next one that has. */
+/** The period of the top bar. */
 export function PeriodChoice(): JSX.Element {
   const [asksForDays, setAsksForDays] = useState(false);
   const choose = (during: string): void => {
     setAsksForDays(during === otherDays);
-    if (during === otherDays) return;
-    if (["conversations", "usage", "person"].includes(route.value.page)) go(changedLink({ during, day: "" }));
-    else lastPeriod.value = during;
+    if (during !== otherDays) go(changedLink({ during, day: "" }));
   };
   const chooseDays = submitted((field, form) => {
     form.parentElement?.querySelector("select")?.focus();

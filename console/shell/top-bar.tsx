@@ -16,7 +16,7 @@ import {
 } from "./router.ts";
 import { caller } from "./server.ts";
 
-/** The three tabs, and for a caller who is let in, the search box, the environment and the period. */
+/** The three tabs, and for a caller who is let in, the search box, the environment and the period of the pages that have one. */
 export function TopBar(): JSX.Element {
   const filters = carriedFilters();
   const links = {
@@ -37,7 +37,7 @@ export function TopBar(): JSX.Element {
         <div class="top-tools">
           <SearchField />
           <EnvironmentChoice />
-          <PeriodChoice />
+          {["conversations", "usage", "person"].includes(route.value.page) && <PeriodChoice />}
         </div>
       )}
     </>
@@ -79,7 +79,7 @@ function SearchField(): JSX.Element {
         name="text"
         aria-label="Search"
         aria-keyshortcuts="/"
-        placeholder="Words or a user"
+        placeholder="Search messages"
         maxLength={1024}
         autocomplete="off"
         autocapitalize="off"

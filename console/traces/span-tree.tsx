@@ -168,7 +168,7 @@ function Label({ row: { span, depth, note }, hidden, hasTime }: LabelProps): JSX
       {note && <Badge tone="warn">{note}</Badge>}
       {hidden && (
         <Badge tone={hidden.failed > 0 ? "bad" : "plain"}>
-          +{count(hidden.spans)}
+          {count(hidden.spans)} folded
           {hidden.failed > 0 && `, ${count(hidden.failed)} failed`}
         </Badge>
       )}
@@ -190,7 +190,7 @@ function Source({ contextId, span: { entry }, proof }: SourceProps): JSX.Element
   return (
     <>
       <a class="span-entry number wide" tabIndex={-1} href={entryLink(contextId, entry.sequence)}>
-        #{`${entry.sequence}`}
+        entry {`${entry.sequence}`}
       </a>
       <ProofBadge state={proof} />
     </>

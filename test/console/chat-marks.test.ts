@@ -130,7 +130,9 @@ describe.skipIf(lacksChromium)("the page of a conversation (needs Chromium)", ()
     const { page } = tab;
     const head = page.getByRole("group", { name: "Labels" });
     await head.waitFor();
-    expect(await page.locator(".label-changes").allTextContents()).toEqual(["release 1.4 → 1.5"]);
+    expect(await page.locator(".label-changes").allTextContents()).toEqual([
+      "release changed from 1.4 to 1.5",
+    ]);
     const folded = await head.getByRole("link").allTextContents();
     expect([folded.length, ...folded.slice(0, 2)]).toEqual([8, "release 1.4", "release 1.5"]);
     await head.getByRole("button", { name: /^\d+ more$/ }).click();

@@ -22,7 +22,7 @@ test("a time is the reader's, and relative within a day", () => {
 
 test("a duration has the unit that suits it", () => {
   expect([0.2, 81, 999.7, 1440, 12_300, 300_000, 3 * 86_400_000].map(durationText).join()).toBe(
-    "<1 ms,81 ms,1 s,1.4 s,12 s,5 min,3 d",
+    "under 1 ms,81 ms,1 s,1.4 s,12 s,5 min,3 d",
   );
 });
 

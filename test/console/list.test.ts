@@ -63,6 +63,7 @@ describe.skipIf(lacksChromium)("the list of conversations (needs Chromium)", () 
     const { page } = tab;
     await hasRows(page, 25);
     expect(await page.getByLabel("Period").inputValue()).toBe("all");
+    expect(await page.getByPlaceholder(/user/i).count()).toBe(1);
     expect((await page.locator("tbody tr").nth(12).boundingBox())?.y).toBeLessThanOrEqual(900);
     expect((await page.locator("tbody tr").first().locator("td").allInnerTexts()).slice(-2)).toEqual([
       "–",
@@ -97,7 +98,7 @@ describe.skipIf(lacksChromium)("the list of conversations (needs Chromium)", () 
       { times: 1 },
     );
     await page.goto(`${server.url}/console/conversations?prefix=many/`);
-    await page.getByRole("link", { name: "All 400+" }).waitFor();
+    await page.getByRole("link", { name: "All at least 400" }).waitFor();
     await page.getByRole("button", { name: "Count all" }).press("Enter");
     await page.getByRole("link", { name: "All 27", exact: true }).waitFor();
   });

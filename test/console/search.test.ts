@@ -90,7 +90,8 @@ describe.skipIf(lacksChromium)("the search page (needs Chromium)", () => {
     await hit.waitFor();
     expect(await page.getByLabel("Words").inputValue()).toBe("buy the 4711");
 
-    await page.getByRole("combobox", { name: "Time" }).selectOption("typed");
+    // The top bar has no second control of that name.
+    await page.getByRole("combobox", { name: "Period" }).selectOption("typed");
     await page.getByLabel("From (UTC)").fill("last tuesday");
     await page.keyboard.press("Enter");
     await page.getByRole("alert").getByText('since is "last tuesday"').waitFor();
