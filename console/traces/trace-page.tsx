@@ -17,6 +17,7 @@ import { EntrySource, SpanDetail } from "./span-detail.tsx";
 import { SpanTree } from "./span-tree.tsx";
 import { TraceFacts } from "./trace-facts.tsx";
 import type { TraceState } from "./trace-reader.ts";
+import { useIsLive } from "./use-is-live.ts";
 import { useTrace } from "./use-trace.ts";
 
 /** An entry, and one of its spans if it has several. */
@@ -41,12 +42,20 @@ export function TracePage({ contextId }: { readonly contextId: string }): JSX.El
   const root = axes === 1 ? rows.find(({ span }) => span.parentId === "")?.span : undefined;
   const isOfReceiver = tracePrefixOf(contextId) !== undefined;
   const isReading = !isOpen || (through < latest && !isFull);
-  const status = problem || outage.value ? "not live" : isFull ? "incomplete" : isOpen ? "live" : "loading";
+  const isLive = useIsLive(rows);
+  const status =
+    problem || outage.value
+      ? "not live"
+      : isFull
+        ? "incomplete"
+        : !isOpen
+          ? "loading"
+          : isLive && !isReading && "live";
   return (
     <div class="page trace-page">
       <Heading title={root?.name || contextId}>
         <span role="status" class="grow">
-          <Badge tone={status === "live" ? "good" : "warn"}>{status}</Badge>{" "}
+          {status && <Badge tone={status === "live" ? "good" : "warn"}>{status}</Badge>}{" "}
           <span class="muted" aria-live="off">
             {isOpen && isReading && `Read ${count(through)} of ${count(latest)} entries…`}
           </span>

@@ -88,9 +88,9 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await until("the failure is in sight", () => isInSight(page));
     const keys = [
       ["ArrowLeft", "step 9880"],
-      ["ArrowLeft", "+9, 1 failed"],
+      ["ArrowLeft", "9 folded, 1 failed"],
       ["ArrowDown", "step 9890"],
-      ["ArrowRight", /step 9890 [^+]*$/],
+      ["ArrowRight", /step 9890 (?!.*folded)/],
       ["ArrowRight", "call 9881"],
       ["Home", "long run"],
       ["End", "call 9999"],
@@ -118,6 +118,8 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await using tab = await open(contextPage(contextId));
     const { page } = tab;
     await shows(page, ".trace-gap", /1 parent span is missing .* 9 spans stand at the top level/);
+    const live = page.getByRole("status").getByText("live", { exact: true });
+    await live.waitFor();
     const log = {
       traceId,
       spanId: spanIdOf(3),
@@ -128,6 +130,7 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await send(server.url, [...spans.slice(9), log], "live/otel/");
     await shows(page, "h1", "long run");
     await page.locator(".trace-gap").waitFor({ state: "detached" });
+    await live.waitFor({ state: "detached" });
     await page.locator(".trace-line", { hasText: "ERROR <b>disk full</b>" }).getByText("call 3").click();
     await shows(page, ".span-detail .trace-line", "disk full");
 
@@ -135,6 +138,20 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await shows(page, ".trace-gap", "3 entries were erased.");
     await shows(page, ".span-detail", "Entry 3 was erased.");
     expect(await page.locator("main").innerText()).not.toContain("call 3");
+  });
+
+  test("a trace whose root never comes is live only until it falls silent", async () => {
+    const traceId = "3".repeat(32);
+    await send(server.url, longRun(traceId, 20).slice(0, 9), "silent/otel/");
+    await using tab = await open("about:blank");
+    const { page } = tab;
+    await page.clock.install();
+    await page.goto(contextPage(`silent/otel/traces/${traceId}`));
+    await shows(page, ".trace-gap", "1 parent span is missing");
+    const live = page.getByRole("status").getByText("live", { exact: true });
+    await live.waitFor();
+    await page.clock.fastForward("11:00");
+    await live.waitFor({ state: "detached" });
   });
 
   test("the list loads more on demand, sorts what it has, and filters at the server", async () => {
