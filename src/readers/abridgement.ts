@@ -9,7 +9,7 @@ import { type Abridger, type Abridgers, withAbridgedTexts } from "./formats/abri
 import { comparedLengthMax } from "./formats/history/alignment.ts";
 import { copyOfData } from "./formats/otel/plain-data.ts";
 import { parseJson } from "./formats/values.ts";
-import { jsonOf, type Message, type Part } from "./message.ts";
+import { type Data, jsonOf, type Message, type Part, type ToolResult } from "./message.ts";
 import { errorBytesMax } from "./steps.ts";
 import { endLengths, middleOf } from "./text-ends.ts";
 
@@ -110,9 +110,9 @@ class DigestAbridger implements Abridger {
       case "call":
         return { ...part, arguments: this.arguments(part.arguments) };
       case "result":
-        return { ...part, value: this.result(part.value, part.isError) };
+        return { ...withoutWhole(part), value: this.result(part.value, part.isError) };
       case "data":
-        return { ...part, value: this.#wholeOrDigest(part.value, shortLength) };
+        return { ...withoutWhole(part), value: this.#wholeOrDigest(part.value, shortLength) };
       case "file":
         return {
           ...part,
@@ -140,4 +140,9 @@ class DigestAbridger implements Abridger {
       this.digest(text.replaceAll(/\s+/g, "")),
     );
   }
+}
+
+function withoutWhole<Shown extends Data | ToolResult>(part: Shown): Omit<Shown, "whole"> {
+  const { whole, ...rest } = part;
+  return rest;
 }

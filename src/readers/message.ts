@@ -152,6 +152,8 @@ export interface ToolResult {
   readonly callId: string;
   readonly name?: string | undefined;
   readonly value: Json;
+  /** As `Data.whole`. */
+  readonly whole?: Json;
   /** The tool ran and failed. A call that waits has no result. */
   readonly isError: boolean;
   /** A person or a rule refused the call, so the tool did not run. That is no error. */
@@ -175,6 +177,8 @@ export interface Data {
   readonly kind: "data";
   readonly label: string;
   readonly value: Json;
+  /** The value as it is stored, if `value` leaves out a provider's bookkeeping. Only evidence shows it, which quotes whole values. */
+  readonly whole?: Json;
 }
 
 /** An event of the run, such as a compaction, an interrupt or a failure. */
@@ -185,7 +189,14 @@ export interface Notice {
   /** The framework's words for the `finish` of its message. They become an error if the turn fails by that. */
   readonly restatesFinish?: boolean | undefined;
   /** The run waits for a person, or goes on with the answer. `question` is the same for both. */
-  readonly pause?: { readonly question: string; readonly isAnswer: boolean };
+  readonly pause?: {
+    readonly question: string;
+    readonly isAnswer: boolean;
+    /** Set if the source tells that it is about the approval of a tool call. */
+    readonly approval?: "asked" | "approved" | "rejected";
+    /** Of the call that a request is about. Empty if that is no call of the conversation, and missing if it is unknown. */
+    readonly callId?: string | undefined;
+  };
 }
 
 /** The `user` of a turn that names none. */
@@ -218,6 +229,6 @@ export function isWorthKeeping({ parts, tokens, finish }: Omit<Message, "role">)
   return parts.length > 0 || (tokens ?? finish) !== undefined;
 }
 
-export function dataPart(label: string, value: unknown): Part {
+export function dataPart(label: string, value: unknown): Data {
   return { kind: "data", label, value: jsonOf(value) };
 }

@@ -10,6 +10,7 @@ import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { isFeedbackContext } from "../../readers/feedback/contexts.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { Conversation, ConversationPort, PlacedMessage } from "../../readers/conversation.ts";
+import type { Message } from "../../readers/message.ts";
 import { ContextReads } from "../../readers/read-context.ts";
 import type { ReadOptions } from "../../readers/read-conversation.ts";
 import { earlierWordingsOf, transcriptItems, wireMessage } from "../../readers/transcript.ts";
@@ -90,7 +91,10 @@ export async function readingFrom(
 ): Promise<ReadDisclosed> {
   const messages: ReadingMessage[] = [];
   const earlier: ReadingMessage[] = [];
-  for (const item of transcriptItems(conversation)) {
+  for (const item of transcriptItems({
+    ...conversation,
+    messages: conversation.messages.map(withWholeValues),
+  })) {
     await pause?.();
     const wordings = item.turn === undefined ? [] : earlierWordingsOf(item.turn).map(wordingOf);
     for (const wording of wordings) {
@@ -107,8 +111,17 @@ export async function readingFrom(
   return { conversation, reading, earlier, sourcesOf: sourcesIn(conversation) };
 }
 
+/** A citation names a whole value, so a page has the provider's bookkeeping within one. */
+function withWholeValues<Said extends Message>(message: Said): Said {
+  if (!message.parts.some((part) => "whole" in part)) return message;
+  return {
+    ...message,
+    parts: message.parts.map((part) => ("whole" in part ? { ...part, value: part.whole } : part)),
+  };
+}
+
 function wordingOf(message: PlacedMessage): ReadingMessage {
-  return readingMessageOf(wireMessage(turnOf(message)), ["earlier"]);
+  return readingMessageOf(wireMessage(turnOf(withWholeValues(message))), ["earlier"]);
 }
 
 function sourcesIn({ messages }: Conversation): ReadDisclosed["sourcesOf"] {

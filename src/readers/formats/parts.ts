@@ -5,8 +5,9 @@
  */
 
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../core/json-values.ts";
-import { type Attachment, dataPart, jsonOf, type Part, type ToolCall } from "../message.ts";
+import { type Attachment, type Data, dataPart, jsonOf, type Part, type ToolCall } from "../message.ts";
 import { approvalAnswer, approvalRequest } from "./approvals.ts";
+import { isCompaction, resultWithoutBookkeeping, withoutBookkeeping } from "./provider-bookkeeping.ts";
 
 const textType = /^(?:(?:input_|output_)?text|refusal)$/;
 const reasoningType = /^(?:(?:redacted_)?thinking|reasoning)$/;
@@ -53,8 +54,12 @@ export function resultParts(
   const files = blocks.filter(({ type }) => fileType.test(firstText(type) ?? "")).map(fileOf);
   const texts = blocks.filter(isText).map(({ text }) => text);
   const isContent = blocks.length > 0 && texts.length + files.filter(hasSource).length === blocks.length;
-  const value = jsonOf(isContent ? texts.join("\n") : output);
-  return [{ kind: "result", callId, name, value, isError }, ...(isContent ? files : [])];
+  const shown = isContent ? { value: jsonOf(texts.join("\n")) } : shownResultOf(output);
+  return [{ kind: "result", callId, name, ...shown, isError }, ...(isContent ? files : [])];
+}
+
+export function shownResultOf(output: unknown): Pick<Data, "value" | "whole"> {
+  return shownOf(resultWithoutBookkeeping(output), output);
 }
 
 /** Returns a result as that of a call that a person or a rule has refused; any other part as it is. */
@@ -69,7 +74,8 @@ function partsOfBlock(block: unknown): Part[] {
   const type = firstText(block["type"]);
   if (type === undefined) return untypedParts(block);
   if (type === "step-start") return [];
-  if (textType.test(type)) return prose("text", block["text"] ?? block["refusal"]);
+  if (textType.test(type))
+    return prose(isCompaction(block) ? "reasoning" : "text", block["text"] ?? block["refusal"]);
   if (reasoningType.test(type)) return reasoningParts(block);
   if (callType.test(type)) return [callOf(block), ...(block["output"] ? resultOf(block) : [])];
   if (resultType.test(type)) return resultOf(block);
@@ -77,7 +83,13 @@ function partsOfBlock(block: unknown): Part[] {
   if (approval !== undefined) return [approval];
   if (type === "dynamic-tool" || type.startsWith("tool-")) return invocationParts(type, block);
   const file = fileType.test(type) ? fileOf(block) : undefined;
-  return [file !== undefined && hasSource(file) ? file : dataPart(type, block)];
+  if (file !== undefined && hasSource(file)) return [file];
+  const content = withoutBookkeeping(block);
+  return content === undefined ? [] : [{ kind: "data", label: type, ...shownOf(content, block) }];
+}
+
+function shownOf(content: unknown, stored: unknown): Pick<Data, "value" | "whole"> {
+  return { value: jsonOf(content), ...(content !== stored && { whole: jsonOf(stored) }) };
 }
 
 function callIdOf(block: JsonObject): string {

@@ -6,6 +6,7 @@
 
 import { wordsOf } from "../text/words.ts";
 import { documentLimits } from "../../../core/document-limits.ts";
+import { isProviderMember, withoutBookkeeping } from "../../../readers/formats/provider-bookkeeping.ts";
 import { type Content, type FrameworkEntry, isToolValue } from "../../../readers/formats/words.ts";
 import { isJsonObject, type JsonObject, scalarText } from "../../../core/json-values.ts";
 import { embeddedJson, readableText } from "../../../core/payload.ts";
@@ -43,7 +44,7 @@ const detailName = /^(?:id|uuid|ts|timestamp|signature)$|(?:[._]id|[a-z]I[dD]|Uu
 /** Members of the messages of frameworks, and of the requests and answers of models. */
 const messageBookkeeping =
   namesOf(`role lc response_metadata usage_metadata usage finish_reason finishReason stop_reason signature
-  providerMetadata providerOptions callProviderMetadata resultProviderMetadata cache_control tool_call_chunks is_error`);
+  cache_control tool_call_chunks is_error`);
 const callBookkeeping = namesOf("model object created tools system_fingerprint service_tier");
 const partType =
   /^(?:text|json|reasoning|thinking|function|human|ai|step-start|error-text|tool(?:[_-](?:call|use|result|input|output).*)?)$/;
@@ -91,11 +92,13 @@ export class PassageWriter {
       } else if (text !== "") this.#add(name, readableText(text), message);
     } else if (Array.isArray(value)) this.#walkList(value, name, message, embeddings);
     else if (isJsonObject(value)) {
-      const isVerbatim = this.#isVerbatim || (this.#isInTool && !("lc" in value));
-      if (message.mayRepeat && !isVerbatim) this.#walkFrameworkObject(value, name, message, embeddings);
+      const object = message.mayRepeat ? withoutBookkeeping(value) : value;
+      if (object === undefined) return;
+      const isVerbatim = this.#isVerbatim || (this.#isInTool && !("lc" in object));
+      if (message.mayRepeat && !isVerbatim) this.#walkFrameworkObject(object, name, message, embeddings);
       else {
         this.#add(name, "", message);
-        for (const member in value) this.#walk(value[member], member, message, embeddings);
+        for (const member in object) this.#walk(object[member], member, message, embeddings);
       }
     }
   }
@@ -135,8 +138,8 @@ export class PassageWriter {
       const isOfMessage =
         ((isMessage || isPart) && member === "type") ||
         (hasBookkeeping && member === "state") ||
-        (isMessage && member === "id");
-      if (isOfMessage || (isCall && callBookkeeping.has(member))) continue;
+        ((isMessage || members["type"] === "reasoning") && member === "id");
+      if (isOfMessage || isProviderMember(member) || (isCall && callBookkeeping.has(member))) continue;
       if ((hasBookkeeping || isCall || member === "finish_reason") && messageBookkeeping.has(member))
         continue;
       if (isMessage && member === "status" && members[member] === "success") continue;

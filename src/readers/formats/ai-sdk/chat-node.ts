@@ -12,7 +12,15 @@ import type { Abridger } from "../abridger.ts";
 import { finishNamed } from "../response/finish.ts";
 import { objectsIn } from "../words.ts";
 import { endingNamed, factsOfCall, factsOfMetadata, failure } from "./facts.ts";
-import { abridgePiece, bytesOfPiece, keepSources, type Piece, pieceOf, stepStartType } from "./piece.ts";
+import {
+  abridgePiece,
+  bytesOfPiece,
+  keepSources,
+  type Piece,
+  pieceOf,
+  stepStartType,
+  withCause,
+} from "./piece.ts";
 import { addPiece, type Facts, lastStepOf, messagesOfRun, newStep, placeOf, type Step } from "./run.ts";
 import { ToldMessages } from "./told-messages.ts";
 
@@ -59,9 +67,18 @@ export class ChatNode {
     const replaced = new Map(this.#pieces.filter(([index]) => index >= keeps));
     this.#pieces = this.#pieces.filter(([index]) => index < keeps);
     for (const piece of replaced.values()) this.#keptBytes -= bytesOfPiece(piece);
+    const causes = asObject(asObject(json["run"])["toolCauses"]);
     for (const [offset, part] of objectsIn(json["parts"]).entries()) {
-      const [piece, earlier] = [pieceOf(part, version.source), replaced.get(keeps + offset)];
+      const hasFailed = part["state"] === "output-error";
+      const cause = hasFailed ? firstText(causes[firstText(part["toolCallId"]) ?? ""]) : undefined;
+      const [piece, earlier] = [
+        pieceOf(withCause(part, cause), version.source),
+        replaced.get(keeps + offset),
+      ];
       abridgePiece(piece, abridger);
+      // A later version repeats the part, but only the run in which the tool has failed has the cause.
+      if (hasFailed && earlier?.hasCause === true) [piece.result, piece.hasCause] = [earlier.result, true];
+      else if (cause !== undefined) piece.hasCause = true;
       if (earlier !== undefined) keepSources(piece, earlier);
       this.#pieces.push([keeps + offset, piece]);
       this.#keptBytes += bytesOfPiece(piece);

@@ -27,6 +27,8 @@ export interface Piece {
   request?: Stage | undefined;
   decision?: Stage | undefined;
   result?: Stage | undefined;
+  /** True if the result is the cause of a failure, of which the part itself has only the mask. */
+  hasCause?: boolean;
 }
 
 export const stepStartType = "step-start";
@@ -45,6 +47,11 @@ export function pieceOf(part: JsonObject, source?: Source): Piece {
     return { type, content: stageOf([dataPart(type, part["data"] ?? part)], source) };
   const block = type === "reasoning-file" ? { ...part, type: "file" } : part;
   return { type, content: stageOf(partsOf(block), source) };
+}
+
+/** Takes the part or the event of a failed tool. Its `errorText` is the mask that the page got. */
+export function withCause(failed: JsonObject, cause: unknown): JsonObject {
+  return firstText(cause) === undefined ? failed : { ...failed, errorText: cause };
 }
 
 export function stageOf(parts: readonly Part[], source: Source | undefined): Stage | undefined {

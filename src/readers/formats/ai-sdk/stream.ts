@@ -11,6 +11,7 @@ import type { Message, Notice, Source } from "../../message.ts";
 import type { Abridger } from "../abridger.ts";
 import { approvalRequest } from "../approvals.ts";
 import { outcomeParts, prose } from "../parts.ts";
+import { isCompaction } from "../provider-bookkeeping.ts";
 import { finishNamed } from "../response/finish.ts";
 import { factsOfCall, factsOfMetadata, failure, stopped } from "./facts.ts";
 import {
@@ -23,6 +24,7 @@ import {
   steeringType,
   stepStartType,
   toolNameOf,
+  withCause,
 } from "./piece.ts";
 import { addPiece, beginsStep, lastStepOf, type Marks, messagesOfRun, type Step } from "./run.ts";
 
@@ -128,13 +130,17 @@ export class Stream {
     const name = `${kind} ${firstText(event["id"]) ?? ""}`;
     if (phase !== "delta") this.#texts.delete(name);
     if (phase === "end") return;
-    const placed = this.#texts.get(name) ?? { ...this.#place({ type: kind }), isOpen: phase === "start" };
+    const placed = this.#texts.get(name) ?? {
+      ...this.#place({ type: isCompaction(event) ? "reasoning" : kind }),
+      isOpen: phase === "start",
+    };
     this.#texts.set(name, placed);
     const delta = firstText(event["delta"]);
     if (delta === undefined) return;
     const [earlier] = placed.piece.content?.parts ?? [];
-    const text = (earlier?.kind === kind ? earlier.text : "") + delta;
-    this.#change(placed, { content: stageOf(prose(kind, text), source) }, source);
+    const shownAs = placed.piece.type === "reasoning" ? "reasoning" : "text";
+    const text = (earlier?.kind === shownAs ? earlier.text : "") + delta;
+    this.#change(placed, { content: stageOf(prose(shownAs, text), source) }, source);
   }
 
   #addTool(state: string, event: JsonObject, source: Source): void {
@@ -147,7 +153,10 @@ export class Stream {
       const { content } = pieceOf({ ...event, type: "dynamic-tool", state }, source);
       this.#change(placed, { content }, source);
     }
-    const result = stageOf(outcomeParts(state, event, toolNameOf(placed.piece)), source);
+    const result = stageOf(
+      outcomeParts(state, withCause(event, event["cause"]), toolNameOf(placed.piece)),
+      source,
+    );
     // The result of an approved call, or of an earlier run's call, is a message of its own.
     const isInStep = placed.piece.content !== undefined && placed.piece.request === undefined;
     this.#change(placed, { result }, isInStep ? source : undefined);

@@ -38,8 +38,10 @@ export function aiSdkEntry(entry: Entry, json: unknown): FrameworkEntry | undefi
 
 function treeEntry(json: unknown, start: string | undefined): FrameworkEntry {
   const { id, role, parts, metadata, run } = asObject(json);
-  const { cause, error } = asObject(run);
-  const values = [parts, metadata, cause ?? error].filter((value) => value !== undefined);
+  const { cause, error, toolCauses } = asObject(run);
+  const values = [parts, metadata, cause ?? error, ...Object.values(asObject(toolCauses))].filter(
+    (value) => value !== undefined,
+  );
   return {
     contents: values.map((value) => ({ value, messageId: scalarText(id) ?? "" })),
     header: [],

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { asList, asObject, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
+import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { dataPart, type Message, type Part } from "../../message.ts";
 import { prose } from "../parts.ts";
 import {
@@ -157,8 +157,10 @@ function eventMessagesOf(events: readonly SpanEvent[], direction: Direction): Me
 
 function aiSdkAnswerOf(attributes: JsonObject): MessageList {
   const object = attributes["ai.response.object"];
+  // The SDK joins thoughts that have only a signature with line breaks.
+  const reasoning = firstText(attributes["ai.response.reasoning"]) ?? "";
   const parts: Part[] = [
-    ...prose("reasoning", attributes["ai.response.reasoning"]),
+    ...(reasoning.trim() === "" ? [] : prose("reasoning", reasoning)),
     ...partsOf(attributes["ai.response.text"]),
     ...asList(decoded(attributes["ai.response.toolCalls"])).filter(isJsonObject).map(callOf),
     ...(object === undefined ? [] : [dataPart("object", decoded(object))]),

@@ -4,6 +4,7 @@ import { expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
 import { briefAbridgers } from "../../../../src/readers/abridgement.ts";
 import { readerOf } from "../../../../src/readers/formats/recognise.ts";
+import { parseJson } from "../../../../src/readers/formats/values.ts";
 import { entriesOf, type Line, outlineOf, read } from "../../../conversations/stored-lines.ts";
 import { sized } from "../../../support/sized.ts";
 
@@ -117,6 +118,30 @@ test.each<[object, string]>([
 ])("an answer without parts that ends as %j is a failure", (run, words) => {
   const { messages } = read("ai-sdk", [asked(1, "Why?"), answered(2, [], { run })]);
   expect(messages[1]?.parts).toEqual([{ kind: "notice", text: words, isError: true }]);
+});
+
+test("a failed tool has its cause while the answer runs, when it is stored, and after a continuation", () => {
+  const [call, mask] = [{ toolCallId: "c", input: {} }, "An error occurred."];
+  const failed = { ...call, type: "tool-find", state: "output-error", errorText: mask };
+  const failure = { toolCallId: "c", errorText: mask, cause: "Locked." };
+  const begun = [asked(1, "Find."), started(2)];
+  const input = { ...call, type: "tool-input-available", toolName: "find" };
+  const run = { ending: "finished", firstPart: 0, toolCauses: { c: "Locked." } };
+  const stored = [...begun, answered(2, [step, failed], { run })];
+  const errorsOf = (...lines: Line[]): unknown[] =>
+    read("ai-sdk", lines).messages.flatMap(({ parts }) =>
+      parts.flatMap((part) => (part.kind === "result" && part.isError ? [parseJson(part.value)] : [])),
+    );
+  expect(errorsOf(...begun, batch(2, input, { ...failure, type: "tool-output-error" }))).toEqual(["Locked."]);
+  expect(errorsOf(...begun, batch(2, { ...input, ...failure, type: "tool-input-error" }))).toEqual([
+    "Locked.",
+  ]);
+  expect(errorsOf(...stored)).toEqual(["Locked."]);
+  expect(errorsOf(...stored, started(2), batch(4, { type: "start-step" }, delta("So")))).toEqual(["Locked."]);
+  const continued = (more: object): Line =>
+    answered(2, [failed, step, failed], { keeps: 1, run: { ending: "finished", firstPart: 2, ...more } });
+  expect(errorsOf(...stored, continued({}))).toEqual(["Locked.", mask]);
+  expect(errorsOf(...stored, continued({ toolCauses: { c: "Gone." } }))).toEqual(["Locked.", "Gone."]);
 });
 
 test("the batches of a run that another entry has ended count for nothing", () => {

@@ -16,6 +16,7 @@ import {
   type ToolCall,
   type ToolResult,
 } from "../../../message.ts";
+import { shownResultOf } from "../../parts.ts";
 import { parseJson } from "../../values.ts";
 import { decoded } from "../attributes.ts";
 import { idOf } from "../calls.ts";
@@ -74,7 +75,7 @@ export function toolRunOf(operation: Operation): ToolRun {
     kind: "result",
     callId: id,
     name,
-    value: encoded(value ?? error ?? notRecorded),
+    ...(value instanceof Uint8Array ? { value } : shownResultOf(value ?? error ?? notRecorded)),
     isError: error !== undefined,
     ...(state === "rejected" && { isRejected: true }),
   };

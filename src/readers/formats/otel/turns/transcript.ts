@@ -23,6 +23,8 @@ export class Transcript {
   readonly #messages: PlacedMessage[];
   /** The keys of the messages that it has met. */
   readonly #known = new Set<string>();
+  /** The ids of the calls whose results came with the answer. */
+  readonly #answered = new Set<string>();
   readonly #withoutSpan = new OpenCalls();
   readonly #withoutValue = new OpenCalls();
 
@@ -46,6 +48,7 @@ export class Transcript {
     const requests: Request[] = [];
     // A tool that the provider runs has its result in the same answer.
     const answered = new Set(message.parts.flatMap((part) => (part.kind === "result" ? part.callId : [])));
+    if (role === "assistant") for (const id of answered) this.#answered.add(id);
     const parts = message.parts.map((part, nth): Part => {
       if (part.kind !== "call" || answered.has(part.id)) return part;
       const call = { ...part, id: part.id || `call-${askedAt}-${nth}` };
@@ -59,6 +62,11 @@ export class Transcript {
     this.#withoutSpan.put(requests);
     this.#withoutValue.put(requests);
     return requests;
+  }
+
+  /** True for a tool that the provider has run. */
+  hasAnswered({ id }: ToolCall): boolean {
+    return id !== "" && this.#answered.has(id);
   }
 
   /** Returns the model's request that the span of a tool fulfils. */
