@@ -52,6 +52,8 @@ export interface SpanFacts {
   readonly project: string | undefined;
   /** The response id of a model call, or the id of a tool call. */
   readonly callId: string | undefined;
+  /** Set for a call of a model that the AI SDK has streamed. */
+  readonly isStreamed?: true;
   readonly half?: StreamHalf;
   /** Set for the records of Claude Code and Codex. */
   readonly agentEvent?: AgentEvent;
@@ -92,9 +94,17 @@ function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
     agentName: factText(attributes, "agent"),
     project: firstText(span.resourceAttributes["openinference.project.name"]),
     callId: callIdOf(kind, attributes),
+    ...(isStreamed(attributes) && { isStreamed: true }),
   };
   if (isUnknownModelCall(span)) return asGuessedCall(facts, attributes);
   return kind === "llm" ? withStreamHalf(facts, span) : facts;
+}
+
+function isStreamed(attributes: JsonObject): boolean {
+  return (
+    attributes["ai.operationId"] === "ai.streamText.doStream" ||
+    "gen_ai.client.operation.time_to_first_chunk" in attributes
+  );
 }
 
 export function userOf(stored: TelemetryRecord): string | undefined {

@@ -5,7 +5,7 @@
  */
 
 import { type Exchange, instructionsOf, isRepetition, templateOf, usesTools } from "./exchanges.ts";
-import { neighboursMax } from "./model-calls.ts";
+import { isStreamed, neighboursMax } from "./model-calls.ts";
 import type { Run } from "./runs.ts";
 import { hasPart, hasSameWords, quotes, wordsOf } from "./wording.ts";
 
@@ -70,6 +70,7 @@ export function likeliestFirst(exchanges: readonly Exchange[], question = ""): E
       last.error !== undefined && at === exchanges.length - 1,
       !/^[[{]/.test(wordsOf(last.answer)),
       wordsOf(first.request) === question,
+      isStreamed(last),
     ];
     const rank = signs.reduce((sum, sign) => 2 * sum + Number(sign), 0);
     return { exchange, rank, length: wordsOf(last.answer).length };

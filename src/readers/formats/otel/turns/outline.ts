@@ -24,6 +24,7 @@ import { byStart, firstOf, type Operation, operationOf, SpanTree } from "./opera
 import { queryOf } from "./outcomes.ts";
 import { mayBeSession, runsBySpan, runsOf, wholeRunCalls } from "./runs.ts";
 import { sideRunsOf } from "./side-runs.ts";
+import { titleCallsOf } from "./title-calls.ts";
 import type { Speaker } from "./transcript.ts";
 import { completeUnrecordedTurns } from "./unrecorded-turns.ts";
 import { hasSameWords } from "./wording.ts";
@@ -70,7 +71,13 @@ export function* outlineOf(spans: readonly Span[]): Generator<void, Outline> {
   const candidates = exchanges.filter(
     ({ first, delegatedBy }) => (first.tool ?? first.helper ?? delegatedBy) === undefined,
   );
-  const lines = mainLinesOf(runsOf(candidates, runs));
+  const titles = titleCallsOf(candidates, runs);
+  const lines = mainLinesOf(
+    runsOf(
+      candidates.filter((exchange) => !titles.has(exchange)),
+      runs,
+    ),
+  );
   const side = sideRunsOf(lines);
   const crashes = crashesOf(tree, runs, lines);
   const crashedTraces = new Set(crashes.map(({ traceId }) => traceId));
