@@ -9,6 +9,7 @@ import { answerEvents, type Delivery, Handover } from "./answer.ts";
 import { type ChatApi, pathOf, throughOutage } from "./api.ts";
 import { type Branches, Feed, type StoredState } from "./feed.ts";
 import type { Finish, PageMessage, SdkChat, SdkChatInit, SendOptions, StreamEvent, ToolCall } from "./sdk.ts";
+import { StandingMessages } from "./standing-messages.ts";
 import { OwnDecisions, waitingCalls } from "./tool-parts.ts";
 import { browser, type ChatRequest, isHidden, type Turn } from "./turn.ts";
 
@@ -26,6 +27,7 @@ export class ChatSync {
   readonly #turnOf: (id: string) => Turn;
   readonly #feed: Feed;
   readonly #decisions = new OwnDecisions();
+  readonly #standing = new StandingMessages();
   readonly #followers = new Set<{ readonly onChange: ((view: ChatView) => void) | undefined }>();
   /** The requests and stops of this chat that are under way. */
   readonly #running = new Set<AbortController>();
@@ -48,6 +50,7 @@ export class ChatSync {
     this.#api = api;
     this.#turnOf = turnOf;
     this.#feed = new Feed(api, init.id);
+    this.#standing.watch(chat);
   }
 
   /** Not before its first use, because a chat is also created where a page is rendered on the server. */
@@ -81,8 +84,9 @@ export class ChatSync {
   }: SendOptions): ReadableStream<StreamEvent> {
     const stored = this.#feed.state?.messages ?? [];
     const at = stored.findIndex(({ id }) => id === messages.at(-1)?.id);
+    const { parentId, undo } = this.#standing.send(messages);
     const request = copyOf({
-      body: { ...body, id: this.#init.id, messages: lastOf(messages, stored), trigger, messageId },
+      body: { parentId, ...body, id: this.#init.id, messages: lastOf(messages, stored), trigger, messageId },
       replaces: at === -1 ? undefined : stored[at + 1]?.id,
     });
     const controller = this.#begin();
@@ -100,11 +104,14 @@ export class ChatSync {
     const pull = async (stream: ReadableStreamDefaultController<StreamEvent>): Promise<void> => {
       try {
         const { done, value } = await events.next();
+        if (value?.type === "start" && value.messageId !== undefined) this.#standing.expect(value.messageId);
         if (value?.type === "error") this.#ending = "failed";
         if (!done) return stream.enqueue(value);
         stream.close();
       } catch (error) {
         if (error instanceof Handover) this.#ending = error.reason;
+        if (!(error instanceof Handover)) undo();
+        else if (error.reason === "stale") this.#standing.forget();
         stream.error(error);
       }
       end();
@@ -120,6 +127,7 @@ export class ChatSync {
   onFinish(finish: Finish): void {
     const turn = this.#turn;
     const isCut = this.#ending === "cut";
+    this.#standing.see(this.#chat.messages);
     this.#unfinished -= 1;
     this.#seen = undefined;
     this.#showsRefusal = finish.isError && this.#ending !== "failed";
@@ -162,6 +170,7 @@ export class ChatSync {
 
   /** Shows the stored chat again, whatever the page has changed. */
   reload(): void {
+    this.#standing.forget();
     this.#seen = undefined;
     this.#showsRefusal = false;
     this.#disconnect();
@@ -232,9 +241,16 @@ export class ChatSync {
     this.#seen = state;
     this.#showsRefusal = false;
     if (state.status !== "streaming") this.#awaitsAnswer = false;
-    if (!keepsPage) this.#show(state);
+    if (this.#standing.isCutFrom(state.messages, this.#chat.messages)) this.#keepCut(state);
+    else if (!keepsPage) this.#show(state);
     this.#tell(true);
     this.#connect();
+  }
+
+  /** The list stays as its user has left it, until the next question. The answer that was cut off may run on meanwhile. */
+  #keepCut({ status }: StoredState): void {
+    if (this.#chat.status === "streaming" && status !== "streaming")
+      this.#chat.setStatus({ status: "ready" });
   }
 
   #show(state: StoredState): void {
@@ -250,6 +266,7 @@ export class ChatSync {
     this.#ending = undefined;
     // Outside React the SDK changes a continued message in place, and the feed builds on its own copy.
     chat.messages = last === undefined ? [] : [...state.messages.slice(0, -1), copyOf(last)];
+    this.#standing.show(state.messages);
     const error = state.status === "error" ? errorWith(state.error, chat.error) : undefined;
     chat.setStatus({ status: state.status, error });
     if (hasEnded && error !== undefined) this.#init.onError?.(error);

@@ -1,0 +1,97 @@
+/**
+ * Tells a list whose end the user has cut, as with Edit or Clear, from one that is stale or hides old messages. Only the page can: the
+ * list is cut if it has lost the last stored message that it had.
+ *
+ * @module
+ */
+
+import type { PageMessage, SdkChat } from "./sdk.ts";
+
+export class StandingMessages {
+  /** The ids that the store has, or that are on their way to it, on any branch. */
+  readonly #stored = new Set<string>();
+  /** The last stored message that the list has had. */
+  #end: string | undefined;
+  /** The answer of the page's own request, until the list has it. */
+  #coming: string | undefined;
+  /** The stored messages of the list when it was last seen. */
+  #seen: readonly string[] = [];
+  /** The last of the old messages that the page hides. */
+  #hiddenEnd: string | undefined;
+
+  /** Looks at the list before and after each assignment, which is how `setMessages` changes it. */
+  watch(chat: SdkChat): void {
+    const { get, set } = accessorOf(chat, "messages") ?? {};
+    if (get === undefined || set === undefined) return;
+    Object.defineProperty(chat, "messages", {
+      configurable: true,
+      get,
+      set: (messages: PageMessage[]) => {
+        this.see(chat.messages);
+        set.call(chat, messages);
+        this.see(messages);
+      },
+    });
+  }
+
+  see(messages: readonly PageMessage[]): void {
+    const ids = messages.map(({ id }) => id).filter((id) => this.#stored.has(id));
+    if (this.#coming !== undefined && ids.includes(this.#coming))
+      [this.#end, this.#coming] = [this.#coming, undefined];
+    const hidden = this.#seen.indexOf(ids[0] ?? "");
+    if (hidden > 0) this.#hiddenEnd = this.#seen[hidden - 1];
+    // The list has another beginning: the page shows old messages again, or another branch.
+    else if (hidden === -1 && ids.length > 0 && this.#seen.length > 0) this.#hiddenEnd = undefined;
+    this.#seen = ids;
+  }
+
+  /** The page has been given the stored branch. */
+  show(messages: readonly PageMessage[]): void {
+    this.#seen = messages.map(({ id }) => id);
+    for (const id of this.#seen) this.#stored.add(id);
+    [this.#end, this.#coming, this.#hiddenEnd] = [this.#seen.at(-1), undefined, undefined];
+  }
+
+  /** True if the user has cut the list, and the stored branch has not gone on since. */
+  isCutFrom(stored: readonly PageMessage[], messages: readonly PageMessage[]): boolean {
+    this.see(messages);
+    return this.#isCut() && stored.at(-1)?.id === this.#end;
+  }
+
+  /** Gives up a cut. */
+  forget(): void {
+    this.#end = undefined;
+  }
+
+  /** Takes the list of a request. `parentId` is defined for a new question after a cut. Call `undo` if the request is refused. */
+  send(messages: readonly PageMessage[]): { parentId: string | null | undefined; undo: () => void } {
+    this.#coming = undefined;
+    this.see(messages);
+    const [end, last] = [this.#end, messages.at(-1)];
+    const isNew = last?.role === "user" && !this.#stored.has(last.id);
+    const parentId = isNew && this.#isCut() ? (this.#seen.at(-1) ?? this.#hiddenEnd ?? null) : undefined;
+    if (isNew) this.#stored.add(last.id);
+    this.#end = last?.id;
+    const undo = (): void => {
+      if (isNew) this.#stored.delete(last.id);
+      if (this.#end === last?.id) this.#end = isNew ? end : undefined;
+    };
+    return { parentId, undo };
+  }
+
+  /** The store has begun the answer to the last request. */
+  expect(answerId: string): void {
+    this.#stored.add(answerId);
+    this.#coming = answerId;
+  }
+
+  #isCut(): boolean {
+    return this.#end !== undefined && !this.#seen.includes(this.#end);
+  }
+}
+
+function accessorOf(object: object | null, name: string): PropertyDescriptor | undefined {
+  if (object === null) return undefined;
+  const prototype = Object.getPrototypeOf(object) as object | null;
+  return Object.getOwnPropertyDescriptor(object, name) ?? accessorOf(prototype, name);
+}
