@@ -25,6 +25,7 @@ export { type ChatMessage, type ChatStore, createChatStore } from "./chats/index
 export type { ChatList, ChatListOptions, ListedChat, Vote } from "./chats/directory.ts";
 export { ChatRefusal } from "./chats/refusal.ts";
 export type { Generate } from "./chats/respond.ts";
+export { uiMessageStreamOf } from "./chats/result-stream.ts";
 export type { ChatStoreOptions } from "./chats/settings.ts";
 export type { ChatState } from "./chats/state.ts";
 export type { HandleOptions } from "./routes/handle.ts";

@@ -8,7 +8,7 @@
 import { defined } from "../defined.ts";
 import { isJsonObject } from "../json-values.ts";
 import { isToolPart, type UiEvent, type UiMessage, type UiPart } from "./message.ts";
-import { type ModelCall, modelCallType, type Run, type RunEnding } from "./run.ts";
+import { type ModelCall, modelCallType, type Run, type RunEnding, toolCauseKey } from "./run.ts";
 import { afterCallEvent, afterInputEvent, approvalOf, withParsedInput } from "./tool-part.ts";
 
 /** Events that say nothing about parts, or that only a transport reads. */
@@ -41,6 +41,8 @@ export class MessageFold {
   #stepStart = 0;
   #runMetadata: unknown;
   readonly #modelCalls: ModelCall[] = [];
+  /** By the index of their part. */
+  readonly #toolCauses = new Map<number, string>();
   #finish: UiEvent | undefined;
   #error: UiEvent | undefined;
   #isAborted = false;
@@ -81,6 +83,7 @@ export class MessageFold {
       finishReason: this.#finish?.["finishReason"],
       error: this.#error?.["errorText"],
       cause: this.#error?.["cause"],
+      toolCauses: this.#toolCauses.size > 0 ? Object.fromEntries(this.#toolCauses) : undefined,
       calls: this.#modelCalls.length > 0 ? [...this.#modelCalls] : undefined,
       metadata: this.#continues ? this.#runMetadata : undefined,
     }) as Run;
@@ -151,6 +154,11 @@ export class MessageFold {
     // Some providers use the same id in every step.
     else if (at >= this.#stepStart) this.#change(at, (part) => afterInputEvent(part, event));
     else this.#push(afterInputEvent(undefined, event));
+    const [cause, failed] = [
+      (event as { [toolCauseKey]?: string })[toolCauseKey],
+      this.#calls.get(toolCallId),
+    ];
+    if (cause !== undefined && failed !== undefined) this.#toolCauses.set(failed, cause);
   }
 
   #addData(event: UiEvent): void {
@@ -162,6 +170,7 @@ export class MessageFold {
 
   #resetStep(): void {
     this.#parts.length = this.#stepStart;
+    for (const at of this.#toolCauses.keys()) if (at >= this.#stepStart) this.#toolCauses.delete(at);
     for (const map of [this.#openTexts, this.#calls, this.#data]) map.clear();
     this.#indexParts();
   }

@@ -9,6 +9,12 @@ import type { UiMessage } from "./message.ts";
 /** The type of a stored event with the fields of a `ModelCall`. Pages never get this event. */
 export const modelCallType = "model-call";
 
+/**
+ * Names the cause of a failed tool on its event, in the producer's memory. Stored events lack it, because a store of version 0.6.0
+ * would replay it to a page. So only the stored answer has it, in `toolCauses`.
+ */
+export const toolCauseKey = Symbol("tool cause");
+
 export interface ModelCall {
   readonly model?: string;
   readonly provider?: string;
@@ -35,6 +41,8 @@ export interface Run {
   readonly error?: string;
   /** The error before it was masked for the page. */
   readonly cause?: string;
+  /** The errors of this run's tools before they were masked, by the index of their part in the whole message. */
+  readonly toolCauses?: Readonly<Record<number, string>>;
   /** One for each finished step, if the store saw the model's result. */
   readonly calls?: readonly ModelCall[];
   /** Only for a run that continues a message: the metadata that this run wrote. */

@@ -32,6 +32,8 @@ export interface OpenRun extends Place {
 
 export class ChatHistory {
   readonly tree = new ChatTree();
+  /** The entries from which the tree is built. */
+  readonly versions: ChatValue[] = [];
   run: OpenRun | undefined;
   /** The sequence that the next message, start or change of the branch follows. */
   base = 0n;
@@ -55,7 +57,10 @@ export class ChatHistory {
     this.#close(sequence);
     if (key === keys.branch) tree.head = tree.get(node)?.node ?? tree.head;
     else if (key === keys.start && isStart(value)) this.#open({ node, parent }, value, metadata, timeMs);
-    else if (isMessage(value)) tree.add({ node, parent }, value);
+    else if (isMessage(value)) {
+      tree.add({ node, parent }, value, "start" in metadata ? timeMs : undefined);
+      this.versions.push({ key, metadata, value });
+    }
   }
 
   /** The erased entry may have been the run's answer, whose words must not come back from its events. */

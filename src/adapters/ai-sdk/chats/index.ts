@@ -15,6 +15,7 @@ import { eraseChat } from "./delete.ts";
 import { type ChatDirectory, chatDirectory, checkedTitle } from "./directory.ts";
 import { stopRun } from "./end-run.ts";
 import { chatIdMetadata, keys } from "./layout.ts";
+import { move, type UsersChat } from "./move.ts";
 import { ChatRefusal } from "./refusal.ts";
 import { checkedId, requestOf } from "./request.ts";
 import { type Generate, type Reply, respond } from "./respond.ts";
@@ -65,6 +66,8 @@ export interface ChatStore<Message = ChatMessage> extends ChatDirectory {
   switchBranch(id: string, messageId: string, index: number): Promise<void>;
   /** Moves a list of messages in. They are trusted, so never pass those of a page. */
   save(id: string, messages: readonly Message[], options?: SaveOptions): Promise<void>;
+  /** Moves a chat to another user's store, with its branches, tokens, title and votes. Here it is then deleted. */
+  move(id: string, target: ChatStore<Message>): Promise<void>;
   /** Stops the running answer, from any process, and resolves when it is stored. Returns false if none was running. */
   stop(id: string): Promise<boolean>;
   /** Stops the running answer, and erases the chat with its traces and votes. */
@@ -72,6 +75,8 @@ export interface ChatStore<Message = ChatMessage> extends ChatDirectory {
   /** Returns the id of the chat's context, which is also that of its conversation. */
   contextOf(id: string): Promise<string>;
 }
+
+const chatOpeners = new WeakMap<object, (id: string) => Promise<UsersChat>>();
 
 export function createChatStore<Message = ChatMessage>(options: ChatStoreOptions): ChatStore<Message> {
   const ledger = connect(options);
@@ -82,6 +87,12 @@ export function createChatStore<Message = ChatMessage>(options: ChatStoreOptions
   const open = async (id: string): Promise<ChatLog> =>
     new ChatLog(ledger, await contextOf(id), await chatIdMetadata(id));
   const directory = chatDirectory({ ledger, userPrefix, contextOf, onError: settings.onError });
+  const openChat = async (id: string): Promise<UsersChat> => ({
+    id,
+    log: await open(id),
+    directory,
+    metadata: settings.metadata,
+  });
   const state = async (id: string): Promise<ChatState<Message>> =>
     stateOf((await (await open(id)).read()).history) as ChatState<Message>;
   async function* followState(
@@ -131,6 +142,12 @@ export function createChatStore<Message = ChatMessage>(options: ChatStoreOptions
       // An empty list makes no chat.
       if (title !== undefined && messages.length > 0) await directory.rename(id, title);
     },
+    async move(id, target) {
+      const openTarget = chatOpeners.get(target);
+      if (openTarget === undefined)
+        throw new TypeError("move needs a store: give createChatStore({ … }) with the other user's id");
+      await move(await openChat(id), await openTarget(id));
+    },
     stop: async (id) => await stop(await open(id)),
     async delete(id) {
       const log = await open(id);
@@ -139,6 +156,7 @@ export function createChatStore<Message = ChatMessage>(options: ChatStoreOptions
       await eraseChat(log);
     },
   };
+  chatOpeners.set(chats, openChat);
   return chats;
 }
 

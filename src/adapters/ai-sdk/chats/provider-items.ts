@@ -1,6 +1,6 @@
 /**
- * A provider with OpenAI's Responses API is sent the `itemId` of a part in place of its content. It keeps no items of a response that
- * was cut off, and refuses a reasoning item without the item after it. Either fault would fail every later request of the chat.
+ * What ties a part to its provider. OpenAI's Responses API is sent the `itemId` of a part in place of its content. It keeps no items
+ * of a response that was cut off, and refuses a reasoning item without the item after it. Anthropic signs reasoning.
  *
  * @module
  */
@@ -27,7 +27,14 @@ export function withoutItems(part: UiPart): UiPart[] {
   return [{ ...part, ...Object.fromEntries(fields.map((field) => [field, withoutItemIds(part[field])])) }];
 }
 
-function refersToItem(part: UiPart): boolean {
+export function isSigned({ type, providerMetadata }: UiPart): boolean {
+  return (
+    type === "reasoning" &&
+    factsByProvider(providerMetadata).some(([, facts]) => "signature" in facts || "redactedData" in facts)
+  );
+}
+
+export function refersToItem(part: UiPart): boolean {
   return metadataFields.some((field) => factsByProvider(part[field]).some(([, facts]) => "itemId" in facts));
 }
 

@@ -12,6 +12,7 @@ import { change } from "./change.ts";
 import type { ChatLog } from "./chat-log.ts";
 import type { OpenRun } from "./history.ts";
 import { keys, placeMetadata, type Start } from "./layout.ts";
+import { historyForModel } from "./model-history.ts";
 import { inNamingSpan } from "./naming-span.ts";
 import { pauseMsOf, silenceMsOf } from "./pace.ts";
 import { endingTextOf, eventResponse } from "./page-events.ts";
@@ -20,7 +21,6 @@ import { Producer } from "./produce.ts";
 import type { ChatRequest } from "./request.ts";
 import { replayAnswer, replayRun } from "./resume.ts";
 import type { Settings } from "./settings.ts";
-import { forModel } from "./tool-calls.ts";
 
 /** `signal` aborts when the answer is stopped, replaced by a new question, or deleted. */
 export type Generate<Message = UiMessage> = (
@@ -85,19 +85,10 @@ function produce(log: ChatLog, run: OpenRun, generate: Generate, settings: Setti
   const send = (text: string): void => {
     if (text !== "") page?.enqueue(encodeUtf8(text));
   };
+  const { tree } = log.history;
   const stored = new Producer(log, run, settings, send).produce(
-    (signal) => generate(historyOf(log, run), signal),
+    (signal) => generate(historyForModel(tree.pathTo(tree.head), run.continued, Date.now()), signal),
     () => page?.close(),
   );
   return { response: new Response(body, { headers: eventStreamHeaders }), stored };
-}
-
-/** An answer that failed before its first part says nothing to the model. */
-function historyOf({ history: { tree } }: ChatLog, run: OpenRun): UiMessage[] {
-  const messages = tree.pathTo(tree.head).map((node) => forModel(node, node === run.continued));
-  // The SDK changes the message that it continues.
-  return messages.flatMap((message, at) => {
-    if (at === messages.length - 1) return [structuredClone(message)];
-    return message.parts.some(({ type }) => type !== "step-start") ? [message] : [];
-  });
 }

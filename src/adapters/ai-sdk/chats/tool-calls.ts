@@ -7,17 +7,16 @@
 import { isToolPart, type UiMessage, type UiPart } from "../../../core/ui-message/message.ts";
 import { hasEndedInOrder, type Run } from "../../../core/ui-message/run.ts";
 import { approvalOf } from "../../../core/ui-message/tool-part.ts";
-import { withoutItems } from "./provider-items.ts";
 
 /** An answer as the tree has it. */
 interface Answer {
   readonly message: UiMessage;
   readonly run: Run | undefined;
   readonly abandonedCalls: ReadonlySet<number>;
-  readonly cutParts: ReadonlySet<number>;
 }
 
 const noResult = "The answer ended before this call had a result. The call may or may not have taken effect.";
+const noDecision = "The user went on without approving this call, so it was not run.";
 
 function isApproved(part: UiPart): boolean {
   return part["state"] === "approval-responded" && approvalOf(part)["approved"] === true;
@@ -81,26 +80,23 @@ function outlineOf({ parts }: UiMessage): string {
 }
 
 /**
- * Returns an answer without the unfinished calls and items that models refuse. A call that may have run gets an error as its
- * result. An approved call stays only in the answer that is being continued, and only until a run has tried it.
+ * Returns a call as a model gets it: with a result, or not at all. A call that may have run gets an error, and one that the user has
+ * passed over counts as denied. With `mayGoOn`, a call stays open if the coming run gives it its result.
  */
-export function forModel({ message, abandonedCalls, cutParts }: Answer, isContinued: boolean): UiMessage {
-  const acceptedFormOf = (part: UiPart, at: number): UiPart[] => {
-    if (isToolPart(part) && ["input-streaming", "approval-requested"].includes(String(part["state"])))
-      return [];
-    // Before version 7, the SDK gives a denial its result only in the request that continues its answer.
-    if (part["state"] === "approval-responded" && !isApproved(part) && !isContinued)
-      return [{ ...part, state: "output-denied" }];
-    if (!awaitsResult(part)) return [part];
-    // A provider may give the result of its own tool in a later step.
-    const isPending = isApproved(part) || part["providerExecuted"] === true;
-    if (isPending && isContinued && !abandonedCalls.has(at)) return [part];
-    if (part["providerExecuted"] === true) return [];
-    const { output: _output, preliminary: _preliminary, ...call } = part;
-    return [{ ...call, state: "output-error", errorText: noResult }];
-  };
-  const parts = message.parts.flatMap((part, at) =>
-    cutParts.has(at) ? acceptedFormOf(part, at).flatMap(withoutItems) : acceptedFormOf(part, at),
-  );
-  return { ...message, parts };
+export function settledCall(part: UiPart, mayGoOn: boolean): UiPart[] {
+  const { state, providerExecuted } = part;
+  if (state === "input-streaming") return [];
+  if (state === "approval-requested") {
+    const approval = { ...approvalOf(part), approved: false, reason: noDecision };
+    return [{ ...part, state: "output-denied", approval }];
+  }
+  // Before version 7, the SDK gives a denial its result only in the request that continues its answer.
+  if (state === "approval-responded" && !isApproved(part))
+    return [mayGoOn ? part : { ...part, state: "output-denied" }];
+  if (!awaitsResult(part)) return [part];
+  // A provider may give the result of its own tool in a later step.
+  if (mayGoOn && (isApproved(part) || providerExecuted === true)) return [part];
+  if (providerExecuted === true) return [];
+  const { output: _output, preliminary: _preliminary, ...call } = part;
+  return [{ ...call, state: "output-error", errorText: noResult }];
 }

@@ -18,6 +18,8 @@ export interface ChatNode extends Place {
   readonly abandonedCalls: ReadonlySet<number>;
   /** The indexes of parts whose items the provider may lack or refuse. */
   readonly cutParts: ReadonlySet<number>;
+  /** The time of its first version, if that was an answer to a request of this chat. Undefined for one that was moved in. */
+  readonly producedAtMs: number | undefined;
 }
 
 export class ChatTree {
@@ -27,8 +29,8 @@ export class ChatTree {
   readonly #children = new Map<string | undefined, string[]>();
   #newest: string | undefined;
 
-  /** Adds a message or a newer version, and makes it the head. */
-  add(place: Place, { id, role, metadata, parts, keeps = 0, run }: StoredMessage): void {
+  /** Adds a message or a newer version, and makes it the head. `timeMs` is given if a run of this chat has produced it. */
+  add(place: Place, { id, role, metadata, parts, keeps = 0, run }: StoredMessage, timeMs?: number): void {
     const { node } = place;
     const previous = this.#nodes.get(node);
     const { parent } = previous ?? this.placed(place);
@@ -37,7 +39,8 @@ export class ChatTree {
     const message = { id, role, ...(metadata !== undefined && { metadata }), parts: [...kept, ...added] };
     const abandonedCalls = new Set([...(previous?.abandonedCalls ?? []), ...abandonedCallsOf(message, run)]);
     const cutParts = new Set([...(previous?.cutParts ?? []), ...cutPartsOf(message, run)]);
-    this.#nodes.set(node, { node, parent, message, run, abandonedCalls, cutParts });
+    const producedAtMs = previous === undefined ? timeMs : previous.producedAtMs;
+    this.#nodes.set(node, { node, parent, message, run, abandonedCalls, cutParts, producedAtMs });
     this.head = node;
     if (previous !== undefined) return;
     this.#newest = node;

@@ -96,9 +96,14 @@ test.each<[string, UIMessageChunk[]]>([
   expect(given).toEqual(["rs_1", "msg_1"]);
 });
 
-test("a stopped step without items keeps its reasoning", async () => {
+test("a stopped step without items keeps its reasoning only if something follows it", async () => {
   const providerMetadata = { anthropic: { signature: "s" } };
   const start: UIMessageChunk = { type: "reasoning-start", id: "0", providerMetadata };
-  const { given } = await answerAfter(step, start, { type: "reasoning-end", id: "0" }, stop);
-  expect(given).toEqual(["reasoning"]);
+  const thought: UIMessageChunk[] = [step, start, { type: "reasoning-end", id: "0" }];
+  const words: UIMessageChunk[] = [
+    { type: "text-start", id: "1" },
+    { type: "text-delta", id: "1", delta: "words" },
+  ];
+  expect((await answerAfter(...thought, ...words, stop)).given).toEqual(["reasoning", "text"]);
+  expect((await answerAfter(...thought, stop)).given).toEqual([]);
 });
