@@ -13,6 +13,7 @@ export { type ChatMessage, type ChatStore, createChatStore } from "./chats/index
 export type { ChatList, ChatListOptions, ListedChat, Vote } from "./chats/directory.js";
 export { ChatRefusal } from "./chats/refusal.js";
 export type { Generate } from "./chats/respond.js";
+export { uiMessageStreamOf } from "./chats/result-stream.js";
 export type { ChatStoreOptions } from "./chats/settings.js";
 export type { ChatState } from "./chats/state.js";
 export type { HandleOptions } from "./routes/handle.js";

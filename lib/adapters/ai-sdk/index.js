@@ -15,6 +15,7 @@ import { chunksKey, StreamLog } from "./stream-log.js";
 import { followMessage, readAll, startEventOf } from "./whole-message.js";
 export { createChatStore } from "./chats/index.js";
 export { ChatRefusal } from "./chats/refusal.js";
+export { uiMessageStreamOf } from "./chats/result-stream.js";
 const contextNames = {
     ...adapterNames,
     waitUntil: true,

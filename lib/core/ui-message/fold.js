@@ -1,7 +1,7 @@
 import { defined } from "../defined.js";
 import { isJsonObject } from "../json-values.js";
 import { isToolPart } from "./message.js";
-import { modelCallType } from "./run.js";
+import { modelCallType, toolCauseKey } from "./run.js";
 import { afterCallEvent, afterInputEvent, approvalOf, withParsedInput } from "./tool-part.js";
 const partless = new Set([
     "start",
@@ -26,6 +26,7 @@ export class MessageFold {
     #stepStart = 0;
     #runMetadata;
     #modelCalls = [];
+    #toolCauses = new Map();
     #finish;
     #error;
     #isAborted = false;
@@ -61,6 +62,7 @@ export class MessageFold {
             finishReason: this.#finish?.["finishReason"],
             error: this.#error?.["errorText"],
             cause: this.#error?.["cause"],
+            toolCauses: this.#toolCauses.size > 0 ? Object.fromEntries(this.#toolCauses) : undefined,
             calls: this.#modelCalls.length > 0 ? [...this.#modelCalls] : undefined,
             metadata: this.#continues ? this.#runMetadata : undefined,
         });
@@ -146,6 +148,12 @@ export class MessageFold {
             this.#change(at, (part) => afterInputEvent(part, event));
         else
             this.#push(afterInputEvent(undefined, event));
+        const [cause, failed] = [
+            event[toolCauseKey],
+            this.#calls.get(toolCallId),
+        ];
+        if (cause !== undefined && failed !== undefined)
+            this.#toolCauses.set(failed, cause);
     }
     #addData(event) {
         if (event["transient"] === true)
@@ -158,6 +166,9 @@ export class MessageFold {
     }
     #resetStep() {
         this.#parts.length = this.#stepStart;
+        for (const at of this.#toolCauses.keys())
+            if (at >= this.#stepStart)
+                this.#toolCauses.delete(at);
         for (const map of [this.#openTexts, this.#calls, this.#data])
             map.clear();
         this.#indexParts();

@@ -6,6 +6,11 @@
 import type { UiMessage } from "./message.js";
 /** The type of a stored event with the fields of a `ModelCall`. Pages never get this event. */
 export declare const modelCallType = "model-call";
+/**
+ * Names the cause of a failed tool on its event, in the producer's memory. Stored events lack it, because a store of version 0.6.0
+ * would replay it to a page. So only the stored answer has it, in `toolCauses`.
+ */
+export declare const toolCauseKey: unique symbol;
 export interface ModelCall {
     readonly model?: string;
     readonly provider?: string;
@@ -30,6 +35,8 @@ export interface Run {
     readonly error?: string;
     /** The error before it was masked for the page. */
     readonly cause?: string;
+    /** The errors of this run's tools before they were masked, by the index of their part in the whole message. */
+    readonly toolCauses?: Readonly<Record<number, string>>;
     /** One for each finished step, if the store saw the model's result. */
     readonly calls?: readonly ModelCall[];
     /** Only for a run that continues a message: the metadata that this run wrote. */

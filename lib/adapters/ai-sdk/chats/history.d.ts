@@ -28,6 +28,8 @@ export interface OpenRun extends Place {
 export declare class ChatHistory {
     #private;
     readonly tree: ChatTree;
+    /** The entries from which the tree is built. */
+    readonly versions: ChatValue[];
     run: OpenRun | undefined;
     /** The sequence that the next message, start or change of the branch follows. */
     base: bigint;

@@ -4,6 +4,7 @@ import { keys } from "./layout.js";
 import { ChatTree } from "./tree.js";
 export class ChatHistory {
     tree = new ChatTree();
+    versions = [];
     run;
     base = 0n;
     version = 0n;
@@ -27,8 +28,10 @@ export class ChatHistory {
             tree.head = tree.get(node)?.node ?? tree.head;
         else if (key === keys.start && isStart(value))
             this.#open({ node, parent }, value, metadata, timeMs);
-        else if (isMessage(value))
-            tree.add({ node, parent }, value);
+        else if (isMessage(value)) {
+            tree.add({ node, parent }, value, "start" in metadata ? timeMs : undefined);
+            this.versions.push({ key, metadata, value });
+        }
     }
     addErased(sequence) {
         this.#close(sequence);

@@ -46,6 +46,8 @@ export interface ChatStore<Message = ChatMessage> extends ChatDirectory {
     switchBranch(id: string, messageId: string, index: number): Promise<void>;
     /** Moves a list of messages in. They are trusted, so never pass those of a page. */
     save(id: string, messages: readonly Message[], options?: SaveOptions): Promise<void>;
+    /** Moves a chat to another user's store, with its branches, tokens, title and votes. Here it is then deleted. */
+    move(id: string, target: ChatStore<Message>): Promise<void>;
     /** Stops the running answer, from any process, and resolves when it is stored. Returns false if none was running. */
     stop(id: string): Promise<boolean>;
     /** Stops the running answer, and erases the chat with its traces and votes. */

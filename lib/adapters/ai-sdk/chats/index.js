@@ -8,6 +8,7 @@ import { eraseChat } from "./delete.js";
 import { chatDirectory, checkedTitle } from "./directory.js";
 import { stopRun } from "./end-run.js";
 import { chatIdMetadata, keys } from "./layout.js";
+import { move } from "./move.js";
 import { ChatRefusal } from "./refusal.js";
 import { checkedId, requestOf } from "./request.js";
 import { respond } from "./respond.js";
@@ -15,6 +16,7 @@ import { replayRun } from "./resume.js";
 import { save } from "./save.js";
 import { settingsOf } from "./settings.js";
 import { stateOf, statesOf } from "./state.js";
+const chatOpeners = new WeakMap();
 export function createChatStore(options) {
     const ledger = connect(options);
     const settings = settingsOf(options);
@@ -22,6 +24,12 @@ export function createChatStore(options) {
     const contextOf = async (id) => (await userPrefix()) + (await nameOf(checkedId("id", id)));
     const open = async (id) => new ChatLog(ledger, await contextOf(id), await chatIdMetadata(id));
     const directory = chatDirectory({ ledger, userPrefix, contextOf, onError: settings.onError });
+    const openChat = async (id) => ({
+        id,
+        log: await open(id),
+        directory,
+        metadata: settings.metadata,
+    });
     const state = async (id) => stateOf((await (await open(id)).read()).history);
     async function* followState(id, { signal } = {}) {
         yield* statesOf(await open(id), signal);
@@ -65,6 +73,12 @@ export function createChatStore(options) {
             if (title !== undefined && messages.length > 0)
                 await directory.rename(id, title);
         },
+        async move(id, target) {
+            const openTarget = chatOpeners.get(target);
+            if (openTarget === undefined)
+                throw new TypeError("move needs a store: give createChatStore({ … }) with the other user's id");
+            await move(await openChat(id), await openTarget(id));
+        },
         stop: async (id) => await stop(await open(id)),
         async delete(id) {
             const log = await open(id);
@@ -73,6 +87,7 @@ export function createChatStore(options) {
             await eraseChat(log);
         },
     };
+    chatOpeners.set(chats, openChat);
     return chats;
 }
 async function stop(log) {

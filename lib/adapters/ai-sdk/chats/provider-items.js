@@ -15,7 +15,11 @@ export function withoutItems(part) {
     const fields = metadataFields.filter((field) => part[field] !== undefined);
     return [{ ...part, ...Object.fromEntries(fields.map((field) => [field, withoutItemIds(part[field])])) }];
 }
-function refersToItem(part) {
+export function isSigned({ type, providerMetadata }) {
+    return (type === "reasoning" &&
+        factsByProvider(providerMetadata).some(([, facts]) => "signature" in facts || "redactedData" in facts));
+}
+export function refersToItem(part) {
     return metadataFields.some((field) => factsByProvider(part[field]).some(([, facts]) => "itemId" in facts));
 }
 function withoutItemIds(metadata) {

@@ -2,13 +2,13 @@ import { encodeUtf8 } from "../../../core/utf8.js";
 import { eventStreamHeaders } from "../headers.js";
 import { change } from "./change.js";
 import { keys, placeMetadata } from "./layout.js";
+import { historyForModel } from "./model-history.js";
 import { inNamingSpan } from "./naming-span.js";
 import { pauseMsOf, silenceMsOf } from "./pace.js";
 import { endingTextOf, eventResponse } from "./page-events.js";
 import { planOf } from "./plan.js";
 import { Producer } from "./produce.js";
 import { replayAnswer, replayRun } from "./resume.js";
-import { forModel } from "./tool-calls.js";
 const requestsToStart = 3;
 export async function respond(log, request, generate, settings) {
     let response;
@@ -55,15 +55,7 @@ function produce(log, run, generate, settings) {
         if (text !== "")
             page?.enqueue(encodeUtf8(text));
     };
-    const stored = new Producer(log, run, settings, send).produce((signal) => generate(historyOf(log, run), signal), () => page?.close());
+    const { tree } = log.history;
+    const stored = new Producer(log, run, settings, send).produce((signal) => generate(historyForModel(tree.pathTo(tree.head), run.continued, Date.now()), signal), () => page?.close());
     return { response: new Response(body, { headers: eventStreamHeaders }), stored };
-}
-function historyOf({ history: { tree } }, run) {
-    const messages = tree.pathTo(tree.head).map((node) => forModel(node, node === run.continued));
-    // The SDK changes the message that it continues.
-    return messages.flatMap((message, at) => {
-        if (at === messages.length - 1)
-            return [structuredClone(message)];
-        return message.parts.some(({ type }) => type !== "step-start") ? [message] : [];
-    });
 }

@@ -1,8 +1,8 @@
 import { isToolPart } from "../../../core/ui-message/message.js";
 import { hasEndedInOrder } from "../../../core/ui-message/run.js";
 import { approvalOf } from "../../../core/ui-message/tool-part.js";
-import { withoutItems } from "./provider-items.js";
 const noResult = "The answer ended before this call had a result. The call may or may not have taken effect.";
+const noDecision = "The user went on without approving this call, so it was not run.";
 function isApproved(part) {
     return part["state"] === "approval-responded" && approvalOf(part)["approved"] === true;
 }
@@ -52,24 +52,24 @@ function outlineOf({ parts }) {
     const contents = parts.filter(({ type }) => type !== "step-start");
     return JSON.stringify(contents.map((part) => (isToolPart(part) ? [part["state"], approvalOf(part)["approved"]] : part.type)));
 }
-export function forModel({ message, abandonedCalls, cutParts }, isContinued) {
-    const acceptedFormOf = (part, at) => {
-        if (isToolPart(part) && ["input-streaming", "approval-requested"].includes(String(part["state"])))
-            return [];
-        // Before version 7, the SDK gives a denial its result only in the request that continues its answer.
-        if (part["state"] === "approval-responded" && !isApproved(part) && !isContinued)
-            return [{ ...part, state: "output-denied" }];
-        if (!awaitsResult(part))
-            return [part];
-        // A provider may give the result of its own tool in a later step.
-        const isPending = isApproved(part) || part["providerExecuted"] === true;
-        if (isPending && isContinued && !abandonedCalls.has(at))
-            return [part];
-        if (part["providerExecuted"] === true)
-            return [];
-        const { output: _output, preliminary: _preliminary, ...call } = part;
-        return [{ ...call, state: "output-error", errorText: noResult }];
-    };
-    const parts = message.parts.flatMap((part, at) => cutParts.has(at) ? acceptedFormOf(part, at).flatMap(withoutItems) : acceptedFormOf(part, at));
-    return { ...message, parts };
+export function settledCall(part, mayGoOn) {
+    const { state, providerExecuted } = part;
+    if (state === "input-streaming")
+        return [];
+    if (state === "approval-requested") {
+        const approval = { ...approvalOf(part), approved: false, reason: noDecision };
+        return [{ ...part, state: "output-denied", approval }];
+    }
+    // Before version 7, the SDK gives a denial its result only in the request that continues its answer.
+    if (state === "approval-responded" && !isApproved(part))
+        return [mayGoOn ? part : { ...part, state: "output-denied" }];
+    if (!awaitsResult(part))
+        return [part];
+    // A provider may give the result of its own tool in a later step.
+    if (mayGoOn && (isApproved(part) || providerExecuted === true))
+        return [part];
+    if (providerExecuted === true)
+        return [];
+    const { output: _output, preliminary: _preliminary, ...call } = part;
+    return [{ ...call, state: "output-error", errorText: noResult }];
 }

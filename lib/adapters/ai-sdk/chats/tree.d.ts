@@ -14,13 +14,15 @@ export interface ChatNode extends Place {
     readonly abandonedCalls: ReadonlySet<number>;
     /** The indexes of parts whose items the provider may lack or refuse. */
     readonly cutParts: ReadonlySet<number>;
+    /** The time of its first version, if that was an answer to a request of this chat. Undefined for one that was moved in. */
+    readonly producedAtMs: number | undefined;
 }
 export declare class ChatTree {
     #private;
     /** The end of the current branch. */
     head: string | undefined;
-    /** Adds a message or a newer version, and makes it the head. */
-    add(place: Place, { id, role, metadata, parts, keeps, run }: StoredMessage): void;
+    /** Adds a message or a newer version, and makes it the head. `timeMs` is given if a run of this chat has produced it. */
+    add(place: Place, { id, role, metadata, parts, keeps, run }: StoredMessage, timeMs?: number): void;
     /** A node whose parent is erased hangs below the newest node. */
     placed({ node, parent }: Place): Place;
     get(node: string | undefined): ChatNode | undefined;

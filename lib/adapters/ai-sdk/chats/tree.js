@@ -5,7 +5,7 @@ export class ChatTree {
     #nodes = new Map();
     #children = new Map();
     #newest;
-    add(place, { id, role, metadata, parts, keeps = 0, run }) {
+    add(place, { id, role, metadata, parts, keeps = 0, run }, timeMs) {
         const { node } = place;
         const previous = this.#nodes.get(node);
         const { parent } = previous ?? this.placed(place);
@@ -14,7 +14,8 @@ export class ChatTree {
         const message = { id, role, ...(metadata !== undefined && { metadata }), parts: [...kept, ...added] };
         const abandonedCalls = new Set([...(previous?.abandonedCalls ?? []), ...abandonedCallsOf(message, run)]);
         const cutParts = new Set([...(previous?.cutParts ?? []), ...cutPartsOf(message, run)]);
-        this.#nodes.set(node, { node, parent, message, run, abandonedCalls, cutParts });
+        const producedAtMs = previous === undefined ? timeMs : previous.producedAtMs;
+        this.#nodes.set(node, { node, parent, message, run, abandonedCalls, cutParts, producedAtMs });
         this.head = node;
         if (previous !== undefined)
             return;

@@ -1,6 +1,7 @@
 import { answerEvents, Handover } from "./answer.js";
 import { pathOf, throughOutage } from "./api.js";
 import { Feed } from "./feed.js";
+import { StandingMessages } from "./standing-messages.js";
 import { OwnDecisions, waitingCalls } from "./tool-parts.js";
 import { browser, isHidden } from "./turn.js";
 export class ChatSync {
@@ -10,6 +11,7 @@ export class ChatSync {
     #turnOf;
     #feed;
     #decisions = new OwnDecisions();
+    #standing = new StandingMessages();
     #followers = new Set();
     #running = new Set();
     #unfinished = 0;
@@ -25,6 +27,7 @@ export class ChatSync {
         this.#api = api;
         this.#turnOf = turnOf;
         this.#feed = new Feed(api, init.id);
+        this.#standing.watch(chat);
     }
     get #turn() {
         return this.#turnOf(this.#init.id);
@@ -48,8 +51,9 @@ export class ChatSync {
     send({ messages, trigger, messageId, abortSignal, headers, body, }) {
         const stored = this.#feed.state?.messages ?? [];
         const at = stored.findIndex(({ id }) => id === messages.at(-1)?.id);
+        const { parentId, undo } = this.#standing.send(messages);
         const request = copyOf({
-            body: { ...body, id: this.#init.id, messages: lastOf(messages, stored), trigger, messageId },
+            body: { parentId, ...body, id: this.#init.id, messages: lastOf(messages, stored), trigger, messageId },
             replaces: at === -1 ? undefined : stored[at + 1]?.id,
         });
         const controller = this.#begin();
@@ -67,6 +71,8 @@ export class ChatSync {
         const pull = async (stream) => {
             try {
                 const { done, value } = await events.next();
+                if (value?.type === "start" && value.messageId !== undefined)
+                    this.#standing.expect(value.messageId);
                 if (value?.type === "error")
                     this.#ending = "failed";
                 if (!done)
@@ -76,6 +82,10 @@ export class ChatSync {
             catch (error) {
                 if (error instanceof Handover)
                     this.#ending = error.reason;
+                if (!(error instanceof Handover))
+                    undo();
+                else if (error.reason === "stale")
+                    this.#standing.forget();
                 stream.error(error);
             }
             end();
@@ -89,6 +99,7 @@ export class ChatSync {
     onFinish(finish) {
         const turn = this.#turn;
         const isCut = this.#ending === "cut";
+        this.#standing.see(this.#chat.messages);
         this.#unfinished -= 1;
         this.#seen = undefined;
         this.#showsRefusal = finish.isError && this.#ending !== "failed";
@@ -129,6 +140,7 @@ export class ChatSync {
         this.#connect();
     }
     reload() {
+        this.#standing.forget();
         this.#seen = undefined;
         this.#showsRefusal = false;
         this.#disconnect();
@@ -194,10 +206,16 @@ export class ChatSync {
         this.#showsRefusal = false;
         if (state.status !== "streaming")
             this.#awaitsAnswer = false;
-        if (!keepsPage)
+        if (this.#standing.isCutFrom(state.messages, this.#chat.messages))
+            this.#keepCut(state);
+        else if (!keepsPage)
             this.#show(state);
         this.#tell(true);
         this.#connect();
+    }
+    #keepCut({ status }) {
+        if (this.#chat.status === "streaming" && status !== "streaming")
+            this.#chat.setStatus({ status: "ready" });
     }
     #show(state) {
         const chat = this.#chat;
@@ -214,6 +232,7 @@ export class ChatSync {
         this.#ending = undefined;
         // Outside React the SDK changes a continued message in place, and the feed builds on its own copy.
         chat.messages = last === undefined ? [] : [...state.messages.slice(0, -1), copyOf(last)];
+        this.#standing.show(state.messages);
         const error = state.status === "error" ? errorWith(state.error, chat.error) : undefined;
         chat.setStatus({ status: state.status, error });
         if (hasEnded && error !== undefined)

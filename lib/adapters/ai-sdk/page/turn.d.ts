@@ -10,6 +10,7 @@ export interface ChatRequest {
         readonly messages: readonly PageMessage[];
         readonly trigger: string;
         readonly messageId?: string | undefined;
+        readonly parentId?: string | null | undefined;
     };
     /** The id of the stored answer that an edit or a regeneration replaces. */
     readonly replaces?: string | undefined;

@@ -1,0 +1,59 @@
+import { labelsMetadataName } from "../../labels.js";
+import { change } from "./change.js";
+import { eraseChat } from "./delete.js";
+import { stopRun } from "./end-run.js";
+import { keys } from "./layout.js";
+import { ChatRefusal } from "./refusal.js";
+const attemptsMax = 4;
+const movedMetadata = new Set(["node", "parent", labelsMetadataName]);
+export async function move(source, target) {
+    const { log } = source;
+    if (log.contextId === target.log.contextId)
+        return;
+    for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
+        const { run } = (await log.read()).history;
+        if (run !== undefined)
+            await stopRun(log, run);
+        const { history } = log;
+        const { version } = history;
+        if (history.versions.length > 0)
+            await copy(source, target);
+        await log.catchUp();
+        if (history.version === version && history.run === undefined)
+            return await eraseChat(log);
+    }
+    throw new ChatRefusal(409, "Other requests keep changing the chat. Try again.");
+}
+async function copy(source, target) {
+    const { id, log } = source;
+    const result = await change(target.log, (held) => entriesFor(log.history, held, target.metadata));
+    if (result === "deleted")
+        throw new ChatRefusal(409, "The chat was deleted while it was moved.");
+    const [{ title }, votes] = await Promise.all([
+        log.ledger.conversation(log.contextId),
+        source.directory.votes(id),
+    ]);
+    if (title !== "")
+        await target.directory.rename(id, title);
+    for (const [messageId, vote] of Object.entries(votes))
+        await target.directory.vote(id, messageId, vote);
+}
+function entriesFor(source, target, ofStore) {
+    const held = new Map();
+    for (const { metadata } of target.versions)
+        held.set(metadata["node"], (held.get(metadata["node"]) ?? 0) + 1);
+    if (held.size > 0 && !source.versions.some(({ metadata }) => held.has(metadata["node"])))
+        throw new ChatRefusal(409, "The other user has another chat with this id. Delete one of the two first.");
+    const entries = [];
+    for (const { metadata, value } of source.versions) {
+        const copies = held.get(metadata["node"]) ?? 0;
+        held.set(metadata["node"], copies - 1);
+        const moved = Object.entries(metadata).filter(([name]) => movedMetadata.has(name));
+        if (copies <= 0)
+            entries.push({ key: keys.message, metadata: { ...ofStore, ...Object.fromEntries(moved) }, value });
+    }
+    const { head } = source.tree;
+    if (entries.length > 0 && head !== undefined && head !== entries.at(-1)?.metadata["node"])
+        entries.push({ key: keys.branch, metadata: { node: head }, value: {} });
+    return entries;
+}
