@@ -15,7 +15,7 @@ import { useLoaded } from "../shell/loading.ts";
 import { Text } from "../shell/parts.tsx";
 import { whyLink } from "../shell/router.ts";
 import { ledger, readView } from "../shell/server.ts";
-import { keyOfPlace, type MessagePlace, placeOfRow } from "./message-place.ts";
+import { keyOfPlace, type MessagePlace, placeKeysOf, placeOfRow } from "./message-place.ts";
 
 export interface Causes {
   readonly asked: Row | undefined;
@@ -63,7 +63,7 @@ export function useCauses(contextId: string, state: TranscriptState, all: readon
         .map(({ context, sequence }) => `${context}@${sequence}`),
     );
     const isCause = (row: Row): boolean =>
-      places.has(keyOfPlace(placeOfRow(row, contextId))) ||
+      placeKeysOf(row, contextId).some((key) => places.has(key)) ||
       row.sources.some(({ trace, sequence }) => named.has(`${trace || contextId}@${sequence}`));
     return new Set(all.filter((row) => row !== asked && isCause(row)));
   }, [asked, walk, inferred.value, isLoading]);

@@ -11,6 +11,7 @@ import { type Part, type ToolCall, toolDurationOf } from "../../src/readers/mess
 import { isFailure, messagesOfTurn, type Turn, turnOf } from "../../src/readers/turns.ts";
 import { finishLabel } from "../../src/core/finish-text.ts";
 import { shortened } from "../../src/core/json-view.ts";
+import type { Row } from "../context/rows.ts";
 import { Content, FinishMark, isFormatted, Parts, tokensText } from "../conversation/turn.tsx";
 import { Fold } from "../payload/bounded.tsx";
 import { counted, dateOf, localTime, utcTime } from "../shell/format.ts";
@@ -18,6 +19,7 @@ import { Money } from "../shell/money.tsx";
 import { Badge, Duration, type Parent, Text, Time } from "../shell/parts.tsx";
 import { type MessageFeedback, useFeedbackParts } from "./feedback.tsx";
 import { showsNumbers } from "./message-source.tsx";
+import { Approval } from "./tools/approval.tsx";
 import type { CallState } from "./tools/call-states.ts";
 import { ToolLine } from "./tools/tool-line.tsx";
 
@@ -29,6 +31,7 @@ interface Props extends Parent {
   readonly isCause?: boolean;
   readonly opensCalls: boolean;
   readonly callStates?: ReadonlyMap<ToolCall, CallState>;
+  readonly pauses?: Row["pauses"];
   readonly why?: { readonly isAsked: boolean; readonly toggle: () => void };
   readonly input?: { readonly isAsked: boolean; readonly toggle: () => void } | undefined;
   /** True if the input that is shown lacks this message. */
@@ -41,7 +44,7 @@ const historyLabels = { turn: "only in a history", example: "an example" } as co
 
 export function ChatMessage(props: Props): JSX.Element {
   const { of: turn, source, isMarked = false, isCause, opensCalls, callStates, children } = props;
-  const { why, input, isUnsent } = props;
+  const { why, input, isUnsent, pauses } = props;
   const { parts, answers } = turn;
   const message = turn.message as ViewMessage;
   const { role, dropped, fromHistory } = message;
@@ -51,18 +54,21 @@ export function ChatMessage(props: Props): JSX.Element {
   const shown = (part: Part): JSX.Element => {
     if (part.kind === "result") return <ToolLine result={part} durationMs={undefined} opens={opensCalls} />;
     if (part.kind !== "call") return <Content of={part} isSource={isSource} />;
-    const answer = answers.get(part);
+    const [answer, paused] = [answers.get(part), pauses?.get(part)];
     return (
       <ToolLine
         call={part}
         result={answer?.result}
         state={callStates?.get(part)}
+        lastPause={paused?.at(-1)?.notice.pause}
         durationMs={answer && toolDurationOf(answer.message)}
         opens={opensCalls}
         source={
           answer && answer.message.sequence !== message.sequence && source(answer.message as ViewMessage)
         }
-      />
+      >
+        {paused && <Approval of={paused} source={(each) => source(each as ViewMessage)} />}
+      </ToolLine>
     );
   };
   const classes = [

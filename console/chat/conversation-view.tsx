@@ -36,7 +36,7 @@ import { highlightWords } from "./highlight-words.ts";
 import { hasInput } from "./input/answers.ts";
 import { useInput } from "./input/use-input.ts";
 import { LabelChanges } from "./labels.tsx";
-import { keyOfPlace, placeOfRow } from "./message-place.ts";
+import { keyOfPlace, placeKeysOf, placeOfRow } from "./message-place.ts";
 import { EntrySource, MemberSource, TraceLink } from "./message-source.tsx";
 import { OtherEntries } from "./other-entries.tsx";
 import { callStatesOf } from "./tools/call-states.ts";
@@ -87,10 +87,8 @@ export function ConversationView(props: Props): JSX.Element {
 
   const keyOf = (row: Row): string => keyOfPlace(placeOfRow(row, contextId));
   const feedbackByPlace = useMemo(() => {
-    const here = new Set(all.map(keyOf));
-    return Map.groupBy(feedbacks.all, ({ message }) =>
-      message && here.has(keyOfPlace(message)) ? keyOfPlace(message) : undefined,
-    );
+    const here = new Map(all.flatMap((row) => placeKeysOf(row, contextId).map((each) => [each, keyOf(row)])));
+    return Map.groupBy(feedbacks.all, ({ message }) => message && here.get(keyOfPlace(message)));
   }, [all, feedbacks.all]);
   useSoughtRow(
     rows,
@@ -141,6 +139,7 @@ export function ConversationView(props: Props): JSX.Element {
         isCause={isCause}
         opensCalls={isMarked || search !== ""}
         callStates={callStates}
+        pauses={row.pauses}
         source={(message: ViewMessage) => (
           <>
             {message.tracedAt && <TraceLink {...message.tracedAt} />}

@@ -13,6 +13,11 @@ export function placeOfRow({ turn, index = 0 }: Row, contextId: string): Message
   };
 }
 
+/** Returns the keys of the places of a row, and of the rows that it has taken in. */
+export function placeKeysOf(row: Row, contextId: string): string[] {
+  return [row, ...(row.joined ?? [])].map((each) => keyOfPlace(placeOfRow(each, contextId)));
+}
+
 export function keyOfPlace({ context, sequence, index }: MessagePlace): string {
   return `${context}@${sequence} ${index}`;
 }

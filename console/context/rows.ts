@@ -6,8 +6,9 @@
 
 import { firstIndexWhere } from "../../src/core/bisect.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import type { Message, Part } from "../../src/readers/message.ts";
+import type { Message, Part, ToolCall } from "../../src/readers/message.ts";
 import { messagesOfTurn, type Turn, turnsOf } from "../../src/readers/turns.ts";
+import { type Pause, withApprovalsJoined } from "./approvals.ts";
 import { type Filter, matcher, textMatcher } from "./stretch.ts";
 import type { TranscriptState } from "./transcript.ts";
 
@@ -26,9 +27,13 @@ export interface Row {
   readonly turn?: Turn;
   /** The turn's position among those of its entry. */
   readonly index?: number;
+  /** Of the calls that have waited for a person. */
+  readonly pauses?: ReadonlyMap<ToolCall, readonly Pause[]>;
+  /** The rows whose contents have all moved to those calls. */
+  readonly joined?: readonly Row[];
 }
 
-export function rowsOf({ messages, others: { entries } }: TranscriptState): Row[] {
+export function rowsOf({ messages, others: { entries } }: TranscriptState): readonly Row[] {
   const ordered = [...entries.values()].sort((one, other) => Number(one.sequence - other.sequence));
   const groups = Map.groupBy(ordered, (entry) => (entry.erased ? entry.erased.recordSequence : entry));
   const others = Array.from(groups.values(), (group): Row => ({
@@ -51,7 +56,7 @@ export function rowsOf({ messages, others: { entries } }: TranscriptState): Row[
       rows.push(...others.splice(-1));
     rows.push(row);
   }
-  return rows.concat(others.reverse());
+  return withApprovalsJoined(rows.concat(others.reverse()), messages);
 }
 
 /** Returns the sequences of the entries that hold a message, its own first. */
@@ -84,7 +89,10 @@ export function rowFilter({ key, search }: Filter, { ranges }: TranscriptState):
   return (row) =>
     row.turn
       ? (key === "" || ownSequencesOf(row).some(hasKey)) &&
-        (search === "" || messagesOfTurn(row.turn).some(({ parts }) => parts.flatMap(textsOf).some(hasText)))
+        (search === "" ||
+          [...messagesOfTurn(row.turn).flatMap(({ parts }) => parts), ...pausePartsOf(row)]
+            .flatMap(textsOf)
+            .some(hasText))
       : row.entries.some(matches);
 }
 
@@ -96,7 +104,14 @@ export function textsOf(part: Part): string[] {
   return [part.text];
 }
 
-/** Returns the parts that a row shows, with the results of its calls. */
-export function partsOf({ turn }: Row): Part[] {
-  return turn ? [...turn.parts, ...Array.from(turn.answers.values(), ({ result }) => result)] : [];
+/** Returns the parts that a row shows, with the approvals and results of its calls. */
+export function partsOf(row: Row): Part[] {
+  const { turn } = row;
+  return turn
+    ? [...turn.parts, ...pausePartsOf(row), ...Array.from(turn.answers.values(), ({ result }) => result)]
+    : [];
+}
+
+function pausePartsOf({ pauses }: Row): Part[] {
+  return [...(pauses?.values() ?? [])].flat().flatMap(({ notice, details }) => [notice, ...details]);
 }

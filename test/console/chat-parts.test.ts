@@ -27,6 +27,32 @@ const failure = (callId: string, text: string): Message => ({
   parts: [{ kind: "result", callId, value: jsonOf(text), isError: true }],
 });
 
+describe("an interrupt, which names no call,", () => {
+  const asked = noticeOf("May I?", false, { question: "q", isAnswer: false });
+  const resumed = noticeOf("Yes.", false, { question: "q", isAnswer: true });
+  const rolesOf = (...messages: Message[]): string[] =>
+    rowsOf({ messages, others: { entries: new Map() } } as unknown as TranscriptState).map(
+      ({ turn, pauses }) => `${turn?.message.role}${pauses ? " paused" : ""}`,
+    );
+
+  test("joins the only open call, with its answer and the result", () => {
+    expect(rolesOf(call("pay"), asked, resumed, failure("pay", "down"))).toEqual(["assistant paused"]);
+  });
+
+  test.each([
+    ["two calls are open", [call("pay"), call("mail")]],
+    ["the call is another agent's", [call("pay", "helper")]],
+    ["the call was left behind", [call("pay"), said("user", "Go on.")]],
+    ["the call is on another branch", [{ ...call("pay"), dropped: "branch" as const }]],
+  ])("stays apart if %s", (_, before) => {
+    expect(rolesOf(...before, asked, resumed)).toEqual([
+      ...before.map(({ role }) => role),
+      "system",
+      "system",
+    ]);
+  });
+});
+
 describe("a call without a result", () => {
   const messages = [
     call("earlier turn"),

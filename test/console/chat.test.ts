@@ -61,7 +61,7 @@ describe.skipIf(lacksChromium)("the page of a conversation (needs Chromium)", ()
       said("assistant", [{ type: "tool_use", id: "1", name: "Edit", input }]),
     ]);
     await page.goto(pageOf("edit"));
-    await page.locator("summary", { hasText: "Edit(a.html) +1 −1" }).press("Enter");
+    await page.locator("summary", { hasText: "Edit(a.html) 1 added, 1 removed" }).press("Enter");
     expect([await page.locator("del").textContent(), await page.locator("ins").textContent()]).toEqual([
       "<b>",
       "<i>",

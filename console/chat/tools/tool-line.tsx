@@ -1,19 +1,22 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import type { ToolCall, ToolResult } from "../../../src/readers/message.ts";
+import type { Notice, ToolCall, ToolResult } from "../../../src/readers/message.ts";
 import { shortened } from "../../../src/core/json-view.ts";
 import { Fold } from "../../payload/bounded.tsx";
 import { count, durationText } from "../../shell/format.ts";
-import { Badge, Text } from "../../shell/parts.tsx";
+import { Badge, type Parent, Text } from "../../shell/parts.tsx";
 import type { CallState } from "./call-states.ts";
 import type { DiffLine } from "./diff.ts";
 import { readCall } from "./reading.ts";
 import { ToolBody } from "./tool-body.tsx";
 
-interface Props {
+/** Children stand above the arguments. */
+interface Props extends Parent {
   readonly call?: ToolCall;
   readonly result: ToolResult | undefined;
   readonly state?: CallState | undefined;
+  /** The last request or answer, if the call has waited for a person. */
+  readonly lastPause?: Notice["pause"];
   readonly durationMs: number | undefined;
   readonly opens: boolean;
   /** The links and the proof of the result. The proof stays in sight while the call is folded. */
@@ -21,10 +24,12 @@ interface Props {
 }
 
 /** A tool call as one line, which unfolds. */
-export function ToolLine({ call, result, state, durationMs, opens, source }: Props): JSX.Element {
+export function ToolLine(props: Props): JSX.Element {
+  const { call, result, state, lastPause, durationMs, opens, source, children } = props;
   const reading = useMemo(() => call && readCall(call), [call]);
   const hasFailed = result?.isError === true;
-  const isWaiting = state === "waiting";
+  const isWaiting = state === "waiting" && lastPause?.isAnswer !== true;
+  const isRejected = result?.isRejected === true || lastPause?.approval === "rejected";
   const head = (
     <>
       <span class="tool-gist">
@@ -40,17 +45,21 @@ export function ToolLine({ call, result, state, durationMs, opens, source }: Pro
       </span>
       {reading?.kind === "edit" && <span> {changesText(reading.lines)}</span>}
       {durationMs !== undefined && <span> · {durationText(durationMs)}</span>}{" "}
+      {lastPause?.approval === "approved" && <Badge tone="good">approved</Badge>}
       {hasFailed && <Badge tone="bad">failed</Badge>}
-      {result?.isRejected && <Badge tone="warn">rejected</Badge>}
+      {isRejected && <Badge tone="warn">rejected</Badge>}
       {isWaiting && <Badge tone="warn">waiting</Badge>}
-      {state === "running" && <Badge tone="good">running</Badge>}
+      {state === "running" && !isRejected && <Badge tone="good">running</Badge>}
       {!result && state === "answered" && <span>result below</span>}
-      {!result && state === undefined && <span>no result here</span>}
+      {!result && state === undefined && !isRejected && (
+        <span>{lastPause?.isAnswer === false ? "not answered" : "no result here"}</span>
+      )}
     </>
   );
   return (
     <div class={`tool-line${hasFailed ? " has-failed" : ""}${isWaiting ? " is-waiting" : ""}`}>
-      <Fold head={head} opens={opens || hasFailed || isWaiting}>
+      <Fold head={head} opens={opens || hasFailed || isWaiting || lastPause !== undefined}>
+        {children}
         <ToolBody call={call} reading={reading} result={result} />
       </Fold>
       <span class="message-head">{source}</span>
@@ -60,7 +69,7 @@ export function ToolLine({ call, result, state, durationMs, opens, source }: Pro
 
 function changesText(lines: readonly DiffLine[]): string {
   const { added, removed } = Object.groupBy(lines, ({ kind }) => kind);
-  return [added && `+${count(added.length)}`, removed && `−${count(removed.length)}`]
+  return [added && `${count(added.length)} added`, removed && `${count(removed.length)} removed`]
     .filter(Boolean)
-    .join(" ");
+    .join(", ");
 }

@@ -6,15 +6,16 @@
 
 import type { Notice } from "../message.ts";
 
-export function approvalRequest(question: string, tool = "a tool"): Notice {
+export function approvalRequest(question: string, tool = "a tool", callId?: string): Notice {
   return {
     kind: "notice",
     text: `The run waits for approval of ${tool}.`,
-    pause: { question, isAnswer: false },
+    pause: { question, isAnswer: false, approval: "asked", callId },
   };
 }
 
 export function approvalAnswer(question: string, isApproved: boolean): Notice {
   const text = isApproved ? "The call is approved." : "The call is rejected.";
-  return { kind: "notice", text, pause: { question, isAnswer: true } };
+  const approval = isApproved ? "approved" : "rejected";
+  return { kind: "notice", text, pause: { question, isAnswer: true, approval } };
 }

@@ -121,7 +121,10 @@ function resultOf(block: JsonObject): Part[] {
 function approvalNoticeOf(type: string, block: JsonObject): Part | undefined {
   const id = firstText(block["approvalId"], block["approval_id"]);
   if (id === undefined || !approvalType.test(type)) return undefined;
-  return type.endsWith("request") ? approvalRequest(id) : approvalAnswer(id, block["approved"] === true);
+  const callId = firstText(block["toolCallId"], block["tool_call_id"]);
+  return type.endsWith("request")
+    ? approvalRequest(id, undefined, callId)
+    : approvalAnswer(id, block["approved"] === true);
 }
 
 export function denialParts(callId: string, name: string | undefined, reason: unknown): Part[] {

@@ -47,7 +47,7 @@ export class WaitingCalls {
     if (name !== confirmation) return [call];
     const original = asObject(asObject(parseJson(value))["originalFunctionCall"]);
     this.#confirmations.set(id, firstText(original["id"]) ?? "");
-    return [approvalRequest(id, firstText(original["name"]))];
+    return [approvalRequest(id, firstText(original["name"]), firstText(original["id"]))];
   }
 
   #resultParts(result: ToolResult, event: JsonObject): Part[] {

@@ -104,7 +104,10 @@ function toolPieceOf(type: string, part: JsonObject, source: Source | undefined)
   const approval = asObject(part["approval"]);
   const approvalId = firstText(approval["id"]);
   if (approvalId === undefined) return piece;
-  piece.request = stageOf([approvalRequest(approvalId, toolNameOf(piece))], source);
+  piece.request = stageOf(
+    [approvalRequest(approvalId, toolNameOf(piece), firstText(part["toolCallId"]))],
+    source,
+  );
   piece.decision = stageOf(decisionParts(approvalId, approval), source);
   return piece;
 }

@@ -166,7 +166,8 @@ export class Stream {
     const id = firstText(approvalId) ?? "";
     const placed = this.#pieceNamed(`call ${firstText(toolCallId) ?? ""}`);
     this.#named.set(`approval ${id}`, placed);
-    this.#change(placed, { request: stageOf([approvalRequest(id, toolNameOf(placed.piece))], source) });
+    const request = approvalRequest(id, toolNameOf(placed.piece), firstText(toolCallId));
+    this.#change(placed, { request: stageOf([request], source) });
   }
 
   #addDecision(event: JsonObject, source: Source): void {

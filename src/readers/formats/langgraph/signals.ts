@@ -5,7 +5,7 @@
  */
 
 import { asList, asObject, firstText } from "../../../core/json-values.ts";
-import { jsonOf, type Message, noticeOf, type ToolCall } from "../../message.ts";
+import { jsonOf, type Message, type Notice, noticeOf, type ToolCall } from "../../message.ts";
 import { contentKeyOf } from "../history-order.ts";
 import { pairsOf } from "../../pairs.ts";
 import { isCancellation, stopNoticeOf } from "../response/failure-texts.ts";
@@ -67,14 +67,28 @@ export class Signals {
       return noticeOf(`The run is resumed with: ${textOf(answers.at(-1) ?? signal)}`, false, {
         question,
         isAnswer: true,
+        ...approvalIn(answers.at(-1) ?? signal),
       });
     }
     const interrupts = [signal].flat();
     const question = JSON.stringify(interrupts);
     this.#asked.set(stepId, [question]).set(task, [...new Set(this.#asked.get(task)).add(question)]);
     const texts = interrupts.map((interrupt) => textOf(asObject(interrupt)["value"] ?? null));
-    return noticeOf(`The run waits for input: ${texts.join(", ")}`, false, { question, isAnswer: false });
+    return noticeOf(`The run waits for input: ${texts.join(", ")}`, false, {
+      question,
+      isAnswer: false,
+      ...(interrupts.length === 1 && approvalIn(asObject(interrupts[0])["value"])),
+    });
   }
+}
+
+/** Reads the request or the answer of LangChain's middleware, if it is about one call. An edited call is more than approved. */
+function approvalIn(value: unknown): Pick<NonNullable<Notice["pause"]>, "approval"> {
+  const { action_requests, actionRequests, decisions } = asObject(value);
+  if (asList(action_requests ?? actionRequests).length === 1) return { approval: "asked" };
+  const [decision, ...others] = asList(decisions);
+  const type = others.length === 0 && asObject(decision)["type"];
+  return type === "approve" ? { approval: "approved" } : type === "reject" ? { approval: "rejected" } : {};
 }
 
 /** A tool that raises stops the run and leaves no result. Its call would seem to wait. */

@@ -60,7 +60,10 @@ export function originOfItem(id: string | undefined, { parts: [part] }: Message)
 function eventParts(type: string, item: JsonObject): Part[] | undefined {
   const { id, name, approve, approval_request_id, approvalRequestId } = item;
   if (type === "mcp_approval_request")
-    return [approvalRequest(firstText(id) ?? "", firstText(name)), dataPart("arguments", item["arguments"])];
+    return [
+      approvalRequest(firstText(id) ?? "", firstText(name), ""),
+      dataPart("arguments", item["arguments"]),
+    ];
   if (type === "mcp_approval_response" || name === "mcp_approval_response")
     return [approvalAnswer(firstText(approval_request_id, approvalRequestId) ?? "", approve === true)];
   return listing.test(type) ? [dataPart(type, item["tools"] ?? id)] : undefined;

@@ -145,7 +145,7 @@ class PydanticAiReader implements FormatReader {
       this.#waiting.add(id);
       const notice = {
         role: "system",
-        parts: [approvalRequest(id, firstText(tool_name))],
+        parts: [approvalRequest(id, firstText(tool_name), id)],
         timeNs: timeNsOf(updated_at),
       };
       this.#tree.addNotice(this.#head, storedMessage(notice, value));
