@@ -90,7 +90,13 @@ describe.skipIf(lacksChromium)("the list of conversations (needs Chromium)", () 
   test("counts all on request, where the quick count is a lower bound", async () => {
     await using tab = await open("about:blank");
     const { page } = tab;
-    const quick = create(CountConversationsResponseSchema, { all: { count: 400, atLeast: true } });
+    const bound = { count: 400, atLeast: true };
+    const quick = create(CountConversationsResponseSchema, {
+      all: bound,
+      failed: bound,
+      waiting: bound,
+      flagged: bound,
+    });
     const body = Buffer.from(toBinary(CountConversationsResponseSchema, quick));
     await page.route(
       /CountConversations/,
@@ -99,6 +105,7 @@ describe.skipIf(lacksChromium)("the list of conversations (needs Chromium)", () 
     );
     await page.goto(`${server.url}/console/conversations?prefix=many/`);
     await page.getByRole("link", { name: "All at least 400" }).waitFor();
+    await expectAccessible(page, "lower-bounds");
     await page.getByRole("button", { name: "Count all" }).press("Enter");
     await page.getByRole("link", { name: "All 27", exact: true }).waitFor();
   });
