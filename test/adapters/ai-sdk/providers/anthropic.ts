@@ -33,7 +33,7 @@ const imageTypes = ["image/png", "image/jpeg", "image/gif", "image/webp"];
 export function anthropicApi(): Api<AnthropicBody> {
   const signed: Signed = new Map();
   return {
-    model: (baseURL) => createAnthropic({ baseURL, apiKey: "none" })(model),
+    model: (settings) => createAnthropic(settings)(model),
     *faultsOf({ messages }) {
       yield* contentFaultsOf(messages);
       yield* toolFaultsOf(messages);

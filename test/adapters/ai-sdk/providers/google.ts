@@ -26,7 +26,7 @@ const mediaTypes = ["image/png", "image/jpeg", "image/webp", "image/heic", "imag
 export function googleApi(): Api<GoogleBody> {
   const signatures = new Set(["skip_thought_signature_validator"]);
   return {
-    model: (baseURL) => createGoogle({ baseURL, apiKey: "none" })(model),
+    model: (settings) => createGoogle(settings)(model),
     *faultsOf({ contents }) {
       yield* partFaultsOf(contents, signatures);
       yield* orderFaultsOf(contents);

@@ -29,7 +29,7 @@ const imageTypes = ["image/png", "image/jpeg", "image/gif", "image/webp"];
 export function openAiApi(): Api<OpenAiBody> {
   const stored: StoredItems = new Map();
   return {
-    model: (baseURL) => createOpenAI({ baseURL, apiKey: "none" }).responses(model),
+    model: (settings) => createOpenAI(settings).responses(model),
     *faultsOf({ input }) {
       yield* itemFaultsOf(input, stored);
       yield* callFaultsOf(input);

@@ -25,7 +25,7 @@ export interface Reply {
 
 /** What differs between providers. */
 export interface Api<Body> {
-  model(baseURL: string): LanguageModel;
+  model(settings: { baseURL: string; apiKey: string; fetch: typeof fetch }): LanguageModel;
   /** Yields the API's complaints about a request. */
   faultsOf(body: Body): Iterable<string>;
   /** Returns the user's texts, and the media type of each file. */
@@ -49,7 +49,10 @@ export interface StandIn extends AsyncDisposable {
   readonly model: LanguageModel;
 }
 
+const heldMark = ": held\n\n";
+
 export function startStandIn<Body>(api: Api<Body>, nextReply: () => Reply, log: LoggedCall[]): StandIn {
+  let onHeld = (): void => {};
   const server = Bun.serve({
     hostname: "127.0.0.1",
     port: 0,
@@ -75,13 +78,31 @@ export function startStandIn<Body>(api: Api<Body>, nextReply: () => Reply, log: 
       const headers = { "content-type": "text/event-stream" };
       if (cut?.by !== "hold") return new Response(text, { headers });
       request.signal.addEventListener("abort", () => (call.hasEnded = true));
-      const held = new ReadableStream<string>({ start: (stream) => stream.enqueue(text) });
-      cut.onHeld();
+      const held = new ReadableStream<string>({ start: (stream) => stream.enqueue(text + heldMark) });
+      onHeld = cut.onHeld;
       return new Response(held, { headers });
     },
   });
   const url = server.url.origin;
-  return { url, model: api.model(url), [Symbol.asyncDispose]: () => server.stop(true) };
+  const model = api.model({ baseURL: url, apiKey: "none", fetch: fetchUntilHeld(() => onHeld()) });
+  return { url, model, [Symbol.asyncDispose]: () => server.stop(true) };
+}
+
+/** A reply counts as held only when its client has read all that was sent, so a stop falls after a known event. */
+function fetchUntilHeld(onHeld: () => void): typeof fetch {
+  const watching = async (...request: Parameters<typeof fetch>): Promise<Response> => {
+    const response = await fetch(...request);
+    let read = "";
+    const watch = new TransformStream<Uint8Array, Uint8Array>({
+      transform(bytes, stream) {
+        stream.enqueue(bytes);
+        read += Buffer.from(bytes).toString("latin1");
+        if (read.endsWith(heldMark)) setImmediate(onHeld);
+      },
+    });
+    return new Response(response.body?.pipeThrough(watch), response);
+  };
+  return watching as typeof fetch;
 }
 
 function serverEventOf(event: object): string {

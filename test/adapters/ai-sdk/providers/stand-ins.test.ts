@@ -1,5 +1,5 @@
 // Each rule of a stand-in, with a history that breaks only that rule.
-import { afterAll, describe, expect, test } from "bun:test";
+import { afterAll, expect, test } from "bun:test";
 import { type AnthropicBody, anthropicApi } from "./anthropic.ts";
 import { googleApi } from "./google.ts";
 import { openAiApi } from "./openai.ts";
@@ -43,7 +43,7 @@ function start<Body>(api: Api<Body>, field: keyof Body) {
 const idIn = (events: string, prefix: string): string =>
   new RegExp(`"(${prefix}[0-9a-f]{32})"`).exec(events)?.[1] ?? "";
 
-describe("OpenAI", async () => {
+{
   const { answer, expectRefusal } = start(openAiApi(), "input");
   const user = { role: "user", content: "Weather?" };
   const itemsOf = (events: string): [object, object] => [
@@ -61,7 +61,7 @@ describe("OpenAI", async () => {
   const output = (id = "c"): object => ({ type: "function_call_output", call_id: id, output: "rain" });
   const long = "c".repeat(65);
 
-  test("takes a whole history", () => answer([user, reasoning, message, user, call(), output()]));
+  test("OpenAI takes a whole history", () => answer([user, reasoning, message, user, call(), output()]));
 
   test.each<[string, object[]]>([
     ["not found", [user, ...cutOff, user]],
@@ -73,10 +73,10 @@ describe("OpenAI", async () => {
     ["Missing required parameter", [user, call(), { ...output(), output: undefined }]],
     ["string too long", [user, call(long), output(long)]],
     ["unsupported image", [{ role: "user", content: [{ image_url: "data:image/tiff;base64,AAAA" }] }]],
-  ])("refuses: %s", (words, history) => expectRefusal(words, history));
-});
+  ])("OpenAI refuses: %s", (words, history) => expectRefusal(words, history));
+}
 
-describe("Anthropic", async () => {
+{
   const { answer, expectRefusal } = start<AnthropicBody>(anthropicApi(), "messages");
   const user = (...content: object[]): object => ({ role: "user", content });
   const assistant = (...content: object[]): object => ({ role: "assistant", content });
@@ -98,8 +98,9 @@ describe("Anthropic", async () => {
   const result = (id = "c"): object => ({ type: "tool_result", tool_use_id: id, content: "rain" });
   const round = [assistant(use()), user(result())];
 
-  test("takes a whole history", () => answer([...turns(first, second, third), ...round]));
-  test("takes a history without its oldest thinking", () => answer(turns(undefined, second, third)));
+  test("Anthropic takes a whole history", () => answer([...turns(first, second, third), ...round]));
+  test("Anthropic takes a history without its oldest thinking", () =>
+    answer(turns(undefined, second, third)));
 
   test.each<[string, object[]]>([
     ["non-empty content", [question, assistant(), question]],
@@ -118,10 +119,10 @@ describe("Anthropic", async () => {
     ["bound to a different conversation", [user(text("News?")), assistant(first, words), question]],
     ["bound to a different conversation", turns(first, undefined, third)],
     ["must end with a user message", [question, assistant(words)]],
-  ])("refuses: %s (%#)", (refusal, history) => expectRefusal(refusal, history));
-});
+  ])("Anthropic refuses: %s (%#)", (refusal, history) => expectRefusal(refusal, history));
+}
 
-describe("Google", async () => {
+{
   const { answer, expectRefusal } = start(googleApi(), "contents");
   const user = (...parts: object[]): object => ({ role: "user", parts });
   const model = (...parts: object[]): object => ({ role: "model", parts });
@@ -130,7 +131,7 @@ describe("Google", async () => {
   const call = { ...unsigned, thoughtSignature: idIn(await answer([question]), "Cs") };
   const result = { functionResponse: { name: "weather", response: {} } };
 
-  test("takes a whole history, in which only the first call of the current turn is signed", () =>
+  test("Google takes a whole history, in which only the first call of the current turn is signed", () =>
     answer([
       question,
       model(unsigned),
@@ -152,5 +153,5 @@ describe("Google", async () => {
     ["function response turn comes immediately", [question, words, user(result)]],
     ["number of function response parts", [question, model(call, unsigned), user(result)]],
     ["must end with a user turn", [question, words]],
-  ])("refuses: %s", (refusal, history) => expectRefusal(refusal, history));
-});
+  ])("Google refuses: %s", (refusal, history) => expectRefusal(refusal, history));
+}
