@@ -1,5 +1,5 @@
 import type { JSX } from "preact";
-import { missingRatesNote, missingRatesOf } from "../../src/core/money.ts";
+import { callsWithoutPrice, missingRatesNote, missingRatesOf } from "../../src/core/money.ts";
 import { counted } from "../shell/format.ts";
 import { Text } from "../shell/parts.tsx";
 import { periodName } from "../shell/period-name.ts";
@@ -87,7 +87,7 @@ function CostLegend({ of: { conversations } }: { readonly of: Listing }): JSX.El
         </span>
       )}
       {missingRates !== "" && <span>{missingRates}</span>}
-      {spends.some(({ unpricedCalls }) => unpricedCalls > 0) && <span>Some calls have no price</span>}
+      {spends.some((spend) => callsWithoutPrice(spend) > 0) && <span>Some calls have no price</span>}
     </p>
   );
 }

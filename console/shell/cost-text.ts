@@ -4,14 +4,14 @@
  * @module
  */
 
-import { dollarText, smallestShown, type SpendFigures } from "../../src/core/money.ts";
+import { callsWithoutPrice, dollarText, smallestShown, type SpendFigures } from "../../src/core/money.ts";
 import { comparableText } from "../../src/core/turn-figures.ts";
 
-/** Returns `$0.02`, `about $0.02` for an estimate, and for a sum that lacks calls `at least $0.02` or `about $0.02 or more`. */
+/** Returns `$0.02`, `about $0.02` for an estimate, and for a sum that lacks a price `at least $0.02` or `about $0.02 or more`. */
 export function costText(spend: SpendFigures | undefined, amountText = sumText): string {
   if (spend?.total === undefined) return "–";
   const amount = amountText(spend.total);
-  const lacksCalls = spend.unpricedCalls > 0;
+  const lacksCalls = callsWithoutPrice(spend) > 0;
   if (spend.estimatedCalls > 0) return lacksCalls ? `about ${amount} or more` : `about ${amount}`;
   return lacksCalls ? `at least ${amount}` : amount;
 }

@@ -84,7 +84,7 @@ export function amountOf(rows: readonly DayUsage[], measure: Measure): number | 
 
 export function spendOf(rows: readonly DayUsage[]): DayUsage["spend"] {
   const spends = rows.flatMap(({ spend }) => spend ?? []);
-  const sum = (field: "estimated" | "calls" | "estimatedCalls" | "unpricedCalls"): number =>
+  const sum = (field: "estimated" | "calls" | "estimatedCalls" | "unpricedCalls" | "stoppedCalls"): number =>
     spends.reduce((total, spend) => total + spend[field], 0);
   return {
     total: amountOf(rows, "cost"),
@@ -92,6 +92,7 @@ export function spendOf(rows: readonly DayUsage[]): DayUsage["spend"] {
     calls: sum("calls"),
     estimatedCalls: sum("estimatedCalls"),
     unpricedCalls: sum("unpricedCalls"),
+    stoppedCalls: sum("stoppedCalls"),
     listDate: spends.find(({ listDate }) => listDate !== "")?.listDate ?? "",
     missingRates: missingRatesOf(spends),
   };

@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
-import type { CallUsage } from "../../src/client/usage.ts";
+import type { CallUsage, UsageReport } from "../../src/client/usage.ts";
+import { callsWithoutPrice } from "../../src/core/money.ts";
 import { missingPrices, rateFlags, rateUnits } from "../../src/core/price-hints.ts";
 import { Command } from "../shell/copy.tsx";
 import { count, counted } from "../shell/format.ts";
@@ -8,16 +9,22 @@ import { Text } from "../shell/parts.tsx";
 import { serverUrl } from "../shell/server.ts";
 
 /** Names the models whose calls are in no sum of costs, or in one at another rate than theirs, with the remedy. */
-export function MissingPrices({ models }: { readonly models: readonly CallUsage[] }): JSX.Element {
+export function MissingPrices({ report: { models, totals } }: { readonly report: UsageReport }): JSX.Element {
+  const stopped = totals.stopAllowance?.unpricedModels ?? [];
   const unpriced = models
-    .filter((model) => unpricedCallsOf(model) > 0)
-    .sort((a, b) => unpricedCallsOf(b) - unpricedCallsOf(a));
+    .map((model) =>
+      stopped.includes(model.name)
+        ? { model, calls: model.spend?.unpricedCalls ?? 0, obstacle: undefined }
+        : { model, calls: callsWithoutPrice(model.spend), obstacle: obstacleOf(model) },
+    )
+    .filter(({ calls }) => calls > 0)
+    .sort((a, b) => b.calls - a.calls);
   const unrated = models.flatMap((model) => missingPrices(model).map((price) => ({ model, ...price })));
   return (
     <>
       {unpriced.length > 0 && (
         <ShortList name="Models without a price" items={unpriced}>
-          {(model) => <MissingPrice model={model} />}
+          {(lack) => <MissingPrice {...lack} />}
         </ShortList>
       )}
       {unrated.length > 0 && (
@@ -54,15 +61,22 @@ function MissingRate({
   );
 }
 
-function MissingPrice({ model }: { readonly model: CallUsage }): JSX.Element {
-  const obstacle = obstacleOf(model);
+function MissingPrice({
+  model,
+  calls,
+  obstacle,
+}: {
+  readonly model: CallUsage;
+  readonly calls: number;
+  readonly obstacle: string | undefined;
+}): JSX.Element {
   return (
     <div class="titled">
       <p>
         <strong>
           <Text of={model.name || "(no name)"} />
         </strong>
-        : no price for {count(unpricedCallsOf(model))} of {counted(model.calls, "call")}.{" "}
+        : no price for {count(calls)} of {counted(model.calls, "call")}.{" "}
         <span class="muted">
           {obstacle ??
             `Set one in ${rateUnits(model.neededRates)}, or give --like MODEL for a deployment of a known model. It applies to past calls that told their tokens.`}
@@ -80,13 +94,9 @@ function obstacleOf(model: CallUsage): string | undefined {
   const { name, tokens, failures, spend } = model;
   const hasTokens = Number(tokens ?? 0) > 0;
   const lacksPrice = hasTokens && spend?.total === undefined;
-  if (!lacksPrice && unpricedCallsOf(model) <= failures) return "A failed call usually has no tokens.";
+  if (!lacksPrice && callsWithoutPrice(spend) <= failures) return "A failed call usually has no tokens.";
   if (name === "") return "The application does not name the model.";
   return hasTokens ? undefined : "The application does not send the tokens.";
-}
-
-function unpricedCallsOf({ spend }: CallUsage): number {
-  return spend?.unpricedCalls ?? 0;
 }
 
 /** A stored name must not pass for a flag. */

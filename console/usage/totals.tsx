@@ -6,7 +6,7 @@
 
 import type { JSX } from "preact";
 import type { UsageReport, UsageTotals } from "../../src/client/usage.ts";
-import { spendNote } from "../../src/core/money.ts";
+import { callsWithoutPrice, spendNote } from "../../src/core/money.ts";
 import { percentText } from "../../src/core/turn-figures.ts";
 import { costText } from "../shell/cost-text.ts";
 import { count, durationText, localTime } from "../shell/format.ts";
@@ -62,7 +62,7 @@ const figures: readonly Figure[] = [
     read: ({ spend }) =>
       spend?.total === undefined
         ? undefined
-        : { value: spend.total, text: costText(spend), isPartial: spend.unpricedCalls > 0 },
+        : { value: spend.total, text: costText(spend), isPartial: callsWithoutPrice(spend) > 0 },
     noteOf: ({ spend }) => spendNote(spend),
   },
   {

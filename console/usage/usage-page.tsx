@@ -88,7 +88,7 @@ function Details({ report }: { readonly report: UsageReport }): JSX.Element {
       <Failures of={report.failures} />
       <Tools of={report.tools} />
       <Models of={report.models} />
-      <MissingPrices models={report.models} />
+      <MissingPrices report={report} />
       <div class="sides">
         <ExpensiveConversations of={report.conversations} />
         <ExpensiveUsers of={report.users} />

@@ -127,12 +127,13 @@ export function countsTextOf(counts: Omit<ConversationCounts, "gaps">): string {
 
 function costNoteOf(summaries: readonly ConversationSummary[]): string {
   const spends = summaries.flatMap(({ spend }) => spend ?? []);
-  const sum = (name: "calls" | "estimatedCalls" | "unpricedCalls"): number =>
+  const sum = (name: "calls" | "estimatedCalls" | "unpricedCalls" | "stoppedCalls"): number =>
     spends.reduce((total, spend) => total + spend[name], 0);
   return spendNote({
     calls: sum("calls"),
     estimatedCalls: sum("estimatedCalls"),
     unpricedCalls: sum("unpricedCalls"),
+    stoppedCalls: sum("stoppedCalls"),
     listDate: spends.map(({ listDate }) => listDate).find(Boolean) ?? "",
     missingRates: missingRatesOf(spends),
   });

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { callsWithoutPrice } from "../core/money.ts";
 import { isUnpricedProviderNotice } from "../core/parsed-sentences.ts";
 import { missingPrices, priceRemedy, shortModelName } from "../core/price-hints.ts";
 import type { LedgerClient } from "./ledger-client.ts";
@@ -67,15 +68,19 @@ export function isEmptyInterval({ outcomes, spend }: UsageInterval): boolean {
 }
 
 /** Names the models whose calls lack a price or a rate, each with its remedy. It leaves out those that a notice of the report explains. */
-export function priceHints({ models, notices }: UsageReport): string[] {
+export function priceHints({ models, notices, totals }: UsageReport): string[] {
   // A failed call has no tokens, whatever the price of its model.
   const lacking = models
-    .filter(({ spend, failures }) => spend !== undefined && spend.unpricedCalls > failures)
+    .filter(({ spend, failures }) => callsWithoutPrice(spend) > failures)
     .filter(({ name }) => !notices.some((notice) => isUnpricedProviderNotice(notice, name)))
     .toSorted((a, b) => (b.tokens ?? 0) - (a.tokens ?? 0));
-  const unpriced = lacking.filter(
+  const withTokens = lacking.filter(
     ({ name, tokens = 0, spend }) => name !== "" && tokens > 0 && spend?.estimatedCalls === 0,
   );
+  const onlyStopped = (totals.stopAllowance?.unpricedModels ?? [])
+    .filter((name) => !lacking.some((model) => model.name === name))
+    .map((name) => ({ name, neededRates: [] }));
+  const unpriced = [...withTokens, ...onlyStopped];
   const hints = unpriced
     .slice(0, hintsMax)
     .map(
@@ -85,11 +90,11 @@ export function priceHints({ models, notices }: UsageReport): string[] {
   if (unpriced.length > 0)
     hints.push("for a deployment or an alias of a known model, give --like MODEL in place of the rates");
   hints.push(...rateHints(models));
-  if (lacking.length > unpriced.length)
+  if (lacking.length > withTokens.length)
     hints.push(
-      'a call without its model or tokens has no price; "converge-ledger senders" tells how to send them, but a stopped call has none',
+      'a call without its model or tokens has no price; "converge-ledger senders" tells how to send them',
     );
-  if (models.some(({ spend, failures }) => failures > 0 && (spend?.unpricedCalls ?? 0) > 0))
+  if (models.some(({ spend, failures }) => failures > 0 && callsWithoutPrice(spend) > 0))
     hints.push("a failed call usually reports no tokens, and then has no price");
   return hints;
 }

@@ -12,6 +12,7 @@ export interface SpendFigures {
   readonly calls: number;
   readonly estimatedCalls: number;
   readonly unpricedCalls: number;
+  readonly stoppedCalls?: number;
   readonly listDate: string;
   readonly missingRates?: readonly string[];
 }
@@ -25,18 +26,34 @@ export function dollarText(amount: number): string {
   return `$${grouped(whole)}.${fraction}`;
 }
 
-/** Returns a dash if no call has a price. `~` marks an estimate, and `+` a sum that lacks calls: `~$0.02+`. */
+/** Returns a dash if no call has a price. `~` marks an estimate, and `+` a sum that lacks a price: `~$0.02+`. */
 export function moneyText(spend: SpendFigures | undefined, amountText = dollarText): string {
   if (spend?.total === undefined) return "–";
-  return `${spend.estimatedCalls > 0 ? "~" : ""}${amountText(spend.total)}${spend.unpricedCalls > 0 ? "+" : ""}`;
+  return `${spend.estimatedCalls > 0 ? "~" : ""}${amountText(spend.total)}${callsWithoutPrice(spend) > 0 ? "+" : ""}`;
 }
 
-/** Explains the marks of `moneyText`. Empty if every call has a reported cost. */
+/** Counts the calls that a sum lacks, except for those that were stopped. */
+export function callsWithoutPrice(spend: SpendFigures | undefined): number {
+  return (spend?.unpricedCalls ?? 0) - (spend?.stoppedCalls ?? 0);
+}
+
+/** Explains the marks of `moneyText`, and counts the stopped calls. Empty if every call has a reported cost. */
 export function spendNote(spend: SpendFigures | undefined): string {
   if (spend === undefined) return "";
-  return [estimateNote(spend), missingRatesNote(spend.missingRates), unpricedNote(spend)]
+  return [
+    estimateNote(spend),
+    missingRatesNote(spend.missingRates),
+    unpricedNote(spend),
+    stoppedNote(spend.stoppedCalls),
+  ]
     .filter((note) => note !== "")
     .join("; ");
+}
+
+/** Takes `Spend.stoppedCalls`. Empty if there are none. */
+export function stoppedNote(count = 0): string {
+  if (count === 0) return "";
+  return `${grouped(count)} ${count === 1 ? "call was" : "calls were"} stopped, and reported no tokens`;
 }
 
 /** Takes `Spend.missingRates`. Empty if there are none. */
@@ -60,7 +77,9 @@ function estimateNote({ calls, estimatedCalls, unpricedCalls, listDate }: SpendF
   return `${extent} with ${listDate === "" ? "your own prices" : `the price list of ${listDate}`}`;
 }
 
-function unpricedNote({ calls, unpricedCalls }: SpendFigures): string {
+function unpricedNote(spend: SpendFigures): string {
+  const { calls } = spend;
+  const unpricedCalls = callsWithoutPrice(spend);
   if (unpricedCalls === 0) return "";
   if (calls === 1) return "the call has no price";
   return `${grouped(unpricedCalls)} of ${grouped(calls)} calls ${unpricedCalls === 1 ? "has" : "have"} no price`;

@@ -21,6 +21,22 @@ export function messageSpends(steps: readonly Step[], pricer: Pricer): MessageSp
   };
 }
 
-export function pricedStepOf({ kind, model, tokens, cost, isCostInTotal, message }: Step): PricedStep {
-  return { kind, model, tokens, cost, isCostInTotal, timeMs: Number((message.timeNs ?? 0n) / 1_000_000n) };
+export function pricedStepOf({
+  kind,
+  model,
+  tokens,
+  cost,
+  isCostInTotal,
+  isStopped,
+  message,
+}: Step): PricedStep {
+  return {
+    kind,
+    model,
+    tokens,
+    cost,
+    isCostInTotal,
+    isStopped,
+    timeMs: Number((message.timeNs ?? 0n) / 1_000_000n),
+  };
 }

@@ -18,6 +18,7 @@ import {
   type ToolResult,
 } from "./message.ts";
 import { pairsOf } from "./pairs.ts";
+import { stoppedPositions, tellsStop } from "./stops.ts";
 
 export interface Step {
   /** `run` is a failure that belongs to no call of a model or tool. */
@@ -41,6 +42,8 @@ export interface Step {
   readonly cost?: number | undefined;
   /** Set for a call without a `cost` if a later step reports a total that includes it. */
   readonly isCostInTotal?: true | undefined;
+  /** A model's call was stopped before it reported its usage. After a step of another kind, an answer was stopped that has no step. */
+  readonly isStopped?: true | undefined;
   readonly durationMs?: number | undefined;
   /** Of a model's call, or of a run whose error reports how an answer has ended. */
   readonly finish?: Finish | undefined;
@@ -78,6 +81,9 @@ export function stepsOf({ source, messages }: Pick<Conversation, "source" | "mes
       previousAnswer = undefined;
       if (own !== undefined) steps.push(own);
     }
+    if (tellsStop(message))
+      for (const position of stoppedPositions(steps, message))
+        steps[position] = { ...(steps[position] as Step), isStopped: true };
     for (const part of message.parts) {
       if (part.kind === "call") {
         const call = { tool: part.name, id: part.id || undefined, message, request: message, call: part };

@@ -54,6 +54,7 @@ const fullStep: Required<StepRow> = {
   tokens: { input: 100, output: 20, cached: 30, cacheWritten: 40, reasoning: 5, extras, ...terms },
   cost: 0.25,
   isCostInTotal: true,
+  isStopped: true,
   durationMs: Math.PI,
   finish: "length",
   labels: ["release=1.5", "tag=beta"],

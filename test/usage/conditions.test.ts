@@ -96,6 +96,47 @@ function attempt(text: string): ReturnType<typeof parseCondition> | UsageError {
 
 const unpriced = { spend: { total: 5, calls: 3, unpricedCalls: 1 }, outcomes: { turns: 2 } };
 
+const allowance = { stops: 1, callsWithoutTokens: 1, cost: 1, tokens: 100n };
+const onlyStopped = {
+  spend: { calls: 1, unpricedCalls: 1, stoppedCalls: 1 },
+  callsWithoutTokens: 1,
+  outcomes: { turns: 1 },
+  stopAllowance: allowance,
+};
+const stopped = {
+  ...onlyStopped,
+  spend: { ...onlyStopped.spend, total: 4, calls: 2 },
+  inputTokens: 50n,
+  outcomes: { turns: 2 },
+};
+
+test.each<[string, Totals, string, string]>([
+  ["cost<=5", stopped, "holds", "holds"],
+  ["cost<5", stopped, "unknown", "holds"],
+  ["cost<4", stopped, "fails", "fails"],
+  ["cost>3", stopped, "holds", "holds"],
+  ["cost>4.5", stopped, "unknown", "fails"],
+  ["cost>5", stopped, "fails", "fails"],
+  ["cost=4", stopped, "unknown", "holds"],
+  ["cost=4.5", stopped, "unknown", "fails"],
+  ["cost-per-turn<2.6", stopped, "holds", "holds"],
+  ["cost-per-turn<2.4", stopped, "unknown", "holds"],
+  ["tokens<=150", stopped, "holds", "holds"],
+  ["tokens<150", stopped, "unknown", "holds"],
+  ["tokens<1M", { ...stopped, callsWithoutTokens: 2 }, "unknown", "holds"],
+  ["cost<20", onlyStopped, "holds", "holds"],
+  ["time-p95<1s", onlyStopped, "holds", "holds"],
+  ["cost<20", { ...stopped, spend: { ...stopped.spend, calls: 3, unpricedCalls: 2 } }, "unknown", "holds"],
+  [
+    "cost<20",
+    { ...stopped, stopAllowance: { ...allowance, unpricedModels: ["support-7b"] } },
+    "unknown",
+    "holds",
+  ],
+])("%s after a stop, case %#", (condition, totals, result, withGaps) => {
+  expect([resultOf(condition, totals), resultOf(condition, totals, {}, true)]).toEqual([result, withGaps]);
+});
+
 test.each<[string, Totals, Others, string]>([
   ["failure-rate<5%", { outcomes: { turns: 20, failedTurns: 1 } }, {}, "fails"],
   ["failure-rate<=7%", { outcomes: { turns: 100, failedTurns: 7 } }, {}, "holds"],

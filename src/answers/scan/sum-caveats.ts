@@ -9,6 +9,7 @@ import { partialSumNotice } from "../../core/parsed-sentences.ts";
 import { MissingRates } from "../../readers/prices/missing-rates.ts";
 import { isCall, type Pricer, reportedCostOf } from "../../readers/prices/pricer.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
+import { isStoppedCall } from "../../readers/stops.ts";
 
 interface Caveat {
   readonly text: string;
@@ -66,6 +67,7 @@ function lackOf(field: string, pricer: Pricer): Caveat | Caveat[] {
     text: partialSumNotice(field, cause),
     appliesTo,
   });
+  const stops = caveat("were stopped, and reported no tokens", isStoppedCall);
   if (field === "step.cost")
     return caveat(
       "report no cost: step.spend includes estimates from their tokens",
@@ -76,16 +78,17 @@ function lackOf(field: string, pricer: Pricer): Caveat | Caveat[] {
     return [
       caveat(
         'have no price: "converge-ledger usage" counts them, and "converge-ledger prices set" gives a model one',
-        (step) => !hasFailedWithoutTokens(step) && lacksPrice(step),
+        (step) => !hasFailedWithoutTokens(step) && !isStoppedCall(step) && lacksPrice(step),
       ),
       caveat(
         "have failed without tokens, and so have no price",
         (step) => hasFailedWithoutTokens(step) && lacksPrice(step),
       ),
+      stops,
     ];
   }
   if (field === "step.duration_ms") return caveat("report no duration", lacksDuration);
-  return /^step\.\w+_tokens$/.test(field) ? caveat("report no tokens", lacksTokens) : [];
+  return /^step\.\w+_tokens$/.test(field) ? [caveat("report no tokens", lacksTokens), stops] : [];
 }
 
 function hasFailedWithoutTokens({ status, tokens }: StepRow): boolean {
@@ -93,8 +96,8 @@ function hasFailedWithoutTokens({ status, tokens }: StepRow): boolean {
 }
 
 /** A failed call has usually used none. */
-function lacksTokens({ kind, status, tokens }: StepRow): boolean {
-  return tokens === undefined && kind === "model" && status === "ok";
+function lacksTokens(step: StepRow): boolean {
+  return step.tokens === undefined && step.kind === "model" && step.status === "ok" && !isStoppedCall(step);
 }
 
 function lacksDuration({ kind, status, durationMs }: StepRow): boolean {

@@ -7,10 +7,10 @@
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Caveat } from "../../readers/caveat.ts";
 import type { Conversation } from "../../readers/conversation.ts";
-import { stopped } from "../../readers/formats/ai-sdk/facts.ts";
 import { notRecorded } from "../../readers/formats/otel/turns/wording.ts";
 import type { Fact, Lack, Remedies } from "../../readers/formats/sender-guide.ts";
 import type { Message } from "../../readers/message.ts";
+import { tellsStop } from "../../readers/stops.ts";
 
 export const withheld: Lack = {
   kind: "access",
@@ -84,11 +84,13 @@ function lackingFacts({ id, source, users, messages, caveats }: Conversation, is
 }
 
 /** A failed or stopped call has no usage, and neither has an answer that only a history tells. */
-function isAnswer({ role, parts, fromHistory }: Message): boolean {
+function isAnswer(message: Message): boolean {
+  const { role, parts, fromHistory } = message;
   return (
     role === "assistant" &&
     fromHistory === undefined &&
-    !parts.some((part) => part.kind === "notice" && (part.isError === true || part.text === stopped.text))
+    !tellsStop(message) &&
+    !parts.some((part) => part.kind === "notice" && part.isError === true)
   );
 }
 

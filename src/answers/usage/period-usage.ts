@@ -31,6 +31,7 @@ import type { Comparison } from "./comparison.ts";
 import { Consumption } from "./consumption.ts";
 import { DurationSet } from "./durations.ts";
 import { ChatUsage } from "./spenders.ts";
+import { StopAllowances } from "./stop-allowances.ts";
 import { isTalk, type Turn, TurnFollower } from "./turn-follower.ts";
 import { hasOutcome, TurnUsage } from "./turn-usage.ts";
 
@@ -54,6 +55,7 @@ export class PeriodUsage implements ChatObserver {
   readonly #user: string;
   readonly #turns = new TurnFollower((turn) => this.#addTurn(turn));
   readonly #usage: TurnUsage;
+  readonly #stops: StopAllowances;
   /** Of the last call. */
   readonly #call: Consumption;
   /** The chats whose steps do not tell if the list has them: they may have only embeddings, or messages that are no steps. */
@@ -79,6 +81,7 @@ export class PeriodUsage implements ChatObserver {
     this.#parts = parts;
     this.#user = userValueOf(parts.user);
     this.#usage = new TurnUsage(parts.pricer, new DurationSet(parts.memory));
+    this.#stops = new StopAllowances(parts.pricer);
     this.#call = new Consumption(parts.pricer);
     this.#hasWantedLabels = hasLabels(undefined, parts.labels);
   }
@@ -105,6 +108,7 @@ export class PeriodUsage implements ChatObserver {
     const owner = breakdown && userOf(halves.find(({ users }) => users.length > 0) ?? first);
     this.#chat = new ChatUsage(pricer, first.id, first.twins, owner);
     this.#turns.beginChat(first);
+    this.#stops.setChat(halves);
     return true;
   }
 
@@ -116,6 +120,7 @@ export class PeriodUsage implements ChatObserver {
     const call = isCall(step) ? this.#call.setTo(step) : undefined;
     chat.add(step, call);
     if (step.tokens === undefined && step.kind === "model") this.#noteLackOfTokens(step);
+    this.#stops.add(step);
     this.#turns.add(step, labels, false);
     this.#parts.breakdown?.addStep(step, call, labels, chat);
     if (step.status === "error" && !step.isRoutine)
@@ -187,6 +192,7 @@ export class PeriodUsage implements ChatObserver {
       failedConversations: this.#failedConversations,
       failedCallsWithoutUsage: this.#failedCallsWithoutUsage,
       callsWithoutTokens: this.#callsWithoutTokens,
+      stopAllowance: this.#stops.toMessage(),
       ...this.#usage.fields(),
       ...this.#usage.consumption.splitFields(),
     });
@@ -197,6 +203,7 @@ export class PeriodUsage implements ChatObserver {
     if (chat === undefined) return;
     this.#chat = undefined;
     this.#turns.endChat();
+    this.#stops.setChat([]);
     if (!chat.hasSelectedStep && this.#parts.labels.length > 0) return;
     if (!this.#hasListedId(chat)) this.#addChat(chat, false);
     else if (chat.hasTalk) this.#addChat(chat, true);

@@ -103,6 +103,7 @@ function totalsOf({ timeToAnswer, outcomes, ...totals }: UsageTotals): object {
     ...outcomes,
     failedCallsWithoutUsage: totals.failedCallsWithoutUsage || undefined,
     callsWithoutTokens: totals.callsWithoutTokens || undefined,
+    stopAllowance: undefined,
     costNote: spendNote(totals.spend),
     timeToAnswer: percentilesOf(timeToAnswer),
   });

@@ -67,10 +67,13 @@ function checkedReportOf(report: UsageReport): CheckedReport {
   return { ...report, totals: { ...report.totals, outcomes } };
 }
 
-function findingOf({ condition, value, result, doubt }: Verdict, { totals }: CheckedReport): string {
+function findingOf(
+  { condition, value, allowance, result, doubt }: Verdict,
+  { totals }: CheckedReport,
+): string {
   const { figure, text } = condition;
   const found = value === undefined ? `${figure} has no value` : `${figure} is ${figureText(figure, totals)}`;
-  if (result === "holds") return found;
+  if (result === "holds") return allowance === undefined ? found : `${found} without the stopped calls`;
   if (result === "unknown")
     return `${text} is not certain, since ${doubt}: ${found} (--allow-gaps accepts that)`;
   return `${found}, which breaks ${text}${doubt === undefined ? "" : ` (${doubt})`}`;

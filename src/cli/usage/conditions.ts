@@ -27,6 +27,8 @@ interface Figure {
   readonly unit: keyof typeof units;
   /** Undefined if the period has nothing from which to compute it. */
   valueOf(totals: CheckedTotals): number | undefined;
+  /** How much higher it may be because of stopped calls. */
+  allowanceOf?(totals: CheckedTotals): number;
   /** The number, by default. */
   textOf?(totals: CheckedTotals): string;
 }
@@ -69,15 +71,23 @@ export const figures = {
   cost: {
     unit: "dollars",
     valueOf: ({ spend }) => spend?.total ?? 0,
-    textOf: ({ spend }) => (spend?.calls ? costText(spend) : dollarText(0)),
+    allowanceOf: ({ stopAllowance }) => stopAllowance?.cost ?? 0,
+    textOf: ({ spend }) => (isAllStopped(spend) ? dollarText(0) : costText(spend)),
   },
   "cost-per-turn": {
     unit: "dollars",
     valueOf: ({ spend, outcomes: { turns } }) =>
       turns === 0 ? undefined : withoutNoise((spend?.total ?? 0) / turns),
-    textOf: ({ spend, outcomes: { turns } }) => costPerTurnText(spend, turns) ?? "unknown",
+    allowanceOf: ({ stopAllowance, outcomes: { turns } }) =>
+      turns === 0 ? 0 : (stopAllowance?.cost ?? 0) / turns,
+    textOf: ({ spend, outcomes: { turns } }) =>
+      isAllStopped(spend) ? dollarText(0) : (costPerTurnText(spend, turns) ?? "unknown"),
   },
-  tokens: { unit: "count", valueOf: ({ inputTokens = 0, outputTokens = 0 }) => inputTokens + outputTokens },
+  tokens: {
+    unit: "count",
+    valueOf: ({ inputTokens = 0, outputTokens = 0 }) => inputTokens + outputTokens,
+    allowanceOf: ({ stopAllowance }) => stopAllowance?.tokens ?? 0,
+  },
   conversations: { unit: "count", valueOf: ({ conversations }) => conversations },
   turns: outcome("turns"),
   failures: outcome("failedTurns"),
@@ -122,6 +132,11 @@ export function holds({ operator, limit }: Condition, value: number): boolean {
   return comparisons[operator](value, limit);
 }
 
+export function allowanceOf(name: FigureName, totals: CheckedTotals): number {
+  const figure: Figure = figures[name];
+  return figure.allowanceOf?.(totals) ?? 0;
+}
+
 export function figureText(name: FigureName, totals: CheckedTotals): string {
   const figure: Figure = figures[name];
   return figure.textOf?.(totals) ?? numberText(figure.valueOf(totals));
@@ -129,6 +144,11 @@ export function figureText(name: FigureName, totals: CheckedTotals): string {
 
 function isFigureName(name: string): name is FigureName {
   return Object.hasOwn(figures, name);
+}
+
+/** Also true without any call. */
+function isAllStopped(spend: SpendFigures | undefined): boolean {
+  return (spend?.calls ?? 0) === (spend?.stoppedCalls ?? 0);
 }
 
 function costText(spend: SpendFigures | undefined): string {

@@ -5,9 +5,10 @@
  */
 
 import type { UsageReport } from "../../client/usage.ts";
-import { missingRatesNote } from "../../core/money.ts";
+import { callsWithoutPrice, dollarText, missingRatesNote } from "../../core/money.ts";
+import { shortModelName } from "../../core/price-hints.ts";
 import { numberText } from "./cells.ts";
-import { type CheckedTotals, type Condition, figures, holds } from "./conditions.ts";
+import { allowanceOf, type CheckedTotals, type Condition, figures, holds } from "./conditions.ts";
 
 export type CheckedReport = UsageReport & { readonly totals: CheckedTotals };
 
@@ -15,6 +16,8 @@ export interface Verdict {
   readonly condition: Condition;
   /** Undefined if the period has nothing from which to compute it. */
   readonly value: number | undefined;
+  /** How much stopped calls are allowed to add to the value. Undefined if nothing. */
+  readonly allowance: number | undefined;
   readonly result: "holds" | "fails" | "unknown";
   /** Why the value may be wrong. */
   readonly doubt: string | undefined;
@@ -26,9 +29,27 @@ export function verdictOf(condition: Condition, report: CheckedReport, allowsGap
   const lack = lackOf(condition, report.totals);
   // Calls without a price or tokens can only raise a sum.
   const isDecided = value !== undefined && isMet && condition.operator.startsWith(">");
-  const doubt = gapOf(report) ?? (isDecided ? undefined : lack);
-  if (!isMet) return { condition, value, result: "fails", doubt };
-  return { condition, value, result: doubt === undefined || allowsGaps ? "holds" : "unknown", doubt };
+  const allowance = allowanceOf(condition.figure, report.totals) || undefined;
+  const ofStops =
+    value === undefined || allowance === undefined || !mayTip(condition, value, allowance)
+      ? undefined
+      : stopsText(condition, allowance, report.totals);
+  const doubt = gapOf(report) ?? (isDecided ? undefined : lack) ?? ofStops;
+  const isOpen = !allowsGaps && (isMet ? doubt : ofStops) !== undefined;
+  return { condition, value, allowance, result: isOpen ? "unknown" : isMet ? "holds" : "fails", doubt };
+}
+
+/** Tells if the condition is decided otherwise anywhere between the value and the value with its allowance. */
+function mayTip(condition: Condition, value: number, allowance: number): boolean {
+  const highest = value + allowance;
+  const nearest = Math.min(Math.max(condition.limit, value), highest);
+  return [nearest, highest].some((other) => holds(condition, other) !== holds(condition, value));
+}
+
+function stopsText({ figure }: Condition, allowance: number, { stopAllowance }: CheckedTotals): string {
+  const stops = stopAllowance?.stops ?? 0;
+  const amount = figures[figure].unit === "dollars" ? dollarText(allowance) : numberText(allowance);
+  return `${numberText(stops)} stopped ${stops === 1 ? "call" : "calls"} may add up to ${amount}`;
 }
 
 /** Returns what a reader should know although all conditions hold. */
@@ -52,15 +73,20 @@ function gapOf({ gaps, behind }: UsageReport): string | undefined {
 }
 
 function lackOf({ figure }: Condition, totals: CheckedTotals): string | undefined {
-  const { spend, failedCallsWithoutUsage, callsWithoutTokens, timeToAnswer, outcomes } = totals;
+  const { spend, failedCallsWithoutUsage, stopAllowance, timeToAnswer, outcomes } = totals;
   const { unit } = figures[figure];
-  const unpriced = (spend?.unpricedCalls ?? 0) - failedCallsWithoutUsage;
+  const unpriced = callsWithoutPrice(spend) - failedCallsWithoutUsage;
+  const excused = failedCallsWithoutUsage + (spend?.stoppedCalls ?? 0);
+  const callsWithoutTokens = totals.callsWithoutTokens - (stopAllowance?.callsWithoutTokens ?? 0);
+  const [stoppedModel] = stopAllowance?.unpricedModels ?? [];
   if (unit === "dollars" && unpriced > 0) return `the cost lacks ${callsText(unpriced)} without a price`;
-  if (unit === "dollars" && spend?.total === undefined && (spend?.calls ?? 0) > failedCallsWithoutUsage)
+  if (unit === "dollars" && stoppedModel !== undefined)
+    return `a call of ${shortModelName(stoppedModel)} was stopped, and that model has no price`;
+  if (unit === "dollars" && spend?.total === undefined && (spend?.calls ?? 0) > excused)
     return "the cost of these calls is in the total of a run that is not selected";
   if (figure === "tokens" && callsWithoutTokens > 0)
     return `the sum lacks ${callsText(callsWithoutTokens)} without tokens`;
-  if (unit === "time" && timeToAnswer === undefined && outcomes.turns > 0)
+  if (unit === "time" && timeToAnswer === undefined && outcomes.turns > (stopAllowance?.stops ?? 0))
     return "no turn has a known time to answer";
   return undefined;
 }

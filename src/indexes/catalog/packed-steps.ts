@@ -55,6 +55,7 @@ const isBilled = 1 << 26;
 const hasOtherLabels = 1 << 27;
 const hasRareFinish = 1 << 28;
 const hasFeedback = 1 << 29;
+const isStopped = 1 << 30;
 
 /** `contexts` has the context of every step. */
 export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: readonly string[]): void {
@@ -125,6 +126,7 @@ function bitsOf(step: StepRow): number {
     bitFor(step.tokens?.isBilled, isBilled) |
     bitFor(step.cost, hasCost) |
     bitFor(step.isCostInTotal, isCostInTotal) |
+    bitFor(step.isStopped, isStopped) |
     bitFor(step.durationMs, hasDuration) |
     bitFor(step.origin, hasOrigin)
   );
@@ -210,6 +212,7 @@ class PackedStep implements StepRow {
   declare tokens: WritableTokens | undefined;
   declare cost: number | undefined;
   declare isCostInTotal: true | undefined;
+  declare isStopped: true | undefined;
   declare durationMs: number | undefined;
   declare origin: number | undefined;
   declare finish: StepRow["finish"];
@@ -241,6 +244,7 @@ class PackedStep implements StepRow {
     this.tokens = undefined;
     this.cost = undefined;
     this.isCostInTotal = undefined;
+    this.isStopped = undefined;
     this.durationMs = undefined;
     this.origin = undefined;
     this.finish = undefined;
@@ -274,6 +278,7 @@ class PackedStep implements StepRow {
       bits & hasTokens ? unpackTokens(unpacker, bits, (this.ownTokens ??= emptyTokens())) : undefined;
     this.cost = bits & hasCost ? unpacker.number() : undefined;
     this.isCostInTotal = bits & isCostInTotal ? true : undefined;
+    this.isStopped = bits & isStopped ? true : undefined;
     this.durationMs = bits & hasDuration ? unpacker.number() : undefined;
     this.origin = bits & hasOrigin ? unpacker.double() : undefined;
     this.labelsAt = bits & hasOtherLabels ? this.rowLabels.skip(unpacker) : previous.labelsAt;
@@ -402,6 +407,7 @@ export function copyOfStep(step: StepRow): StepRow {
     tokens: step.tokens,
     cost: step.cost,
     isCostInTotal: step.isCostInTotal,
+    isStopped: step.isStopped,
     durationMs: step.durationMs,
     finish: step.finish,
     labels: step.labels,

@@ -9,7 +9,10 @@ import type { StepRow } from "../rows/step-rows.ts";
 import { costAt, type Tariff, tariffAt } from "./tariff.ts";
 import type { RecordedPrices } from "./own-price.ts";
 
-export type PricedStep = Pick<StepRow, "kind" | "model" | "tokens" | "cost" | "isCostInTotal" | "timeMs">;
+export type PricedStep = Pick<
+  StepRow,
+  "kind" | "model" | "tokens" | "cost" | "isCostInTotal" | "isStopped" | "timeMs"
+>;
 
 /** Takes a model's name in lower case. The first tariff that applies at a time is the one in force. */
 export type TariffFinder = (

@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { type Spend, SpendSchema } from "../../gen/converge/ledger/v1/prices_pb.ts";
+import { isStoppedCall } from "../stops.ts";
 import { MissingRates } from "./missing-rates.ts";
 import { isCall, type PricedStep, type Pricer, reportedCostOf, roundedCost } from "./pricer.ts";
 import { costAt } from "./tariff.ts";
@@ -13,6 +14,7 @@ export class SpendSum {
   #calls = 0;
   #estimatedCalls = 0;
   #unpricedCalls = 0;
+  #stoppedCalls = 0;
   #callsInTotals = 0;
   /** Of the newest list that an estimate comes from. */
   #listDate = "";
@@ -52,6 +54,7 @@ export class SpendSum {
     this.#calls += other.#calls;
     this.#estimatedCalls += other.#estimatedCalls;
     this.#unpricedCalls += other.#unpricedCalls;
+    this.#stoppedCalls += other.#stoppedCalls;
     this.#callsInTotals += other.#callsInTotals;
     this.#neededKinds |= other.#neededKinds;
     if (other.#neededTiers !== undefined)
@@ -66,6 +69,7 @@ export class SpendSum {
     this.#calls = 0;
     this.#estimatedCalls = 0;
     this.#unpricedCalls = 0;
+    this.#stoppedCalls = 0;
     this.#callsInTotals = 0;
     this.#listDate = "";
     this.#neededKinds = 0;
@@ -81,6 +85,7 @@ export class SpendSum {
       calls: this.#calls,
       estimatedCalls: this.#estimatedCalls,
       unpricedCalls: this.#unpricedCalls,
+      stoppedCalls: this.#stoppedCalls,
       listDate: this.#listDate,
       missingRates: this.#missing.names,
     });
@@ -95,6 +100,7 @@ export class SpendSum {
       (this.#neededTiers ??= new MissingRates()).addTier(tokens.tier);
     if (tariff === undefined || tokens === undefined || cost === undefined) {
       this.#unpricedCalls += 1;
+      if (isStoppedCall(step)) this.#stoppedCalls += 1;
       return;
     }
     this.#estimated += cost;

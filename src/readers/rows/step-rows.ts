@@ -37,6 +37,7 @@ export interface StepRow {
   readonly tokens: Tokens | undefined;
   readonly cost: number | undefined;
   readonly isCostInTotal?: true | undefined;
+  readonly isStopped?: true | undefined;
   readonly durationMs: number | undefined;
   readonly finish?: Step["finish"];
   readonly labels?: Labels | undefined;
@@ -115,6 +116,7 @@ function rowOf(
     // The difference of two reported totals has the noise of binary fractions.
     cost: step.cost && Number(step.cost.toPrecision(12)),
     isCostInTotal: step.isCostInTotal,
+    isStopped: step.isStopped,
     durationMs: step.durationMs,
     finish: step.finish,
     labels,

@@ -8,7 +8,7 @@ import { withDetailsOf } from "../formats/usage.ts";
 import type { StepRow } from "../rows/step-rows.ts";
 import type { Step as WholeStep } from "../steps.ts";
 
-export type CostedStep = Pick<WholeStep, "cost" | "isCostInTotal" | "tokens">;
+export type CostedStep = Partial<Pick<WholeStep, "kind" | "cost" | "isCostInTotal" | "isStopped" | "tokens">>;
 
 const details = ["tier", "extras", "reasoning"] as const;
 
@@ -21,7 +21,7 @@ export function tellsMore(step: EndedStep, copy: EndedStep): boolean {
   return hasOutcome || (step.tokens?.input ?? 0) > 0 || (copy.status === "pending" && step.status === "ok");
 }
 
-/** Takes the result of `standIns`. Returns for each stand-in that lacks the cost, the bill, the output tokens or the rarer facts of its copy the same step with them. */
+/** Takes the result of `standIns`. Returns for each stand-in that lacks the cost, the bill, the output tokens, the stop or the rarer facts of its copy the same step with them. */
 export function withCopiedUsage<Step extends CostedStep>(standIns: ReadonlyMap<Step, Step>): Map<Step, Step> {
   const completed = new Map<Step, Step>();
   let hasTotals = false;
@@ -41,6 +41,8 @@ export function withCopiedUsage<Step extends CostedStep>(standIns: ReadonlyMap<S
     const step = completed.get(standIn) ?? standIn;
     const billing = billingOf(copy, step, hasTotals);
     if (billing !== undefined) completed.set(standIn, changed(step, billing));
+    else if (copy.isStopped === true && copy.kind === "model" && step.isStopped !== true)
+      completed.set(standIn, changed(step, { isStopped: true }));
   }
   return completed;
 }

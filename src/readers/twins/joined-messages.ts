@@ -10,6 +10,7 @@ import { isMissingAnswer } from "../endings.ts";
 import { notRecorded } from "../formats/otel/turns/wording.ts";
 import { type Message, noticeOf, type Part } from "../message.ts";
 import { messagesOfStep, type Step, stepsOf } from "../steps.ts";
+import { isStoppedCall, tellsStop } from "../stops.ts";
 import { isFailure } from "../turns.ts";
 import { type CostedStep, withCopiedUsage } from "./counted-usage.ts";
 import { labelsOfBothHalves } from "./joined-labels.ts";
@@ -21,12 +22,16 @@ type Told = Pick<Conversation, "source" | "messages">;
 export type PairedStep = Step & MarkedStep;
 
 export function markedStepsOf(conversation: Told): PairedStep[] {
-  return stepsOf(conversation).map((step) => ({
+  return stepsOf(conversation).map(marked);
+}
+
+function marked(step: Step): PairedStep {
+  return {
     ...step,
     marks: marksOf(step),
     timeMs: Number((step.message.timeNs ?? 0n) / 1_000_000n),
     agent: (step.request ?? step.message).agent,
-  }));
+  };
 }
 
 export function joinedMessages(stored: Told, traced: Told): PlacedMessage[] {
@@ -42,6 +47,11 @@ export function joinedMessages(stored: Told, traced: Told): PlacedMessage[] {
   for (const [step, copy] of copies)
     if (step.kind === "tool") join.pairTools(step, copy);
     else join.pairMessages(step, copy, countedFor(step));
+  const paired = new Set(copies.values());
+  const stoppedCalls = tracedSteps.filter((step) => isStoppedCall(step) && !paired.has(step));
+  if (stoppedCalls.length > 0)
+    for (const [stop, call] of tracedCopies(bareStopsOf(stored, storedSteps), stoppedCalls))
+      join.pairMessages(stop, call, call);
   const beforeFailures = callsBeforeFailures(tracedSteps);
   for (const [step, copy] of copies) if (beforeFailures.has(copy)) join.omitFailure(step);
   for (const [repeat, question] of repeatedQuestions(storedSteps, tracedSteps, copies))
@@ -50,6 +60,14 @@ export function joinedMessages(stored: Told, traced: Told): PlacedMessage[] {
     new Set(tracedSteps.flatMap((step) => (step.kind === "tool" ? [] : messagesOfStep(step)))),
   );
   return join.messages();
+}
+
+/** A store has no step for an answer that was stopped before its first word. Returns the steps that such answers would have. */
+function bareStopsOf({ messages }: Told, steps: readonly Step[]): PairedStep[] {
+  const ofSteps = new Set(steps.flatMap(messagesOfStep));
+  return messages
+    .filter((message) => hasOnlyNotices(message) && tellsStop(message) && !ofSteps.has(message))
+    .map((message) => marked({ kind: "model", status: "ok", message }));
 }
 
 /** Returns the calls of models that succeeded, in turns whose next call failed. A store may tell that failure as theirs. */

@@ -20,3 +20,5 @@ class Spend:
     """Of the price list; empty unless an estimate comes from one."""
     missing_rates: tuple[str, ...] = field(default=(), repr=False)
     """The rates that estimated calls need and their prices lack: fields of `Price`, and tiers such as `@flex`."""
+    stopped_calls: int = field(default=0, repr=False)
+    """Of `unpriced_calls`, those that were stopped before they reported tokens."""

@@ -34,6 +34,19 @@ class Outcomes:
 
 
 @dataclass(frozen=True, slots=True)
+class StopAllowance:
+    """A generous guess at what stopped calls have used. It is a part of no sum."""
+
+    stops: int
+    calls_without_tokens: int
+    """Those of the stops that `UsageTotals.calls_without_tokens` includes."""
+    tokens: int
+    cost: float
+    """In US dollars. It lacks the stops of `unpriced_models`."""
+    unpriced_models: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
 class UsageTotals:
     since: datetime | None
     until: datetime | None
@@ -49,6 +62,8 @@ class UsageTotals:
     """Of the calls without a price, those that have failed without reporting tokens or a cost."""
     calls_without_tokens: int = 0
     """The calls that have not failed, and report no tokens."""
+    stop_allowance: StopAllowance | None = None
+    """None without a stopped call, and from servers up to 0.6.0."""
 
 
 @dataclass(frozen=True, slots=True)

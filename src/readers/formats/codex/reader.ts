@@ -17,6 +17,7 @@ import type { FrameworkFormat } from "../format.ts";
 import { bytesOf } from "../history/timeline.ts";
 import { callFactsOf } from "../response/response.ts";
 import { parseJson, timeNsOf } from "../values.ts";
+import { interruptedTurn } from "../response/failure-texts.ts";
 import { isEncrypted, messagesOf } from "./messages.ts";
 import { Patches } from "./patches.ts";
 import { Thread } from "./thread.ts";
@@ -141,7 +142,7 @@ class CodexReader implements FormatReader {
         if (!(fields["last_agent_message"] ?? fields["error"] ?? this.#turnFailure)) this.#endSilently();
         return this.#readFailure(asObject(fields["error"]));
       case "turn_aborted":
-        return [noticeOf("The turn was interrupted.")];
+        return [noticeOf(interruptedTurn)];
       case "entered_review_mode":
       case "EnteredReviewMode":
         return [textMessage("user", fields["user_facing_hint"])];

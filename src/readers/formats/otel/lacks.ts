@@ -20,9 +20,11 @@ import {
 } from "./lack-caveats.ts";
 import { redactedValue } from "./span-caveats.ts";
 import type { Clue } from "./span-clues.ts";
+import { idOf } from "./calls.ts";
 import type { Span } from "./trace.ts";
 import type { ModelCall } from "./turns/model-calls.ts";
 import type { Outline } from "./turns/outline.ts";
+import { isStoppedTool } from "./turns/stopped-runs.ts";
 import { notRecorded, textOf, wordsOf } from "./turns/wording.ts";
 
 const unrecordedValue = jsonOf(notRecorded);
@@ -71,9 +73,12 @@ function lacksOfText({ tree, turns, purposes }: Outline, messages: readonly Mess
         ? unreadText
         : noText,
     ];
-  const lacksResult = messages.some(({ parts }) =>
-    parts.some((part) => part.kind === "result" && sameBytes(part.value, unrecordedValue)),
+  const unrecorded = messages.flatMap(({ parts }) =>
+    parts.flatMap((part) =>
+      part.kind === "result" && sameBytes(part.value, unrecordedValue) ? part.callId : [],
+    ),
   );
+  const lacksResult = unrecorded.length > 0 && !new Set(unrecorded).isSubsetOf(stoppedToolIdsOf(tree));
   const lacksRequest = unasked.length > 0 || messages.some((message) => textOf(message) === notRecorded);
   return [
     ...(lacksRequest ? [noQuestion] : []),
@@ -82,8 +87,15 @@ function lacksOfText({ tree, turns, purposes }: Outline, messages: readonly Mess
   ];
 }
 
-function isAnswered({ error, isWholeRun, tokens }: ModelCall): boolean {
-  return error === undefined && (!isWholeRun || tokens !== undefined);
+function stoppedToolIdsOf({ operations }: Outline["tree"]): Set<string | undefined> {
+  const stopped = operations.filter(
+    (operation) => operation.span.kind === "tool" && isStoppedTool(operation),
+  );
+  return new Set(stopped.map(({ layers }) => idOf(layers)));
+}
+
+function isAnswered({ error, isAborted, isWholeRun, tokens }: ModelCall): boolean {
+  return error === undefined && !isAborted && (!isWholeRun || tokens !== undefined);
 }
 
 /** If either side has words, recording is on. */

@@ -49,6 +49,9 @@ export function isCancellation(error: string): boolean {
   return cancellation.test(line) && !timeout.test(line);
 }
 
+/** The notice for a turn that its user has ended. */
+export const interruptedTurn = "The turn was interrupted.";
+
 /** The notice that stands in place of such an error. */
 export function stopNoticeOf(error: string): string {
   return `Stopped: ${error}`;

@@ -330,6 +330,12 @@ export type Spend = Message<"converge.ledger.v1.Spend"> & {
      * @generated from field: repeated string missing_rates = 7;
      */
     missingRates: string[];
+    /**
+     * Of unpriced_calls, those that were stopped before they reported tokens. Servers up to version 0.6.0 send 0.
+     *
+     * @generated from field: uint32 stopped_calls = 8;
+     */
+    stoppedCalls: number;
 };
 /**
  * Describes the message converge.ledger.v1.Spend.

@@ -248,12 +248,58 @@ export type UsageTotals = Message<"converge.ledger.v1.UsageTotals"> & {
      * @generated from field: uint32 calls_without_tokens = 11;
      */
     callsWithoutTokens: number;
+    /**
+     * Missing if no call was stopped before it reported tokens, and from servers up to version 0.6.0.
+     *
+     * @generated from field: converge.ledger.v1.StopAllowance stop_allowance = 12;
+     */
+    stopAllowance?: StopAllowance | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.UsageTotals.
  * Use `create(UsageTotalsSchema)` to create a new message.
  */
 export declare const UsageTotalsSchema: GenMessage<UsageTotals>;
+/**
+ * A generous guess at what the calls have used that were stopped before they reported tokens. It is a part of no sum.
+ *
+ * @generated from message converge.ledger.v1.StopAllowance
+ */
+export type StopAllowance = Message<"converge.ledger.v1.StopAllowance"> & {
+    /**
+     * Spend.stopped_calls, and the answers that were stopped before a call was recorded.
+     *
+     * @generated from field: uint32 stops = 1;
+     */
+    stops: number;
+    /**
+     * Those of them that UsageTotals.calls_without_tokens includes.
+     *
+     * @generated from field: uint32 calls_without_tokens = 2;
+     */
+    callsWithoutTokens: number;
+    /**
+     * @generated from field: uint64 tokens = 3;
+     */
+    tokens: bigint;
+    /**
+     * In US dollars. It lacks the stops of unpriced_models.
+     *
+     * @generated from field: double cost = 4;
+     */
+    cost: number;
+    /**
+     * Up to five models that were stopped, and have no price.
+     *
+     * @generated from field: repeated string unpriced_models = 5;
+     */
+    unpricedModels: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.StopAllowance.
+ * Use `create(StopAllowanceSchema)` to create a new message.
+ */
+export declare const StopAllowanceSchema: GenMessage<StopAllowance>;
 /**
  * How turns went. A turn begins with a person's message. Work that has no such message in the period is one turn too.
  *

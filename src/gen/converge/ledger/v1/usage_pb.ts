@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file converge/ledger/v1/usage.proto.
  */
 export const file_converge_ledger_v1_usage: GenFile = /*@__PURE__*/
-  fileDesc("Ch5jb252ZXJnZS9sZWRnZXIvdjEvdXNhZ2UucHJvdG8SEmNvbnZlcmdlLmxlZGdlci52MSK0AQoVR2V0VXNhZ2VSZXBvcnRSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRIMCgR1c2VyGAIgASgJEg0KBWFnZW50GAMgASgJEg4KBmR1cmluZxgEIAEoCRIRCgl0aW1lX3pvbmUYBSABKAkSEgoKcGFnZV90b2tlbhgGIAEoCRITCgthbGxvd19zdGFsZRgHIAEoCBIOCgZsYWJlbHMYCCADKAkSEgoKY29tcGFyZV9ieRgJIAEoCSJiChZHZXRVc2FnZVJlcG9ydFJlc3BvbnNlEi8KBnJlcG9ydBgBIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5Vc2FnZVJlcG9ydBIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkimwUKC1VzYWdlUmVwb3J0EhAKCHNpbmNlX25zGAEgASgEEhAKCHVudGlsX25zGAIgASgEEi8KBnRvdGFscxgDIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5Vc2FnZVRvdGFscxIxCghwcmV2aW91cxgEIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5Vc2FnZVRvdGFscxIqCgRkYXlzGAUgAygLMhwuY29udmVyZ2UubGVkZ2VyLnYxLkRheVVzYWdlEjIKCGZhaWx1cmVzGAYgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkZhaWx1cmVHcm91cBIsCgV0b29scxgHIAMoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5DYWxsVXNhZ2USLQoGbW9kZWxzGAggAygLMh0uY29udmVyZ2UubGVkZ2VyLnYxLkNhbGxVc2FnZRIyCg1jb252ZXJzYXRpb25zGAkgAygLMhsuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kZXISKgoFdXNlcnMYCiADKAsyGy5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmRlchIMCgRnYXBzGAsgAygJEg8KB25vdGljZXMYDCADKAkSLgoGYmVoaW5kGA0gASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlJvd3NCZWhpbmQSNwoKY29tcGFyaXNvbhgOIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5MYWJlbENvbXBhcmlzb24SEwoLbGFiZWxfbmFtZXMYDyADKAkSMwoIdGltZWxpbmUYECADKAsyIS5jb252ZXJnZS5sZWRnZXIudjEuVXNhZ2VJbnRlcnZhbBIVCg10aW1lbGluZV91bml0GBEgASgJIpMDCgtVc2FnZVRvdGFscxIVCg1jb252ZXJzYXRpb25zGAEgASgNEhwKFGZhaWxlZF9jb252ZXJzYXRpb25zGAIgASgNEigKBXNwZW5kGAMgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEhkKDGlucHV0X3Rva2VucxgEIAEoBEgAiAEBEhoKDW91dHB1dF90b2tlbnMYBSABKARIAYgBARI1Cg50aW1lX3RvX2Fuc3dlchgGIAEoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5EdXJhdGlvbnMSEAoIc2luY2VfbnMYByABKAQSEAoIdW50aWxfbnMYCCABKAQSLgoIb3V0Y29tZXMYCSABKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuT3V0Y29tZXMSIgoaZmFpbGVkX2NhbGxzX3dpdGhvdXRfdXNhZ2UYCiABKA0SHAoUY2FsbHNfd2l0aG91dF90b2tlbnMYCyABKA1CDwoNX2lucHV0X3Rva2Vuc0IQCg5fb3V0cHV0X3Rva2VucyK2AQoIT3V0Y29tZXMSDQoFdHVybnMYASABKA0SFAoMZmFpbGVkX3R1cm5zGAIgASgNEhEKCXRodW1ic191cBgDIAEoDRITCgt0aHVtYnNfZG93bhgEIAEoDRITCgtjdXRfYW5zd2VycxgFIAEoDRIYChBmaWx0ZXJlZF9hbnN3ZXJzGAYgASgNEhcKD3JlZnVzZWRfYW5zd2VycxgHIAEoDRIVCg1lbXB0eV9hbnN3ZXJzGAggASgNIvIBCg1Vc2FnZUludGVydmFsEgwKBG5hbWUYASABKAkSEAoIc2luY2VfbnMYAiABKAQSEAoIdW50aWxfbnMYAyABKAQSLgoIb3V0Y29tZXMYBCABKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuT3V0Y29tZXMSKAoFc3BlbmQYBSABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmQSEwoGdG9rZW5zGAYgASgESACIAQESNQoOdGltZV90b19hbnN3ZXIYByABKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuRHVyYXRpb25zQgkKB190b2tlbnMiZgoPTGFiZWxDb21wYXJpc29uEg0KBWxhYmVsGAEgASgJEjMKBnZhbHVlcxgCIAMoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5MYWJlbFZhbHVlVXNhZ2USDwoHbm90aWNlcxgDIAMoCSK2AwoPTGFiZWxWYWx1ZVVzYWdlEg0KBXZhbHVlGAEgASgJEhUKDWZpcnN0X3NlZW5fbnMYAiABKAQSFAoMbGFzdF9zZWVuX25zGAMgASgEEhMKC3NlZW5fYmVmb3JlGAQgASgIEhUKDWNvbnZlcnNhdGlvbnMYBSABKA0SHAoUZmFpbGVkX2NvbnZlcnNhdGlvbnMYBiABKA0SLgoIb3V0Y29tZXMYByABKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuT3V0Y29tZXMSKAoFc3BlbmQYCCABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmQSEwoGdG9rZW5zGAkgASgESACIAQESNQoOdGltZV90b19hbnN3ZXIYCiABKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuRHVyYXRpb25zEh4KEW5ld19mYWlsdXJlX2NvdW50GAsgASgNSAGIAQESNgoMbmV3X2ZhaWx1cmVzGAwgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkZhaWx1cmVHcm91cEIJCgdfdG9rZW5zQhQKEl9uZXdfZmFpbHVyZV9jb3VudCJACglEdXJhdGlvbnMSEAoIbWVhc3VyZWQYASABKA0SEQoJbWVkaWFuX21zGAIgASgBEg4KBnA5NV9tcxgDIAEoASJwCghEYXlVc2FnZRILCgNkYXkYASABKAkSDQoFbW9kZWwYAiABKAkSKAoFc3BlbmQYAyABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmQSEwoGdG9rZW5zGAQgASgESACIAQFCCQoHX3Rva2VucyKGAQoMRmFpbHVyZUdyb3VwEgwKBGtpbmQYASABKAkSDAoEbmFtZRgCIAEoCRINCgVlcnJvchgDIAEoCRINCgVjb3VudBgEIAEoDRIVCg1maXJzdF9zZWVuX25zGAUgASgEEhQKDGxhc3Rfc2Vlbl9ucxgGIAEoBBIPCgdyb3V0aW5lGAcgASgIIswBCglDYWxsVXNhZ2USDAoEbmFtZRgBIAEoCRINCgVjYWxscxgCIAEoDRIQCghmYWlsdXJlcxgDIAEoDRIwCglkdXJhdGlvbnMYBCABKAsyHS5jb252ZXJnZS5sZWRnZXIudjEuRHVyYXRpb25zEigKBXNwZW5kGAUgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEhMKBnRva2VucxgGIAEoBEgAiAEBEhQKDG5lZWRlZF9yYXRlcxgHIAMoCUIJCgdfdG9rZW5zIpMBCgdTcGVuZGVyEgoKAmlkGAEgASgJEg0KBXRpdGxlGAIgASgJEgwKBHVzZXIYAyABKAkSFQoNY29udmVyc2F0aW9ucxgEIAEoDRIoCgVzcGVuZBgFIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBITCgZ0b2tlbnMYBiABKARIAIgBAUIJCgdfdG9rZW5zMnwKDFVzYWdlU2VydmljZRJsCg5HZXRVc2FnZVJlcG9ydBIpLmNvbnZlcmdlLmxlZGdlci52MS5HZXRVc2FnZVJlcG9ydFJlcXVlc3QaKi5jb252ZXJnZS5sZWRnZXIudjEuR2V0VXNhZ2VSZXBvcnRSZXNwb25zZSIDkAIBYgZwcm90bzM", [file_converge_ledger_v1_conversations, file_converge_ledger_v1_prices]);
+  fileDesc("Ch5jb252ZXJnZS9sZWRnZXIvdjEvdXNhZ2UucHJvdG8SEmNvbnZlcmdlLmxlZGdlci52MSK0AQoVR2V0VXNhZ2VSZXBvcnRSZXF1ZXN0Eg4KBnByZWZpeBgBIAEoCRIMCgR1c2VyGAIgASgJEg0KBWFnZW50GAMgASgJEg4KBmR1cmluZxgEIAEoCRIRCgl0aW1lX3pvbmUYBSABKAkSEgoKcGFnZV90b2tlbhgGIAEoCRITCgthbGxvd19zdGFsZRgHIAEoCBIOCgZsYWJlbHMYCCADKAkSEgoKY29tcGFyZV9ieRgJIAEoCSJiChZHZXRVc2FnZVJlcG9ydFJlc3BvbnNlEi8KBnJlcG9ydBgBIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5Vc2FnZVJlcG9ydBIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkimwUKC1VzYWdlUmVwb3J0EhAKCHNpbmNlX25zGAEgASgEEhAKCHVudGlsX25zGAIgASgEEi8KBnRvdGFscxgDIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5Vc2FnZVRvdGFscxIxCghwcmV2aW91cxgEIAEoCzIfLmNvbnZlcmdlLmxlZGdlci52MS5Vc2FnZVRvdGFscxIqCgRkYXlzGAUgAygLMhwuY29udmVyZ2UubGVkZ2VyLnYxLkRheVVzYWdlEjIKCGZhaWx1cmVzGAYgAygLMiAuY29udmVyZ2UubGVkZ2VyLnYxLkZhaWx1cmVHcm91cBIsCgV0b29scxgHIAMoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5DYWxsVXNhZ2USLQoGbW9kZWxzGAggAygLMh0uY29udmVyZ2UubGVkZ2VyLnYxLkNhbGxVc2FnZRIyCg1jb252ZXJzYXRpb25zGAkgAygLMhsuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kZXISKgoFdXNlcnMYCiADKAsyGy5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmRlchIMCgRnYXBzGAsgAygJEg8KB25vdGljZXMYDCADKAkSLgoGYmVoaW5kGA0gASgLMh4uY29udmVyZ2UubGVkZ2VyLnYxLlJvd3NCZWhpbmQSNwoKY29tcGFyaXNvbhgOIAEoCzIjLmNvbnZlcmdlLmxlZGdlci52MS5MYWJlbENvbXBhcmlzb24SEwoLbGFiZWxfbmFtZXMYDyADKAkSMwoIdGltZWxpbmUYECADKAsyIS5jb252ZXJnZS5sZWRnZXIudjEuVXNhZ2VJbnRlcnZhbBIVCg10aW1lbGluZV91bml0GBEgASgJIs4DCgtVc2FnZVRvdGFscxIVCg1jb252ZXJzYXRpb25zGAEgASgNEhwKFGZhaWxlZF9jb252ZXJzYXRpb25zGAIgASgNEigKBXNwZW5kGAMgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEhkKDGlucHV0X3Rva2VucxgEIAEoBEgAiAEBEhoKDW91dHB1dF90b2tlbnMYBSABKARIAYgBARI1Cg50aW1lX3RvX2Fuc3dlchgGIAEoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5EdXJhdGlvbnMSEAoIc2luY2VfbnMYByABKAQSEAoIdW50aWxfbnMYCCABKAQSLgoIb3V0Y29tZXMYCSABKAsyHC5jb252ZXJnZS5sZWRnZXIudjEuT3V0Y29tZXMSIgoaZmFpbGVkX2NhbGxzX3dpdGhvdXRfdXNhZ2UYCiABKA0SHAoUY2FsbHNfd2l0aG91dF90b2tlbnMYCyABKA0SOQoOc3RvcF9hbGxvd2FuY2UYDCABKAsyIS5jb252ZXJnZS5sZWRnZXIudjEuU3RvcEFsbG93YW5jZUIPCg1faW5wdXRfdG9rZW5zQhAKDl9vdXRwdXRfdG9rZW5zInMKDVN0b3BBbGxvd2FuY2USDQoFc3RvcHMYASABKA0SHAoUY2FsbHNfd2l0aG91dF90b2tlbnMYAiABKA0SDgoGdG9rZW5zGAMgASgEEgwKBGNvc3QYBCABKAESFwoPdW5wcmljZWRfbW9kZWxzGAUgAygJIrYBCghPdXRjb21lcxINCgV0dXJucxgBIAEoDRIUCgxmYWlsZWRfdHVybnMYAiABKA0SEQoJdGh1bWJzX3VwGAMgASgNEhMKC3RodW1ic19kb3duGAQgASgNEhMKC2N1dF9hbnN3ZXJzGAUgASgNEhgKEGZpbHRlcmVkX2Fuc3dlcnMYBiABKA0SFwoPcmVmdXNlZF9hbnN3ZXJzGAcgASgNEhUKDWVtcHR5X2Fuc3dlcnMYCCABKA0i8gEKDVVzYWdlSW50ZXJ2YWwSDAoEbmFtZRgBIAEoCRIQCghzaW5jZV9ucxgCIAEoBBIQCgh1bnRpbF9ucxgDIAEoBBIuCghvdXRjb21lcxgEIAEoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5PdXRjb21lcxIoCgVzcGVuZBgFIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBITCgZ0b2tlbnMYBiABKARIAIgBARI1Cg50aW1lX3RvX2Fuc3dlchgHIAEoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5EdXJhdGlvbnNCCQoHX3Rva2VucyJmCg9MYWJlbENvbXBhcmlzb24SDQoFbGFiZWwYASABKAkSMwoGdmFsdWVzGAIgAygLMiMuY29udmVyZ2UubGVkZ2VyLnYxLkxhYmVsVmFsdWVVc2FnZRIPCgdub3RpY2VzGAMgAygJIrYDCg9MYWJlbFZhbHVlVXNhZ2USDQoFdmFsdWUYASABKAkSFQoNZmlyc3Rfc2Vlbl9ucxgCIAEoBBIUCgxsYXN0X3NlZW5fbnMYAyABKAQSEwoLc2Vlbl9iZWZvcmUYBCABKAgSFQoNY29udmVyc2F0aW9ucxgFIAEoDRIcChRmYWlsZWRfY29udmVyc2F0aW9ucxgGIAEoDRIuCghvdXRjb21lcxgHIAEoCzIcLmNvbnZlcmdlLmxlZGdlci52MS5PdXRjb21lcxIoCgVzcGVuZBgIIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBITCgZ0b2tlbnMYCSABKARIAIgBARI1Cg50aW1lX3RvX2Fuc3dlchgKIAEoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5EdXJhdGlvbnMSHgoRbmV3X2ZhaWx1cmVfY291bnQYCyABKA1IAYgBARI2CgxuZXdfZmFpbHVyZXMYDCADKAsyIC5jb252ZXJnZS5sZWRnZXIudjEuRmFpbHVyZUdyb3VwQgkKB190b2tlbnNCFAoSX25ld19mYWlsdXJlX2NvdW50IkAKCUR1cmF0aW9ucxIQCghtZWFzdXJlZBgBIAEoDRIRCgltZWRpYW5fbXMYAiABKAESDgoGcDk1X21zGAMgASgBInAKCERheVVzYWdlEgsKA2RheRgBIAEoCRINCgVtb2RlbBgCIAEoCRIoCgVzcGVuZBgDIAEoCzIZLmNvbnZlcmdlLmxlZGdlci52MS5TcGVuZBITCgZ0b2tlbnMYBCABKARIAIgBAUIJCgdfdG9rZW5zIoYBCgxGYWlsdXJlR3JvdXASDAoEa2luZBgBIAEoCRIMCgRuYW1lGAIgASgJEg0KBWVycm9yGAMgASgJEg0KBWNvdW50GAQgASgNEhUKDWZpcnN0X3NlZW5fbnMYBSABKAQSFAoMbGFzdF9zZWVuX25zGAYgASgEEg8KB3JvdXRpbmUYByABKAgizAEKCUNhbGxVc2FnZRIMCgRuYW1lGAEgASgJEg0KBWNhbGxzGAIgASgNEhAKCGZhaWx1cmVzGAMgASgNEjAKCWR1cmF0aW9ucxgEIAEoCzIdLmNvbnZlcmdlLmxlZGdlci52MS5EdXJhdGlvbnMSKAoFc3BlbmQYBSABKAsyGS5jb252ZXJnZS5sZWRnZXIudjEuU3BlbmQSEwoGdG9rZW5zGAYgASgESACIAQESFAoMbmVlZGVkX3JhdGVzGAcgAygJQgkKB190b2tlbnMikwEKB1NwZW5kZXISCgoCaWQYASABKAkSDQoFdGl0bGUYAiABKAkSDAoEdXNlchgDIAEoCRIVCg1jb252ZXJzYXRpb25zGAQgASgNEigKBXNwZW5kGAUgASgLMhkuY29udmVyZ2UubGVkZ2VyLnYxLlNwZW5kEhMKBnRva2VucxgGIAEoBEgAiAEBQgkKB190b2tlbnMyfAoMVXNhZ2VTZXJ2aWNlEmwKDkdldFVzYWdlUmVwb3J0EikuY29udmVyZ2UubGVkZ2VyLnYxLkdldFVzYWdlUmVwb3J0UmVxdWVzdBoqLmNvbnZlcmdlLmxlZGdlci52MS5HZXRVc2FnZVJlcG9ydFJlc3BvbnNlIgOQAgFiBnByb3RvMw", [file_converge_ledger_v1_conversations, file_converge_ledger_v1_prices]);
 
 /**
  * @generated from message converge.ledger.v1.GetUsageReportRequest
@@ -304,6 +304,13 @@ export type UsageTotals = Message<"converge.ledger.v1.UsageTotals"> & {
    * @generated from field: uint32 calls_without_tokens = 11;
    */
   callsWithoutTokens: number;
+
+  /**
+   * Missing if no call was stopped before it reported tokens, and from servers up to version 0.6.0.
+   *
+   * @generated from field: converge.ledger.v1.StopAllowance stop_allowance = 12;
+   */
+  stopAllowance?: StopAllowance | undefined;
 };
 
 /**
@@ -312,6 +319,53 @@ export type UsageTotals = Message<"converge.ledger.v1.UsageTotals"> & {
  */
 export const UsageTotalsSchema: GenMessage<UsageTotals> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_usage, 3);
+
+/**
+ * A generous guess at what the calls have used that were stopped before they reported tokens. It is a part of no sum.
+ *
+ * @generated from message converge.ledger.v1.StopAllowance
+ */
+export type StopAllowance = Message<"converge.ledger.v1.StopAllowance"> & {
+  /**
+   * Spend.stopped_calls, and the answers that were stopped before a call was recorded.
+   *
+   * @generated from field: uint32 stops = 1;
+   */
+  stops: number;
+
+  /**
+   * Those of them that UsageTotals.calls_without_tokens includes.
+   *
+   * @generated from field: uint32 calls_without_tokens = 2;
+   */
+  callsWithoutTokens: number;
+
+  /**
+   * @generated from field: uint64 tokens = 3;
+   */
+  tokens: bigint;
+
+  /**
+   * In US dollars. It lacks the stops of unpriced_models.
+   *
+   * @generated from field: double cost = 4;
+   */
+  cost: number;
+
+  /**
+   * Up to five models that were stopped, and have no price.
+   *
+   * @generated from field: repeated string unpriced_models = 5;
+   */
+  unpricedModels: string[];
+};
+
+/**
+ * Describes the message converge.ledger.v1.StopAllowance.
+ * Use `create(StopAllowanceSchema)` to create a new message.
+ */
+export const StopAllowanceSchema: GenMessage<StopAllowance> = /*@__PURE__*/
+  messageDesc(file_converge_ledger_v1_usage, 4);
 
 /**
  * How turns went. A turn begins with a person's message. Work that has no such message in the period is one turn too.
@@ -371,7 +425,7 @@ export type Outcomes = Message<"converge.ledger.v1.Outcomes"> & {
  * Use `create(OutcomesSchema)` to create a new message.
  */
 export const OutcomesSchema: GenMessage<Outcomes> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_usage, 4);
+  messageDesc(file_converge_ledger_v1_usage, 5);
 
 /**
  * @generated from message converge.ledger.v1.UsageInterval
@@ -424,7 +478,7 @@ export type UsageInterval = Message<"converge.ledger.v1.UsageInterval"> & {
  * Use `create(UsageIntervalSchema)` to create a new message.
  */
 export const UsageIntervalSchema: GenMessage<UsageInterval> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_usage, 5);
+  messageDesc(file_converge_ledger_v1_usage, 6);
 
 /**
  * @generated from message converge.ledger.v1.LabelComparison
@@ -457,7 +511,7 @@ export type LabelComparison = Message<"converge.ledger.v1.LabelComparison"> & {
  * Use `create(LabelComparisonSchema)` to create a new message.
  */
 export const LabelComparisonSchema: GenMessage<LabelComparison> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_usage, 6);
+  messageDesc(file_converge_ledger_v1_usage, 7);
 
 /**
  * @generated from message converge.ledger.v1.LabelValueUsage
@@ -542,7 +596,7 @@ export type LabelValueUsage = Message<"converge.ledger.v1.LabelValueUsage"> & {
  * Use `create(LabelValueUsageSchema)` to create a new message.
  */
 export const LabelValueUsageSchema: GenMessage<LabelValueUsage> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_usage, 7);
+  messageDesc(file_converge_ledger_v1_usage, 8);
 
 /**
  * Missing where no duration is known.
@@ -571,7 +625,7 @@ export type Durations = Message<"converge.ledger.v1.Durations"> & {
  * Use `create(DurationsSchema)` to create a new message.
  */
 export const DurationsSchema: GenMessage<Durations> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_usage, 8);
+  messageDesc(file_converge_ledger_v1_usage, 9);
 
 /**
  * @generated from message converge.ledger.v1.DayUsage
@@ -607,7 +661,7 @@ export type DayUsage = Message<"converge.ledger.v1.DayUsage"> & {
  * Use `create(DayUsageSchema)` to create a new message.
  */
 export const DayUsageSchema: GenMessage<DayUsage> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_usage, 9);
+  messageDesc(file_converge_ledger_v1_usage, 10);
 
 /**
  * @generated from message converge.ledger.v1.FailureGroup
@@ -662,7 +716,7 @@ export type FailureGroup = Message<"converge.ledger.v1.FailureGroup"> & {
  * Use `create(FailureGroupSchema)` to create a new message.
  */
 export const FailureGroupSchema: GenMessage<FailureGroup> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_usage, 10);
+  messageDesc(file_converge_ledger_v1_usage, 11);
 
 /**
  * @generated from message converge.ledger.v1.CallUsage
@@ -714,7 +768,7 @@ export type CallUsage = Message<"converge.ledger.v1.CallUsage"> & {
  * Use `create(CallUsageSchema)` to create a new message.
  */
 export const CallUsageSchema: GenMessage<CallUsage> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_usage, 11);
+  messageDesc(file_converge_ledger_v1_usage, 12);
 
 /**
  * @generated from message converge.ledger.v1.Spender
@@ -762,7 +816,7 @@ export type Spender = Message<"converge.ledger.v1.Spender"> & {
  * Use `create(SpenderSchema)` to create a new message.
  */
 export const SpenderSchema: GenMessage<Spender> = /*@__PURE__*/
-  messageDesc(file_converge_ledger_v1_usage, 12);
+  messageDesc(file_converge_ledger_v1_usage, 13);
 
 /**
  * It reads only contexts that the caller may read. Servers up to version 0.4.0 return UNIMPLEMENTED.

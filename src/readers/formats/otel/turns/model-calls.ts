@@ -17,6 +17,7 @@ import {
   type Surroundings,
   tokensOf,
 } from "./operations.ts";
+import { isStoppedCall } from "./stopped-runs.ts";
 import { keysOf, openRequestOf, openRequestsOf, wordsOf } from "./wording.ts";
 
 export interface ModelCall extends Operation, Surroundings {
@@ -38,6 +39,8 @@ export interface ModelCall extends Operation, Surroundings {
   readonly finish: Finish | undefined;
   /** True if its spans prove that the model has given nothing. */
   readonly isBlank: boolean;
+  /** True if its spans prove that it was stopped, although they have no error. */
+  readonly isAborted: boolean;
   /** The spans that have the answer and its usage. */
   answerIn: Call<Span>;
   tokens: Tokens | undefined;
@@ -84,9 +87,15 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
     messageId: firstOf(layers, (layer) => answerOf(layer)?.messageId),
     finish,
     isBlank: !isWholeRun && parts.length === 0 && provesBlank(operation, finish, input, tree),
+    isAborted: isStoppedCall(operation),
     answerIn: layers,
     tokens: isWholeRun ? span.ownUsage : tokensOf(operation),
   };
+}
+
+/** An application streams what a person waits for. */
+export function isStreamed({ layers }: ModelCall): boolean {
+  return layers.some((layer) => layer.isStreamed === true);
 }
 
 /** An application may begin the answer for the model. */

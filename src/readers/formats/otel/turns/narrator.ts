@@ -7,6 +7,7 @@
 import { defined } from "../../../../core/defined.ts";
 import type { PlacedMessage } from "../../../conversation.ts";
 import { type Message, noticeOf } from "../../../message.ts";
+import { stopped } from "../../ai-sdk/facts.ts";
 import type { Turn } from "./chat.ts";
 import { examplesOf } from "./examples.ts";
 import type { Exchange } from "./exchanges.ts";
@@ -170,7 +171,7 @@ export class Narrator {
     if (isWholeRun && answer === undefined && tokens === undefined) return;
     const transcript = this.#transcriptOf(speaker);
     const place = { ...placeOf(call.answerIn), timeNs: endOf(call.span).timeNs };
-    const parts = [...(answer?.parts ?? []), ...failureOf(call)];
+    const parts = [...(answer?.parts ?? []), ...(call.isAborted ? [stopped] : failureOf(call))];
     const hasNoCall = isWholeRun && tokens === undefined && this.#hasTracedModel;
     const isEmpty = parts.length === 0 && call.isBlank;
     const requests = transcript.add(
@@ -217,7 +218,10 @@ export class Narrator {
       return request !== undefined;
     };
     const own = this.#within(outer);
-    if ([...(this.#callers.get(outer) ?? []), own].some(isTakenBy)) return;
+    const callers = [...(this.#callers.get(outer) ?? []), own];
+    if (callers.some(isTakenBy)) return;
+    // The AI SDK gives the provider's own tools spans too. Only a failure is not in the answer.
+    if (operation.error === undefined && callers.some((caller) => caller.hasAnswered(run.call))) return;
     own.add({ role: "tool", parts: [run.call] }, placeOf(operation.layers));
     isTakenBy(own);
   }
