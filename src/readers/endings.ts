@@ -56,9 +56,10 @@ function turnsOf(steps: readonly Step[]): Step[][] {
   const turns: Step[][] = [];
   const open = new Map<string | undefined, Step[]>();
   for (const step of steps) {
-    const { user, opensTurn } = step.request ?? step.message;
+    const { user, opensTurn, answersEarlierQuestion } = step.request ?? step.message;
+    const opens = opensTurn === true || answersEarlierQuestion === true;
     let turn = open.get(user);
-    if (turn === undefined || step.kind === "user" || (opensTurn === true && step.kind !== "tool")) {
+    if (turn === undefined || step.kind === "user" || (opens && step.kind !== "tool")) {
       turn = [];
       turns.push(turn);
       open.set(user, turn);
@@ -93,18 +94,23 @@ class Endings {
     if (unanswered !== undefined) this.#fail(unanswered, finishes.get(unanswered));
   }
 
-  /** A model may have nothing to add to what it has said earlier in the turn. */
+  /** A model may have nothing to add to what it has said earlier in the turn. An abandoned answer has only its own words. */
   #finishesOf(turn: readonly Step[]): Map<Step, Finish | undefined> {
     const finishes = new Map<Step, Finish | undefined>();
     const haveSpoken = new Set<string | undefined>();
+    const spokenAnswers = new Set<string>();
     for (const step of turn) {
       if (step.kind !== "model") continue;
       const { finish, error, message } = step;
       const speaker = this.#speakerOf(message);
       const isNormal = finish === "stop" || finish === "empty";
-      const isEmpty = isNormal && error === undefined && isBlank(step) && !haveSpoken.has(speaker);
+      const answer = speaker === undefined ? message.messageId : undefined;
+      const hasSpoken = haveSpoken.has(speaker) || (answer !== undefined && spokenAnswers.has(answer));
+      const isEmpty = isNormal && error === undefined && isBlank(step) && !hasSpoken;
       finishes.set(step, isEmpty ? "empty" : isNormal ? "stop" : finish);
-      if (message.dropped !== "branch" && partsOf(step).some(isSpeech)) haveSpoken.add(speaker);
+      if (!partsOf(step).some(isSpeech)) continue;
+      if (message.dropped !== "branch") haveSpoken.add(speaker);
+      else if (answer !== undefined) spokenAnswers.add(answer);
     }
     return finishes;
   }

@@ -31,6 +31,8 @@ export interface Message {
   readonly finish?: Finish | undefined;
   /** Where the source lacks the question: true for the first answer of a turn. */
   readonly opensTurn?: boolean | undefined;
+  /** True for the first message of an answer that is no retry of the turn before it. */
+  readonly answersEarlierQuestion?: boolean | undefined;
   /** The id by which the application knows the message. Several may share it: the steps of one answer, or the edits of a question. */
   readonly messageId?: string | undefined;
   /** The provider's id of a model's answer. */

@@ -12,15 +12,7 @@ import type { Abridger } from "../abridger.ts";
 import { finishNamed } from "../response/finish.ts";
 import { objectsIn } from "../words.ts";
 import { endingNamed, factsOfCall, factsOfMetadata, failure } from "./facts.ts";
-import {
-  abridgePiece,
-  bytesOfPiece,
-  keepSources,
-  type Piece,
-  pieceOf,
-  stepStartType,
-  withCause,
-} from "./piece.ts";
+import { abridgePiece, bytesOfPiece, keepSources, type Piece, pieceOf, stepStartType } from "./piece.ts";
 import { addPiece, type Facts, lastStepOf, messagesOfRun, newStep, placeOf, type Step } from "./run.ts";
 import { ToldMessages } from "./told-messages.ts";
 
@@ -45,6 +37,7 @@ const batchBytes = 8;
 
 export class ChatNode {
   readonly parent: ChatNode | undefined;
+  readonly #questionAbove: ChatNode | undefined;
   messageId: string | undefined;
   #role = "assistant";
   /** By their index in the whole message. Those of an erased version are missing. */
@@ -56,10 +49,16 @@ export class ChatNode {
 
   constructor(parent: ChatNode | undefined) {
     this.parent = parent;
+    this.#questionAbove = parent?.question;
   }
 
   get keptBytes(): number {
     return this.#keptBytes;
+  }
+
+  /** The question of its turn: itself, or the nearest above it. */
+  get question(): ChatNode | undefined {
+    return this.#role === "user" ? this : this.#questionAbove;
   }
 
   addVersion(json: JsonObject, version: Version, abridger: Abridger | undefined): void {
@@ -70,9 +69,9 @@ export class ChatNode {
     const causes = asObject(asObject(json["run"])["toolCauses"]);
     for (const [offset, part] of objectsIn(json["parts"]).entries()) {
       const hasFailed = part["state"] === "output-error";
-      const cause = hasFailed ? firstText(causes[firstText(part["toolCallId"]) ?? ""]) : undefined;
+      const cause = hasFailed ? firstText(causes[keeps + offset]) : undefined;
       const [piece, earlier] = [
-        pieceOf(withCause(part, cause), version.source),
+        pieceOf(cause === undefined ? part : { ...part, errorText: cause }, version.source),
         replaced.get(keeps + offset),
       ];
       abridgePiece(piece, abridger);
@@ -94,12 +93,12 @@ export class ChatNode {
 
   messages(): readonly StoredMessage[] {
     this.#messages ??= this.#told.of([this.#pieces], () =>
-      this.#role === "assistant" ? this.#answer() : this.#question(),
+      this.#role === "assistant" ? this.#answer() : this.#asked(),
     );
     return this.#messages;
   }
 
-  #question(): Message[] {
+  #asked(): Message[] {
     const stages = this.#pieces.flatMap(([, { content }]) => content ?? []);
     const place = placeOf(stages.flatMap(({ source }) => source ?? []));
     const marks = defined({ messageId: this.messageId, labels: this.#runs[0]?.labels });

@@ -17,6 +17,7 @@ import { OpenRun } from "./open-run.ts";
 import { sourceOf } from "./run.ts";
 
 const nodeBytes = 128;
+const returningCopies = new WeakMap<StoredMessage, StoredMessage>();
 
 /** True for the entries that name a place in the tree. */
 export function isTreeEntry({ key, metadata }: Pick<Sample, "key" | "metadata">): boolean {
@@ -94,10 +95,15 @@ export class ChatTree {
     const current = new Set<ChatNode>();
     for (let node = this.#end; node !== undefined; node = node.parent) current.add(node);
     const all: StoredMessage[] = [];
+    let turn: ChatNode | undefined;
     for (const node of this.#nodes.values()) {
+      const { question } = node;
+      const returns = question !== node && question !== turn;
+      turn = question;
       const dropped = current.has(node) ? undefined : "branch";
       const told = this.#run?.start.node === node ? this.#run : node;
-      for (const message of told.messages()) all.push(marked(message, dropped));
+      for (const [at, message] of told.messages().entries())
+        all.push(marked(returns && at === 0 ? returning(message) : message, dropped));
     }
     return all;
   }
@@ -111,4 +117,11 @@ export class ChatTree {
     this.#nodeBytes += nodeBytes;
     return this.#newest;
   }
+}
+
+/** The same copy each time, because later stages keep what they know of a message by its identity. */
+function returning(message: StoredMessage): StoredMessage {
+  const copy = returningCopies.get(message) ?? { ...message, answersEarlierQuestion: true };
+  returningCopies.set(message, copy);
+  return copy;
 }

@@ -49,11 +49,6 @@ export function pieceOf(part: JsonObject, source?: Source): Piece {
   return { type, content: stageOf(partsOf(block), source) };
 }
 
-/** Takes the part or the event of a failed tool. Its `errorText` is the mask that the page got. */
-export function withCause(failed: JsonObject, cause: unknown): JsonObject {
-  return firstText(cause) === undefined ? failed : { ...failed, errorText: cause };
-}
-
 export function stageOf(parts: readonly Part[], source: Source | undefined): Stage | undefined {
   return parts.length === 0 ? undefined : { parts, source };
 }

@@ -24,7 +24,6 @@ import {
   steeringType,
   stepStartType,
   toolNameOf,
-  withCause,
 } from "./piece.ts";
 import { addPiece, beginsStep, lastStepOf, type Marks, messagesOfRun, type Step } from "./run.ts";
 
@@ -153,10 +152,7 @@ export class Stream {
       const { content } = pieceOf({ ...event, type: "dynamic-tool", state }, source);
       this.#change(placed, { content }, source);
     }
-    const result = stageOf(
-      outcomeParts(state, withCause(event, event["cause"]), toolNameOf(placed.piece)),
-      source,
-    );
+    const result = stageOf(outcomeParts(state, event, toolNameOf(placed.piece)), source);
     // The result of an approved call, or of an earlier run's call, is a message of its own.
     const isInStep = placed.piece.content !== undefined && placed.piece.request === undefined;
     this.#change(placed, { result }, isInStep ? source : undefined);

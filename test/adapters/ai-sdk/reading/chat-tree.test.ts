@@ -3,6 +3,7 @@
 import { expect, spyOn, test } from "bun:test";
 import fc from "fast-check";
 import { briefAbridgers } from "../../../../src/readers/abridgement.ts";
+import { withEndings } from "../../../../src/readers/endings.ts";
 import { readerOf } from "../../../../src/readers/formats/recognise.ts";
 import { parseJson } from "../../../../src/readers/formats/values.ts";
 import { entriesOf, type Line, outlineOf, read } from "../../../conversations/stored-lines.ts";
@@ -120,28 +121,22 @@ test.each<[object, string]>([
   expect(messages[1]?.parts).toEqual([{ kind: "notice", text: words, isError: true }]);
 });
 
-test("a failed tool has its cause while the answer runs, when it is stored, and after a continuation", () => {
+test("a failed tool has its cause when its answer is stored, and after a continuation", () => {
   const [call, mask] = [{ toolCallId: "c", input: {} }, "An error occurred."];
   const failed = { ...call, type: "tool-find", state: "output-error", errorText: mask };
-  const failure = { toolCallId: "c", errorText: mask, cause: "Locked." };
   const begun = [asked(1, "Find."), started(2)];
-  const input = { ...call, type: "tool-input-available", toolName: "find" };
-  const run = { ending: "finished", firstPart: 0, toolCauses: { c: "Locked." } };
+  const run = { ending: "finished", firstPart: 0, toolCauses: { 1: "Locked." } };
   const stored = [...begun, answered(2, [step, failed], { run })];
   const errorsOf = (...lines: Line[]): unknown[] =>
     read("ai-sdk", lines).messages.flatMap(({ parts }) =>
       parts.flatMap((part) => (part.kind === "result" && part.isError ? [parseJson(part.value)] : [])),
     );
-  expect(errorsOf(...begun, batch(2, input, { ...failure, type: "tool-output-error" }))).toEqual(["Locked."]);
-  expect(errorsOf(...begun, batch(2, { ...input, ...failure, type: "tool-input-error" }))).toEqual([
-    "Locked.",
-  ]);
   expect(errorsOf(...stored)).toEqual(["Locked."]);
   expect(errorsOf(...stored, started(2), batch(4, { type: "start-step" }, delta("So")))).toEqual(["Locked."]);
   const continued = (more: object): Line =>
     answered(2, [failed, step, failed], { keeps: 1, run: { ending: "finished", firstPart: 2, ...more } });
   expect(errorsOf(...stored, continued({}))).toEqual(["Locked.", mask]);
-  expect(errorsOf(...stored, continued({ toolCauses: { c: "Gone." } }))).toEqual(["Locked.", "Gone."]);
+  expect(errorsOf(...stored, continued({ toolCauses: { 3: "Gone." } }))).toEqual(["Locked.", "Gone."]);
 });
 
 test("the batches of a run that another entry has ended count for nothing", () => {
@@ -193,4 +188,38 @@ test("any entries of the adapter are read, also one by one", () => {
     }),
     { numRuns: sized(300, 20_000) },
   );
+});
+
+function failuresOf(...lines: Line[]): number {
+  const messages = withEndings(read("ai-sdk", lines) as Parameters<typeof withEndings>[0]);
+  return messages.filter(({ parts }) => parts.some((part) => part.kind === "notice" && part.isError)).length;
+}
+
+const ended = (...reasons: string[]): object => ({
+  run: { ending: "finished", firstPart: 0, calls: reasons.map((finishReason) => ({ finishReason })) },
+});
+const regenerated = (node: number, question: number): Line => ({
+  ...answered(node, [step, text("Again.")], { id: "again", ...ended("stop") }),
+  metadata: place(node, question),
+});
+
+test("an answer whose last call had nothing to add has not failed when it is abandoned", () => {
+  const paid = { type: "tool-pay", toolCallId: "c", state: "output-available", input: {}, output: "ok" };
+  const turn = [
+    asked(1, "Pay."),
+    answered(2, [step, text("Paying."), paid, step], ended("tool-calls", "stop")),
+  ];
+  expect([failuresOf(...turn), failuresOf(...turn, regenerated(3, 1))]).toEqual([0, 0]);
+});
+
+test("only a new answer to the same question mends a missing one", () => {
+  const chat = [
+    asked(1, "Why?"),
+    answered(2, [step, text("So.")]),
+    asked(3, "And?"),
+    answered(4, [step], { id: "b", ...ended("stop") }),
+  ];
+  expect(failuresOf(...chat)).toBe(1);
+  expect(failuresOf(...chat, regenerated(5, 1))).toBe(1);
+  expect(failuresOf(...chat, regenerated(5, 3))).toBe(0);
 });
