@@ -10,7 +10,8 @@ import { copyExample } from "./application.ts";
 
 const open = useChromium();
 const guide = await Bun.file(`${projectRoot}/docs/guide/chat.md`).text();
-const glue = codeBlocks(guide).flatMap(({ language, text }) => (language === "js" ? [text] : []));
+const [beginning = ""] = guide.split("## Try the example");
+const glue = codeBlocks(beginning).flatMap(({ language, text }) => (language === "js" ? [text] : []));
 const [guideRoute = "", hook = ""] = glue;
 const readme = codeBlocks(await Bun.file(`${projectRoot}/README.md`).text());
 const routes: Readonly<Record<string, string>> = {
