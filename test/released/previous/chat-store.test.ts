@@ -7,7 +7,7 @@ import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { beforeLabels } from "./before-labels.ts";
 import { recentReleases } from "./recent-releases.ts";
-import { current } from "./releases.ts";
+import { current, lacksPrevious, needsPrevious, previous as latest } from "./releases.ts";
 
 for (const { release: previous, isLacking, needs } of recentReleases)
   describe.skipIf(isLacking)(`${previous.version} ${needs}`, () => {
@@ -16,6 +16,14 @@ for (const { release: previous, isLacking, needs } of recentReleases)
       await expectChatAcross([server.url, server.url, server.url]);
     });
   });
+
+test.skipIf(lacksPrevious)(`the last release finds a chat by whole words ${needsPrevious}`, async () => {
+  await using server = await startServerProcess({ executable: latest.executable });
+  const chat = storedChat({ url: server.url, userId: "7" });
+  await chat.say("Where is Faro?", "In the south.");
+  expect((await chat.store.list({ text: "faro" })).chats).toMatchObject([{ id: chat.id }]);
+  expect((await chat.store.list({ text: "Braga" })).chats).toEqual([]);
+});
 
 describe.skipIf(beforeLabels.isLacking)(`0.5.0 ${beforeLabels.needs}`, () => {
   test("asks for a newer version to check the evidence of a chat", async () => {

@@ -35,8 +35,6 @@ export async function expectChatAcross(urls: readonly [string, string, string]):
   ]);
   expect([await loadedBy(second), await loadedBy(third)]).toEqual([both, both]);
 
-  expect((await third.store.list({ text: "Braga" })).chats).toMatchObject([{ id }]);
-
   const deleted = await producer.begin("And Beja?", "Near", " Evora.");
   await third.store.delete(id);
   await deleted.ended;
