@@ -7,8 +7,9 @@ const namedMax = 5;
 
 /** Returns the id that a narrow terminal has shown without its middle. Any other id stays as it is. */
 export async function wholeId({ client, signal }: Session, given: string): Promise<string> {
-  const [head = "", tail = ""] = [given.split(ellipsis).at(0), given.split(ellipsis).at(-1)];
-  if (!given.includes(ellipsis) || head === "" || tail === "") return given;
+  const [first, last] = [given.indexOf(ellipsis), given.lastIndexOf(ellipsis)];
+  if (first <= 0 || last === given.length - 1) return given;
+  const [head, tail] = [given.slice(0, first), given.slice(last + 1)];
   const ids: string[] = [];
   for await (const { contextId } of client.list({ prefix: head, signal })) {
     if (contextId === given) return given;
