@@ -143,6 +143,6 @@ class DigestAbridger implements Abridger {
 }
 
 function withoutWhole<Shown extends Data | ToolResult>(part: Shown): Omit<Shown, "whole"> {
-  const { whole, ...rest } = part;
+  const { whole: _whole, ...rest } = part;
   return rest;
 }
