@@ -54,17 +54,13 @@ export class Vocabulary<Source> implements WordLookup {
   async add(source: Source, text: string, pause: () => Promise<void> | undefined): Promise<void> {
     const visit = (word: Word, start: number, end: number): void => {
       const spelling = text.slice(start, end);
-      const key = `${spelling} ${word.terms.at(-1)}`;
+      // A character of a script without spaces comes in different pairs.
+      const key = word.terms.length === 1 ? spelling : `${spelling} ${word.terms.at(-1)}`;
       if (this.#spellings.has(key)) return;
       this.#spellings.add(key);
       const place = { source, text, start };
       for (const term of word.terms) this.terms.getOrInsert(term, place);
-      for (const segment of segmentsOf(word, spelling)) {
-        const pieces = piecesOf(segment);
-        this.forms.getOrInsert(formOf(segment), place);
-        for (let at = 1; at < pieces.length; at++)
-          this.forms.getOrInsert(formOf(pieces.slice(at).join("")), place);
-      }
+      for (const form of formsOf(word, spelling)) this.forms.getOrInsert(form, place);
     };
     for (const cursor = newWordCursor(); cursor.at < text.length; await pause())
       visitWordsUntil(text, cursor, Math.min(text.length, cursor.at + stepLength), visit);
@@ -91,6 +87,13 @@ interface Place<Source> {
   readonly source: Source;
   readonly text: string;
   readonly start: number;
+}
+
+function formsOf(word: Word, spelling: string): string[] {
+  if (/^[A-Z]?[a-z]+$/.test(spelling)) return [spelling.toLowerCase()];
+  return segmentsOf(word, spelling).flatMap((segment) =>
+    piecesOf(segment).map((_, at, pieces) => formOf(pieces.slice(at).join(""))),
+  );
 }
 
 /** In a script without spaces, a word is one character, and its terms are that and the pair which ends in it. */
