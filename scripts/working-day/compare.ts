@@ -24,9 +24,6 @@ import {
   tracedIdOf,
 } from "./truth.ts";
 
-/** A stopped call reports no tokens. `show` says so of a traced chat that has no other answer. */
-const noTokens = "the tokens of a model's call are not recorded";
-
 /** For the end of the day, when all traces with a rule have expired. */
 export function differencesOf(chats: readonly Chat[], seen: Observation): string[] {
   const kept = chats.filter((chat) => !isGone(chat));
@@ -65,18 +62,12 @@ export function transcriptDifferences(chat: Chat, shown: Shown | undefined, hasT
   const summary = expectedSummary(chat, hasTraces);
   const expected = expectedLines(chat);
   const uncertain = uncertainLines(chat);
-  const calls = callsOf([chat]);
-  const hasOnlyStops =
-    calls.some(({ reply }) => reply === "stopped") && calls.every(({ tokens }) => tokens === undefined);
   return [
     ...fieldDifferences("show", shown.summary, summary),
     ...(["current", "abandoned", "subagent"] as const).flatMap((part) =>
       listDifferences(`${part} messages`, shown.lines[part], { expected: expected[part], uncertain }),
     ),
-    ...fieldDifferences("show", shown, {
-      failedParts: summary.failures,
-      problem: hasTraces && hasOnlyStops ? noTokens : "",
-    }),
+    ...fieldDifferences("show", shown, { failedParts: summary.failures, problem: "" }),
   ];
 }
 

@@ -21,6 +21,15 @@ async function expectTypedSearch(writerUrl: string, readerUrl: string): Promise<
   expect((await store.list({ text: "zeb kube ingr" })).chats).toMatchObject([{ id: chat.id }]);
 }
 
+async function expectAllowedStop(writerUrl: string, readerUrl: string): Promise<void> {
+  const chat = storedChat({ url: writerUrl, userId: "stopper" });
+  await chat.say("Where is Braga?", "In the north.");
+  const running = await chat.begin("And Porto?", "On the", " coast.");
+  await Promise.all([chat.stop(), running.ended]);
+  const { totals } = await createLedgerClient({ url: readerUrl }).usage({ user: "stopper" });
+  expect(totals).toMatchObject({ spend: { stoppedCalls: 1 }, stopAllowance: { stops: 1, cost: 0.0078 } });
+}
+
 test.skipIf(lacksPostgres)("a chat at two servers of one database (needs postgres)", async () => {
   using folder = temporaryDirectory();
   await using postgres = await startPostgres();
@@ -30,6 +39,7 @@ test.skipIf(lacksPostgres)("a chat at two servers of one database (needs postgre
   await expectChatAcross([one.url, other.url, other.url]);
   await expectChatAcross([one.url, one.url, other.url]);
   await expectTypedSearch(one.url, other.url);
+  await expectAllowedStop(one.url, other.url);
 });
 
 test("a chat at three nodes of a cluster, whose files keep no word of it", async () => {
@@ -43,6 +53,7 @@ test("a chat at three nodes of a cluster, whose files keep no word of it", async
   await expectChatAcross([a.url, b.url, c.url]);
   await expectChatAcross([b.url, c.url, a.url]);
   await expectTypedSearch(a.url, c.url);
+  await expectAllowedStop(a.url, c.url);
   expect([a, b, c].flatMap(({ data }) => filesWith(data, "Where is Faro", "And Beja"))).toEqual([]);
 });
 
