@@ -9,7 +9,7 @@ import type { ModelCall } from "../../../core/ui-message/run.js";
 export interface ModelResult {
     toUIMessageStream(options: {
         sendSources: boolean;
-        onError: (error: unknown) => string;
+        onError: () => string;
         messageMetadata: (step: {
             part: object;
         }) => undefined;

@@ -15,7 +15,7 @@ import { isTyped } from "./history.ts";
 export interface ModelResult {
   toUIMessageStream(options: {
     sendSources: boolean;
-    onError: (error: unknown) => string;
+    onError: () => string;
     messageMetadata: (step: { part: object }) => undefined;
   }): ReadableStream<unknown>;
 }

@@ -191,7 +191,10 @@ test("any entries of the adapter are read, also one by one", () => {
 });
 
 function failuresOf(...lines: Line[]): number {
-  const messages = withEndings(read("ai-sdk", lines) as Parameters<typeof withEndings>[0]);
+  const messages = withEndings({
+    source: "ai-sdk",
+    messages: read("ai-sdk", lines).messages.map((message) => ({ ...message, contextId: "chat" })),
+  });
   return messages.filter(({ parts }) => parts.some((part) => part.kind === "notice" && part.isError)).length;
 }
 
