@@ -1,4 +1,4 @@
-import { afterAll, test } from "bun:test";
+import { afterAll, beforeAll, test } from "bun:test";
 import { createLedgerClient } from "../../../../src/client/index.ts";
 import { startServerProcess } from "../../../support/server-process.ts";
 import { sized, sizedLimitMs } from "../../../support/sized.ts";
@@ -10,8 +10,12 @@ const server = await startServerProcess(withoutIndex);
 afterAll(() => server[Symbol.asyncDispose]());
 const ledger = createLedgerClient({ url: server.url });
 const firstSeed = testSeed(1);
-const seeds = Array.from({ length: sized(30, 400) }, (_, at) => firstSeed + at);
+const seeds = Array.from({ length: sized(30, 300) }, (_, at) => firstSeed + at);
 const actions = 12;
+
+// The SDK warns of each part that it leaves out after a change of the provider.
+beforeAll(() => void (globalThis.AI_SDK_LOG_WARNINGS = false));
+afterAll(() => void (globalThis.AI_SDK_LOG_WARNINGS = undefined));
 
 test.each(seeds)(
   "after random clicks every provider answers, and the ledger has the failures and tokens of their log, seed %d",

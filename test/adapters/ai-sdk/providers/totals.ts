@@ -13,18 +13,21 @@ export interface Totals {
 export type RequestKind = "begins" | "retries" | "continues";
 
 export class ExpectedTotals {
-  readonly #tokens = { inputTokens: 0, cachedTokens: 0, outputTokens: 0 };
-  #failures: number;
+  #tokens = noTokens();
+  #failures = 0;
   /** The last turn has failed by this, unless a retry follows. */
   #lacksAnswer = false;
   #hasSpoken = false;
 
-  constructor(failures = 0) {
-    this.#failures = failures;
-  }
-
   get totals(): Totals {
     return { ...this.#tokens, failures: this.#failures + Number(this.#lacksAnswer) };
+  }
+
+  /** Counts anew, for a copy of the chat that has no tokens and these failures. */
+  restart(failures: number): void {
+    this.#tokens = noTokens();
+    this.#failures = failures;
+    this.#lacksAnswer = false;
   }
 
   addRequest(kind: RequestKind): void {
@@ -55,6 +58,10 @@ export class ExpectedTotals {
   addFailedTool(): void {
     this.#failures += 1;
   }
+}
+
+function noTokens(): Record<Exclude<keyof Totals, "failures">, number> {
+  return { inputTokens: 0, cachedTokens: 0, outputTokens: 0 };
 }
 
 function hasWords({ blocks }: Reply): boolean {

@@ -32,7 +32,7 @@ export class Visit implements AsyncDisposable {
   readonly #ledger: LedgerClient;
   readonly #errors: unknown[] = [];
   #store: ChatStore<UIMessage>;
-  #expected = new ExpectedTotals();
+  readonly #expected = new ExpectedTotals();
   #stop: { readonly point: StopPoint; readonly firstCall: number; readonly onHeld: () => void } | undefined;
   /** The call whose tools were stopped. */
   #stoppedInTools: LoggedCall | undefined;
@@ -108,7 +108,7 @@ export class Visit implements AsyncDisposable {
     const messages = list ?? (await this.#store.load(id));
     this.#store = this.#newUser();
     await this.#store.save(id, messages);
-    this.#expected = new ExpectedTotals((await this.#summary()).failures);
+    this.#expected.restart((await this.#summary()).failures);
     await this.open();
   }
 
