@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, test } from "bun:test";
 import type { Locator, Page } from "playwright-core";
+import { costText } from "../../console/shell/cost-text.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
-import { moneyText } from "../../src/core/money.ts";
 import { sampleOf, storeSample } from "../recordings/samples.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
@@ -140,7 +140,7 @@ describe.skipIf(lacksChromium)("the page of a conversation (needs Chromium)", ()
     await using tab = await open(pageOf(id));
     const { page } = tab;
     await page.getByText("Ask the depot").waitFor();
-    await page.locator(".chat-facts", { hasText: `${moneyText(spend)} estimated` }).waitFor();
+    await page.locator(".chat-facts", { hasText: `${costText(spend)} estimated` }).waitFor();
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
     for (const [item, name, text] of [
       ["Copy link", "link", pageOf(id)],
