@@ -86,13 +86,26 @@ export function Totals({ report: { totals, previous } }: { readonly report: Usag
         <li>
           <a class="card" href={listLink(figure.filters)}>
             <span class="muted">{figure.name}</span>
-            <strong>{figure.read(totals)?.text ?? "–"}</strong>
+            <strong>{withSmallWords(figure.read(totals)?.text ?? "–")}</strong>
             {previous !== undefined && <Change figure={figure} totals={totals} previous={previous} />}
             <small class="muted">{figure.noteOf(totals)}</small>
           </a>
         </li>
       ))}
     </ul>
+  );
+}
+
+/** Sets the words around a cost, such as "about", smaller than its amount. */
+function withSmallWords(text: string): JSX.Element | string {
+  const [before, amount, after] = text.split(/(\$\S+)/);
+  if (amount === undefined) return text;
+  return (
+    <>
+      <small>{before}</small>
+      {amount}
+      <small>{after}</small>
+    </>
   );
 }
 
