@@ -156,3 +156,25 @@ function inRouteSpan(handle: () => Promise<unknown>): Promise<unknown> {
       handle().finally(() => span.end()),
     );
 }
+
+test("a streamed answer is no title, even if its instructions speak of a chat and of titles", async () => {
+  using tracing = startTracing();
+  const [id, claude, prompt] = [generateId(), claudeStandIn(), "Which book has Captain Ahab?"];
+  const callOf = (system: string, answer: string) => ({
+    model: claude.modelOf({ content: [textBlock(answer)] }),
+    instructions: system,
+    prompt,
+    runtimeContext: { sessionId: id },
+    telemetry: { integrations: integrationsOf.current(), includeRuntimeContext: { sessionId: true } },
+  });
+  await inRouteSpan(async () => {
+    await generateText(callOf("Classify the input as SAFE or UNSAFE.", "SAFE"));
+    await streamText(
+      callOf("You are a chat assistant. Give each book's title.", "That is Moby-Dick."),
+    ).consumeStream();
+  });
+  await sendSpans(url, await tracing.take());
+  const { messages } = await ledger.conversation(`otel/${service}/${id}`);
+  const answers = messages.filter(({ role, sideCall }) => role === "assistant" && !sideCall);
+  expect(answers.map(({ parts }) => parts[0]?.text)).toEqual(["That is Moby-Dick."]);
+});

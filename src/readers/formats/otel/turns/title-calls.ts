@@ -41,13 +41,14 @@ export function titleCallsOf(exchanges: readonly Exchange[], runs: ReadonlyMap<S
 }
 
 function isTitleOf({ first: call }: Exchange, { first: chat, last }: Exchange): boolean {
+  if (isStreamed(call) && !isStreamed(chat)) return false;
   const isBare = hasSameWords(call.request, chat.request);
   if ((isBare && instructionsOf(call) === instructionsOf(chat)) || !hasQuestionOf(call, chat)) return false;
   const [asked, chatSigns] = [titleSignsIn(call.instructions), titleSignsIn(chat.instructions)];
   if (asked === 2 && chatSigns < 2) return true;
   // Without that, the call may be a further turn, or the user's own words may be about titles.
   const followsAtOnce = call.startNs - last.span.endNs < pauseNs && chat.startNs - call.span.endNs < pauseNs;
-  if (!followsAtOnce || (isStreamed(call) && !isStreamed(chat))) return false;
+  if (!followsAtOnce) return false;
   const signs = Math.max(asked, titleSignsIn(chat.request) > 0 ? 0 : titleSignsIn(call.request));
   return (
     signs > chatSigns &&
