@@ -28,8 +28,8 @@ type Source = Pick<ConversationMatch, "contextId" | "sequence" | "role">;
 
 /** They spare the next keystroke most readings. A chat that one lets pass is read again, so no erased word is found. */
 const keptSieves = new PageStates<WordSieve>({
-  bytesMax: 8 * 2 ** 20,
-  expiry: { clock: { monotonicMs: () => performance.now() }, afterMs: 120_000 },
+  bytesMax: 16 * 2 ** 20,
+  expiry: { clock: { monotonicMs: () => performance.now() }, afterMs: 600_000 },
 });
 /** A chat that has just changed may get another entry with the same time. */
 const settledMs = 2000;
@@ -50,7 +50,11 @@ export class TypedFilter {
     const state = Bun.hash(toBinary(ConversationSummarySchema, summary));
     const key = JSON.stringify([this.#call.holder?.id, user, id, String(state)]);
     const sieve = keptSieves.get(key);
-    if (sieve !== undefined && !this.#areAllIn(sieve)) return undefined;
+    if (sieve !== undefined) {
+      // Its time begins anew.
+      keptSieves.keep(key, sieve);
+      if (!this.#areAllIn(sieve)) return undefined;
+    }
     const pause = (): Promise<void> | undefined => this.#call.pause();
     const vocabulary = new Vocabulary<Source>();
     await vocabulary.add({ contextId: id, sequence: 0n, role: "title" }, title, pause);
