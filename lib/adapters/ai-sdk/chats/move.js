@@ -1,3 +1,4 @@
+import { limits } from "../../../core/limits.js";
 import { labelsMetadataName } from "../../labels.js";
 import { change } from "./change.js";
 import { eraseChat } from "./delete.js";
@@ -5,11 +6,13 @@ import { stopRun } from "./end-run.js";
 import { keys } from "./layout.js";
 import { ChatRefusal } from "./refusal.js";
 const attemptsMax = 4;
+const batchEntriesMax = limits.batchEntriesMax / 2;
+const batchLengthMax = limits.batchBytesMax / 4;
 const movedMetadata = new Set(["node", "parent", labelsMetadataName]);
 export async function move(source, target) {
     const { log } = source;
     if (log.contextId === target.log.contextId)
-        return;
+        throw new ChatRefusal(400, "the other store has the same user and prefix: give that of another user");
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
         const { run } = (await log.read()).history;
         if (run !== undefined)
@@ -26,9 +29,16 @@ export async function move(source, target) {
 }
 async function copy(source, target) {
     const { id, log } = source;
-    const result = await change(target.log, (held) => entriesFor(log.history, held, target.metadata));
-    if (result === "deleted")
-        throw new ChatRefusal(409, "The chat was deleted while it was moved.");
+    for (let isWhole = false; !isWhole;) {
+        const result = await change(target.log, (held) => {
+            const missing = entriesFor(log.history, held, target.metadata);
+            const batch = firstBatchOf(missing);
+            isWhole = batch.length === missing.length;
+            return batch;
+        });
+        if (result === "deleted")
+            throw new ChatRefusal(409, "The chat was deleted while it was moved.");
+    }
     const [{ title }, votes] = await Promise.all([
         log.ledger.conversation(log.contextId),
         source.directory.votes(id),
@@ -37,6 +47,19 @@ async function copy(source, target) {
         await target.directory.rename(id, title);
     for (const [messageId, vote] of Object.entries(votes))
         await target.directory.vote(id, messageId, vote);
+}
+function firstBatchOf(entries) {
+    const batch = [];
+    let length = 0;
+    for (const entry of entries) {
+        length += JSON.stringify(entry).length;
+        const isFull = batch.length >= batchEntriesMax || length > batchLengthMax;
+        // The choice of the branch is made only along with a message.
+        if (isFull && batch.length > 0 && entry.key === keys.message)
+            break;
+        batch.push(entry);
+    }
+    return batch;
 }
 function entriesFor(source, target, ofStore) {
     const held = new Map();

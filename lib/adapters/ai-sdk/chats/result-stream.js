@@ -15,11 +15,13 @@ export function uiMessageStreamOf(result, options = {}) {
     if (!isModelResult(result))
         throw new TypeError("uiMessageStreamOf needs a result: give what streamText has returned");
     const { onError, messageMetadata } = options;
+    // Callbacks such as `onFinish` get the message, and must get it masked.
+    const masksHere = !Object.entries(options).some(([name, value]) => /^on[A-Z]/.test(name) && value !== undefined);
     const facts = new FactsAhead();
     const events = result.toUIMessageStream({
         sendSources: true,
         // The SDK warns that a mask of its own can invalidate later reasoning. The store's history allows for that.
-        ...(onError === undefined && { redactToolErrors: false }),
+        ...(masksHere && { redactToolErrors: false }),
         ...options,
         // Some releases of versions 5 and 6 show the error to the page unless told otherwise.
         onError: onError ?? (() => maskedError),
@@ -31,7 +33,7 @@ export function uiMessageStreamOf(result, options = {}) {
     });
     const completed = (event) => ({
         ...event,
-        ...(onError === undefined && isOwnToolError(event) && { errorText: maskedError }),
+        ...(masksHere && isOwnToolError(event) && { errorText: maskedError }),
         [factsKey]: facts.take(event),
     });
     return events.pipeThrough(new TransformStream({

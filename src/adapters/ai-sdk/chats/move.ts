@@ -4,6 +4,7 @@
  * @module
  */
 
+import { limits } from "../../../core/limits.ts";
 import { labelsMetadataName } from "../../labels.ts";
 import { change } from "./change.ts";
 import type { ChatLog } from "./chat-log.ts";
@@ -24,13 +25,17 @@ export interface UsersChat {
 }
 
 const attemptsMax = 4;
+const batchEntriesMax = limits.batchEntriesMax / 2;
+/** In characters, each of up to three bytes. */
+const batchLengthMax = limits.batchBytesMax / 4;
 /** The others name the first user, or entries of their context. */
 const movedMetadata = new Set(["node", "parent", labelsMetadataName]);
 
 /** The source is erased last, and the copy adds only what the target lacks. So a move that was interrupted can be repeated. */
 export async function move(source: UsersChat, target: UsersChat): Promise<void> {
   const { log } = source;
-  if (log.contextId === target.log.contextId) return;
+  if (log.contextId === target.log.contextId)
+    throw new ChatRefusal(400, "the other store has the same user and prefix: give that of another user");
   for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
     const { run } = (await log.read()).history;
     if (run !== undefined) await stopRun(log, run);
@@ -45,14 +50,35 @@ export async function move(source: UsersChat, target: UsersChat): Promise<void> 
 
 async function copy(source: UsersChat, target: UsersChat): Promise<void> {
   const { id, log } = source;
-  const result = await change(target.log, (held) => entriesFor(log.history, held, target.metadata));
-  if (result === "deleted") throw new ChatRefusal(409, "The chat was deleted while it was moved.");
+  for (let isWhole = false; !isWhole;) {
+    const result = await change(target.log, (held) => {
+      const missing = entriesFor(log.history, held, target.metadata);
+      const batch = firstBatchOf(missing);
+      isWhole = batch.length === missing.length;
+      return batch;
+    });
+    if (result === "deleted") throw new ChatRefusal(409, "The chat was deleted while it was moved.");
+  }
   const [{ title }, votes] = await Promise.all([
     log.ledger.conversation(log.contextId),
     source.directory.votes(id),
   ]);
   if (title !== "") await target.directory.rename(id, title);
   for (const [messageId, vote] of Object.entries(votes)) await target.directory.vote(id, messageId, vote);
+}
+
+/** Only a single append is stored or refused as a whole. Of a longer copy, two moves at once would both store the beginning. */
+function firstBatchOf(entries: readonly ChatValue[]): ChatValue[] {
+  const batch: ChatValue[] = [];
+  let length = 0;
+  for (const entry of entries) {
+    length += JSON.stringify(entry).length;
+    const isFull = batch.length >= batchEntriesMax || length > batchLengthMax;
+    // The choice of the branch is made only along with a message.
+    if (isFull && batch.length > 0 && entry.key === keys.message) break;
+    batch.push(entry);
+  }
+  return batch;
 }
 
 function entriesFor(source: ChatHistory, target: ChatHistory, ofStore: Metadata): ChatValue[] {

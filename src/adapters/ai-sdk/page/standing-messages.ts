@@ -12,8 +12,10 @@ export class StandingMessages {
   readonly #stored = new Set<string>();
   /** The last stored message that the list has had. */
   #end: string | undefined;
-  /** The answer of the page's own request, until the list has it. */
-  #coming: string | undefined;
+  /** The page's last request: the question, and the answer once it has begun. */
+  #own: { readonly question: string | undefined; answer?: string; isListed?: true } | undefined;
+  /** Until the feed's first state, the list may have stored messages that the application has loaded. */
+  #hasStoredBranch = false;
   /** The stored messages of the list when it was last seen. */
   #seen: readonly string[] = [];
   /** The last of the old messages that the page hides. */
@@ -35,9 +37,15 @@ export class StandingMessages {
   }
 
   see(messages: readonly PageMessage[]): void {
-    const ids = messages.map(({ id }) => id).filter((id) => this.#stored.has(id));
-    if (this.#coming !== undefined && ids.includes(this.#coming))
-      [this.#end, this.#coming] = [this.#coming, undefined];
+    if (!this.#hasStoredBranch && this.#own === undefined) this.#adoptTurns(messages);
+    let ids = messages.map(({ id }) => id).filter((id) => this.#stored.has(id));
+    const own = this.#own;
+    if (own?.answer !== undefined && ids.includes(own.answer) && !this.#seen.includes(own.answer)) {
+      // The SDK puts a running answer back into a list that has lost it with its question.
+      if (own.question !== undefined && !ids.includes(own.question))
+        ids = ids.filter((id) => id !== own.answer);
+      else if (own.isListed === undefined) [this.#end, own.isListed] = [own.answer, true];
+    }
     const hidden = this.#seen.indexOf(ids[0] ?? "");
     if (hidden > 0) this.#hiddenEnd = this.#seen[hidden - 1];
     // The list has another beginning: the page shows old messages again, or another branch.
@@ -49,13 +57,16 @@ export class StandingMessages {
   show(messages: readonly PageMessage[]): void {
     this.#seen = messages.map(({ id }) => id);
     for (const id of this.#seen) this.#stored.add(id);
-    [this.#end, this.#coming, this.#hiddenEnd] = [this.#seen.at(-1), undefined, undefined];
+    [this.#end, this.#own, this.#hiddenEnd] = [this.#seen.at(-1), undefined, undefined];
+    this.#hasStoredBranch = true;
   }
 
   /** True if the user has cut the list, and the stored branch has not gone on since. */
   isCutFrom(stored: readonly PageMessage[], messages: readonly PageMessage[]): boolean {
     this.see(messages);
-    return this.#isCut() && stored.at(-1)?.id === this.#end;
+    // A request that was stopped early has an answer which the page has never had.
+    const hasUnseenAnswer = this.#end === this.#own?.question && stored.at(-1)?.role === "assistant";
+    return this.#isCut() && stored.slice(hasUnseenAnswer ? -2 : -1).some(({ id }) => id === this.#end);
   }
 
   /** Gives up a cut. */
@@ -65,13 +76,13 @@ export class StandingMessages {
 
   /** Takes the list of a request. `parentId` is defined for a new question after a cut. Call `undo` if the request is refused. */
   send(messages: readonly PageMessage[]): { parentId: string | null | undefined; undo: () => void } {
-    this.#coming = undefined;
     this.see(messages);
     const [end, last] = [this.#end, messages.at(-1)];
     const isNew = last?.role === "user" && !this.#stored.has(last.id);
     const parentId = isNew && this.#isCut() ? (this.#seen.at(-1) ?? this.#hiddenEnd ?? null) : undefined;
     if (isNew) this.#stored.add(last.id);
     this.#end = last?.id;
+    this.#own = { question: messages.findLast(({ role }) => role === "user")?.id };
     const undo = (): void => {
       if (isNew) this.#stored.delete(last.id);
       if (this.#end === last?.id) this.#end = isNew ? end : undefined;
@@ -82,7 +93,17 @@ export class StandingMessages {
   /** The store has begun the answer to the last request. */
   expect(answerId: string): void {
     this.#stored.add(answerId);
-    this.#coming = answerId;
+    if (this.#own !== undefined) this.#own.answer = answerId;
+  }
+
+  /** Answered questions are stored. A greeting before them may be the page's own. */
+  #adoptTurns(messages: readonly PageMessage[]): void {
+    const first = messages.findIndex(({ role }) => role === "user");
+    const last = messages.findLastIndex(({ role }) => role === "assistant");
+    for (const { id } of first === -1 ? [] : messages.slice(first, last + 1)) {
+      if (!this.#stored.has(id)) this.#end = id;
+      this.#stored.add(id);
+    }
   }
 
   #isCut(): boolean {

@@ -7,7 +7,7 @@ import { createChatClient } from "../../../../src/adapters/ai-sdk/page/index.ts"
 import { startServerProcess } from "../../../support/server-process.ts";
 import { until } from "../../../support/until.ts";
 import { createAssistant } from "../chats/assistant.ts";
-import { scriptedModel } from "../chats/model.ts";
+import { Hold, scriptedModel } from "../chats/model.ts";
 import { messageOf, textsOf } from "./application.ts";
 
 const server = await startServerProcess();
@@ -22,24 +22,27 @@ function questionsOf(messages: readonly Pick<UIMessage, "role" | "parts">[]): st
 /** A model that refuses every history with the question "bad". */
 function startApplication() {
   const store = createChatStore({ url: server.url, userId: crypto.randomUUID(), maxMessageBytes: 500 });
-  const { answer } = createAssistant({
+  const { answer, willReply } = createAssistant({
     scripted: scriptedModel((prompt) => [
       JSON.stringify(prompt).includes('"bad"') ? new Error("400") : "Noted.",
     ]),
   });
   let given: string[] = [];
-  const generate: Parameters<typeof store.handle>[1] = (history, signal) => {
+  /** Each holds up one request before its model is called. */
+  const delays: Hold[] = [];
+  const generate: Parameters<typeof store.handle>[1] = async (history, signal) => {
     given = questionsOf(history);
-    return answer(history, signal);
+    await delays.shift()?.wait(signal);
+    return await answer(history, signal);
   };
-  async function openTab(init: { onError?: () => void } = {}) {
+  async function openTab(init: { onError?: () => void; messages?: UIMessage[] } = {}) {
     const client = createChatClient({
       fetch: (url, request) => store.handle(new Request(`http://localhost${url}`, request), generate),
     });
     const chat = client.open(Chat, { ...init, id: "c" });
     const loaded = Promise.withResolvers<unknown>();
-    const leave = chat.follow(loaded.resolve);
-    await loaded.promise;
+    const leave = init.messages === undefined ? chat.follow(loaded.resolve) : () => {};
+    if (init.messages === undefined) await loaded.promise;
     /** Resolves with the questions that the model got for the last of them. */
     const ask = async (...texts: string[]): Promise<string[]> => {
       for (const text of texts) await chat.sendMessage({ text });
@@ -48,7 +51,7 @@ function startApplication() {
     const keep = (from: number, to?: number): void => void (chat.messages = chat.messages.slice(from, to));
     return { chat, ask, keep, leave, [Symbol.asyncDispose]: chat.dispose };
   }
-  return { store, openTab, stored: async () => questionsOf(await store.load("c")) };
+  return { store, willReply, delays, openTab, stored: async () => questionsOf(await store.load("c")) };
 }
 
 test.each<[string, [from: number, to?: number][], string[]]>([
@@ -139,6 +142,50 @@ test(
     await other.ask("d");
     await until("the other tab's question", () => questionsOf(tab.chat.messages).join() === "a,c,d");
     expect(await tab.ask("e")).toEqual(["a", "c", "d", "e"]);
+  },
+  limitMs,
+);
+
+test(
+  "a page that has loaded its messages itself keeps those that are left standing",
+  async () => {
+    const { store, openTab } = startApplication();
+    await using first = await openTab();
+    await first.ask("a", "b");
+    await using tab = await openTab({
+      messages: [messageOf("hello", "Hello!", "assistant"), ...(await store.load("c"))],
+    });
+    await tab.ask("c");
+    tab.keep(0, -2);
+    expect(await tab.ask("d")).toEqual(["a", "b", "d"]);
+    tab.keep(0, 1);
+    expect(await tab.ask("e")).toEqual(["e"]);
+  },
+  limitMs,
+);
+
+test.each(["is stopped before it has begun", "runs on"])(
+  "Clear holds while an answer %s",
+  async (when) => {
+    const { willReply, delays, openTab } = startApplication();
+    await using tab = await openTab();
+    await tab.ask("a");
+    const hold = new Hold();
+    if (when === "runs on") willReply(["Half ", hold, "the rest."]);
+    else delays.push(hold);
+    const asked = tab.ask("b");
+    await hold.reached;
+    if (when === "runs on")
+      await until("the first word", () => textsOf(tab.chat.messages).at(-1) === "Half ");
+    else await tab.chat.stop();
+    tab.keep(0, 0);
+    hold.release();
+    await asked;
+    const views: unknown[] = [];
+    tab.chat.follow((view) => views.push(view));
+    const known = views.length;
+    await until("the feed's state", () => views.length > known);
+    expect(await tab.ask("new")).toEqual(["new"]);
   },
   limitMs,
 );

@@ -174,7 +174,7 @@ test(
 );
 
 test(
-  "a move onto another chat is refused, and one to the same user changes nothing",
+  "a move onto another chat, or to the same user, is refused",
   async () => {
     const userId = crypto.randomUUID();
     const [guest, account, assistant] = [storeOf(userId), storeOf(), createAssistant()];
@@ -183,8 +183,42 @@ test(
     await ask(account, "c", "Two?", assistant.answer);
     await expect(guest.move("c", account)).rejects.toMatchObject({ status: 409 });
     await expect(guest.move("c", "user-2" as never)).rejects.toThrow("move needs a store");
-    await guest.move("c", storeOf(userId));
+    await expect(guest.move("c", storeOf(userId))).rejects.toMatchObject({ status: 400 });
     expect([(await guest.load("c")).length, (await account.load("c")).length]).toEqual([2, 2]);
+  },
+  limitMs,
+);
+
+test(
+  "two moves at once copy a chat that needs several appends only once",
+  async () => {
+    const [guest, account] = [storeOf(), storeOf()];
+    const messages = Array.from({ length: 1200 }, (_, at) => ({
+      id: `m${at}`,
+      role: at % 2 === 0 ? ("user" as const) : ("assistant" as const),
+      parts: [{ type: "text", text: "Yes." }],
+    }));
+    await guest.save("c", messages);
+    const moves = await Promise.allSettled([guest.move("c", account), guest.move("c", account)]);
+    expect(moves.map(({ status }) => status)).toContain("fulfilled");
+    const entries = await Array.fromAsync(ledger.get(await account.contextOf("c"), { key: "message" }));
+    expect(entries).toHaveLength(messages.length);
+  },
+  limitMs,
+);
+
+test(
+  "a callback of the stream gets only the mask of a tool's error",
+  async () => {
+    const assistant = createAssistant();
+    assistant.willReply([broken], ["Sorry."]);
+    let finished = "";
+    await ask(storeOf(), "c", "Weather?", async (history) =>
+      uiMessageStreamOf(await assistant.answer(history), {
+        onFinish: ({ responseMessage }) => void (finished = JSON.stringify(responseMessage)),
+      }),
+    );
+    expect(finished).toContain('"errorText":"An error occurred."');
   },
   limitMs,
 );
