@@ -18,6 +18,8 @@ export class ExpectedTotals {
   /** The last turn has failed by this, unless a retry follows. */
   #lacksAnswer = false;
   #hasSpoken = false;
+  /** A data part of the application may be the answer of the call after it. */
+  #followsData = false;
 
   get totals(): Totals {
     return { ...this.#tokens, failures: this.#failures + Number(this.#lacksAnswer) };
@@ -30,7 +32,8 @@ export class ExpectedTotals {
     this.#lacksAnswer = false;
   }
 
-  addRequest(kind: RequestKind): void {
+  addRequest(kind: RequestKind, writesData: boolean): void {
+    this.#followsData = writesData;
     if (kind !== "continues") this.#hasSpoken = false;
     if (kind !== "begins") return;
     this.#failures += Number(this.#lacksAnswer);
@@ -45,7 +48,9 @@ export class ExpectedTotals {
       return;
     }
     const calls = reply.blocks.filter((block) => block.type === "call");
-    const mayBeSilent = calls.length > 0 || (reply.finish === "stop" && this.#hasSpoken);
+    const mayBeSilent =
+      calls.length > 0 || (reply.finish === "stop" && (this.#hasSpoken || this.#followsData));
+    this.#followsData = false;
     this.#failures += calls.filter(({ input }) => input === brokenInput).length;
     this.#lacksAnswer = !hasWords(reply) && !mayBeSilent;
     this.#hasSpoken ||= hasWords(reply);
