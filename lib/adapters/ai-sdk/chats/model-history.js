@@ -1,5 +1,5 @@
-import { isJsonObject } from "../../../core/json-values.js";
 import { isToolPart } from "../../../core/ui-message/message.js";
+import { isObject } from "../../json.js";
 import { isSigned, refersToItem, withoutItems } from "./provider-items.js";
 import { settledCall } from "./tool-calls.js";
 const itemsKeptMs = 29 * 24 * 60 * 60 * 1000;
@@ -75,7 +75,8 @@ class HistoryWriter {
         this.#callIds.add(toolCallId);
         const named = toolCallId === storedId ? call : { ...call, toolCallId };
         const input = call["input"] ?? call["rawInput"];
-        const isInvalid = input === undefined || (call["state"] === "output-error" && !isJsonObject(input));
+        const isRecord = isObject(input) && !Array.isArray(input);
+        const isInvalid = input === undefined || (call["state"] === "output-error" && !isRecord);
         return isInvalid ? { ...named, input: input === undefined ? {} : { rawInvalidInput: input } } : named;
     }
     #isFree(callId) {

@@ -5,8 +5,8 @@
  * @module
  */
 
-import { isJsonObject } from "../../../core/json-values.ts";
 import { isToolPart, type UiMessage, type UiPart } from "../../../core/ui-message/message.ts";
+import { isObject } from "../../json.ts";
 import { isSigned, refersToItem, withoutItems } from "./provider-items.ts";
 import { settledCall } from "./tool-calls.ts";
 import type { ChatNode } from "./tree.ts";
@@ -98,7 +98,8 @@ class HistoryWriter {
     this.#callIds.add(toolCallId);
     const named = toolCallId === storedId ? call : { ...call, toolCallId };
     const input = call["input"] ?? call["rawInput"];
-    const isInvalid = input === undefined || (call["state"] === "output-error" && !isJsonObject(input));
+    const isRecord = isObject(input) && !Array.isArray(input);
+    const isInvalid = input === undefined || (call["state"] === "output-error" && !isRecord);
     return isInvalid ? { ...named, input: input === undefined ? {} : { rawInvalidInput: input } } : named;
   }
 
