@@ -1,5 +1,5 @@
 /**
- * Erases the parts of plans, and plans again until none is left. Erasures that run at once share the work on indexes and files.
+ * Erases the parts of plans, and plans again until none is left.
  *
  * @module
  */

@@ -46,11 +46,15 @@ export class ConversationErasures {
       import("./erase.ts"),
       import("./server-port.ts"),
     ]);
-    const events = eraseConversations(new ServerErasurePort(this.#parts, pass, signal), request);
+    const port = new ServerErasurePort(this.#parts, pass, signal);
+    using _ = port.series;
+    const steps = eraseConversations(port, request);
     for (;;) {
-      const { done, value } = await this.#steps.run(pass.caller, signal, () => events.next());
+      const { done, value } = await this.#steps.run(pass.caller, signal, () => steps.next());
       if (done === true) return;
-      yield value;
+      // Erasures that wait for a clean-up hold no place, so any number can share it.
+      if (value.case === "pause") await value.until;
+      else yield value;
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * Erases one conversation, or those of a user: plans all, checks the scopes, and only then erases.
+ * Erases one conversation, or those of a user, in four steps: find, decide, record, clean. Nothing is erased before all is decided.
  *
  * @module
  */
@@ -13,6 +13,7 @@ import {
 } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { carryOutChats, carryOutParts } from "./carry-out.ts";
 import type { Chat } from "./chats.ts";
+import { cleanedUp } from "./clean-up.ts";
 import { ChosenStays } from "./chosen-stays.ts";
 import { noteChats, releaseNotes, reportHiddenHalves } from "./halves/keep-links.ts";
 import { groupChatNotices } from "./group-chats.ts";
@@ -20,6 +21,7 @@ import { reportHiddenRecords } from "./hidden-records.ts";
 import { leftChats, planChats } from "./named-chats.ts";
 import { isAboutRecords } from "./only-traces.ts";
 import type { Part } from "./parts.ts";
+import type { Plan } from "./plan.ts";
 import { type ErasurePort, unansweredGap } from "./port.ts";
 import { findRelated } from "./related.ts";
 import { applicationsOf, limitsOf, plannedConversations, plannedPart, otherUsersOfTraces } from "./report.ts";
@@ -28,6 +30,7 @@ import {
   type Erasure,
   type ErasureEvent,
   type ErasureRequest,
+  type ErasureStep,
   withListedPrefix,
 } from "./request.ts";
 import { requireReadablePrefix, requireScopes } from "./scopes.ts";
@@ -35,32 +38,63 @@ import { withoutErasedStays } from "./chat-stays.ts";
 import { withStrayTraces } from "./stray-traces.ts";
 import { noteTracedOutside } from "./traced-outside.ts";
 
-/** It may be ended after any event, and a repetition erases the rest. */
+/** All that a request reaches. */
+interface Found {
+  readonly chats: readonly Chat[];
+  readonly related: Awaited<ReturnType<typeof findRelated>>;
+  readonly chosen: ChosenStays;
+}
+
+/** It may be ended after any step, and a repetition erases the rest. */
 export async function* eraseConversations(
   port: ErasurePort,
   given: ErasureRequest,
-): AsyncGenerator<ErasureEvent, void> {
+): AsyncGenerator<ErasureStep, void> {
+  const erasure = await begin(port, given);
+  const found = yield* find(erasure);
+  yield* decide(erasure, found);
+  let isFinished = false;
+  if (erasure.request.dryRun !== true) {
+    isFinished = yield* cleanedUp(erasure, record(erasure, found));
+    yield* checkRest(erasure, found, isFinished);
+  }
+  const outcome = create(ErasureOutcomeSchema, {
+    complete: isFinished && port.gaps.size === 0,
+    gaps: [...port.gaps],
+    notices: [...groupChatNotices(found.chats), ...erasure.notices, ...limitsOf(erasure, plansOf(found))],
+  });
+  yield { case: "outcome", value: outcome };
+}
+
+async function begin(port: ErasurePort, given: ErasureRequest): Promise<Erasure> {
   checkRequest(given);
   const request = await withListedPrefix(port, given);
   requireReadablePrefix(port, request.prefix);
-  const { user, prefix = "" } = request;
-  const subject = user ?? `conversation:${request.conversationId}`;
-  const erasure: Erasure = {
+  return {
     port,
     request,
     notices: new Set(),
     tracedOutside: new Set(),
-    async notePending(record) {
-      await port.unconfirmed?.add(subject, { ...record, prefix });
+    async notePending(pending) {
+      await port.unconfirmed?.add(subjectOf(request), { ...pending, prefix: request.prefix ?? "" });
     },
   };
+}
+
+async function* find(erasure: Erasure): AsyncGenerator<ErasureEvent, Found> {
   const chats = await withStrayTraces(erasure, withoutErasedStays(yield* planChats(erasure)));
   const related = await findRelated(erasure, chats);
   const chosen = await ChosenStays.plan(erasure, chats, related);
   await reportHiddenRecords(erasure, [...chosen.chats, ...chats]);
   yield* chosen.chats.flatMap(plannedConversations);
-  const plans = [...chosen.chats, ...chats].flatMap((chat) => chat.plans);
-  const ownParts = plans.flatMap(({ parts }) => parts);
+  return { chats, related, chosen };
+}
+
+/** Tells what goes and what stays, and throws unless the caller may erase all that goes. */
+async function* decide(erasure: Erasure, found: Found): AsyncGenerator<ErasureEvent, void> {
+  const { port, request } = erasure;
+  const { chats, related, chosen } = found;
+  const ownParts = plansOf(found).flatMap(({ parts }) => parts);
   const otherParts = [...chosen.firstParts, ...related.parts, ...chosen.lastParts];
   await noteTracedOutside(erasure, [...chosen.chats, ...chats], otherParts);
   const groupUsers = chats.flatMap((chat) => chat.plans).flatMap(({ otherUsers = [] }) => otherUsers);
@@ -68,44 +102,52 @@ export async function* eraseConversations(
     otherParts: otherParts.map(plannedPart),
     stays: request.onlyTraces === true ? chosen.stays.filter(isAboutRecords) : chosen.stays,
     otherUsers: [...new Set([...groupUsers, ...chosen.otherUsers, ...otherUsersOfTraces(ownParts)])].filter(
-      (other) => other !== user,
+      (other) => other !== request.user,
     ),
     gaps: [...port.gaps],
-    applications: user === undefined ? [] : applicationsOf(chats),
+    applications: request.user === undefined ? [] : applicationsOf(chats),
     conversationsWithoutUser: related.conversationsWithoutUser,
   });
   yield { case: "plan", value: plan };
   requireScopes(port, [...otherParts, ...ownParts]);
-
-  let isFinished = request.dryRun !== true;
-  if (request.dryRun !== true) {
-    for await (const value of eraseWithChosen(erasure, related.parts, chats, chosen)) {
-      if (value.result !== undefined && value.result.pending.length > 0) isFinished = false;
-      yield { case: "erasure", value };
-    }
-    if (user !== undefined)
-      for (const id of yield* leftChats(erasure, user))
-        port.gaps.add(`${id} still names this user; repeat the erasure`);
-    // No list has the chats of an earlier attempt, nor a chat its traces. A node that has missed it still has their contents.
-    if (isFinished) await port.unconfirmed?.confirm(subject, { prefix, awaitsOthers: user !== undefined });
-    if (isFinished && user !== undefined) {
-      for (const node of (await port.silentNodes?.()) ?? []) port.gaps.add(unansweredGap(node));
-    }
-  }
-  const outcome = create(ErasureOutcomeSchema, {
-    complete: isFinished && port.gaps.size === 0,
-    gaps: [...port.gaps],
-    notices: [...groupChatNotices(chats), ...erasure.notices, ...limitsOf(erasure, plans)],
-  });
-  yield { case: "outcome", value: outcome };
 }
 
-async function* eraseWithChosen(
+/** Adds gaps for what has come meanwhile, and for what an earlier attempt has left unfinished. */
+async function* checkRest(
   erasure: Erasure,
-  otherParts: readonly Part[],
-  chats: readonly Chat[],
-  chosen: ChosenStays,
+  found: Found,
+  isFinished: boolean,
+): AsyncGenerator<ErasureEvent, void> {
+  const { port, request } = erasure;
+  const { user, prefix = "" } = request;
+  if (user !== undefined)
+    for (const id of yield* leftChats(erasure, user))
+      port.gaps.add(`${id} still names this user; repeat the erasure`);
+  if (!isFinished) return;
+  // No list has the chats of an earlier attempt, nor a chat its traces. An index, a file or a node may still have their contents.
+  const mayBeRepeated = plansOf(found).some(({ parts }) => parts.some(({ isErased }) => isErased === true));
+  await port.unconfirmed?.confirm(subjectOf(request), {
+    prefix,
+    awaitsOthers: user !== undefined || mayBeRepeated,
+  });
+  if (user !== undefined)
+    for (const node of (await port.silentNodes?.()) ?? []) port.gaps.add(unansweredGap(node));
+}
+
+function subjectOf({ user, conversationId }: ErasureRequest): string {
+  return user ?? `conversation:${conversationId}`;
+}
+
+function plansOf({ chats, chosen }: Found): Plan[] {
+  return [...chosen.chats, ...chats].flatMap((chat) => chat.plans);
+}
+
+/** Records the erasures and overwrites the entries, in an order in which the rest can always be found again. */
+async function* record(
+  erasure: Erasure,
+  { chats, related, chosen }: Found,
 ): AsyncGenerator<ContextErasure, void> {
+  const otherParts = related.parts;
   const isFirst = ({ isLast }: Part): boolean => isLast !== true;
   const planAgain = async (): Promise<Part[]> => (await findRelated(erasure, chats)).parts.filter(isFirst);
   yield* carryOutParts(erasure, chosen.firstParts);

@@ -6,6 +6,7 @@
 
 import { type NameTable, noNames } from "../../core/attribute-names.ts";
 import type { Scope } from "../../record/access/scopes.ts";
+import type { ErasureSeries } from "../../record/erasure/series.ts";
 import type { EntryReference } from "../../core/causes.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
@@ -104,6 +105,8 @@ export interface ErasurePort {
   readonly gaps: Set<string>;
   readonly links?: HalfLinks;
   readonly unconfirmed?: UnconfirmedErasures;
+  /** If it has one, `erase` leaves indexes and files to its clean-up. */
+  readonly series?: ErasureSeries | undefined;
   may(scope: Scope): boolean;
   /** Tells if the caller may read any context with the prefix. */
   mayReadWithin(prefix: string): boolean;

@@ -14,6 +14,7 @@ import { readFailure } from "../../client/failure.ts";
 import { limits } from "../../core/limits.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import type { EraseInput } from "../../record/erasure/erasures.ts";
+import type { ErasureSeries } from "../../record/erasure/series.ts";
 import { feedbackSequences } from "../../readers/feedback/stored-entries.ts";
 import { ListConversationsRequestSchema } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
@@ -66,7 +67,7 @@ export type EraseEntries = (
   pass: Pass,
   input: Omit<EraseInput, "by">,
   signal: AbortSignal,
-  onlyRecords?: boolean,
+  how?: { readonly series?: ErasureSeries | undefined; readonly onlyRecords?: boolean | undefined },
 ) => Promise<EraseResponse>;
 
 export interface ServerPortParts {
@@ -85,6 +86,7 @@ export class ServerErasurePort implements ErasurePort {
   readonly gaps = new Set<string>();
   readonly links: ServerHalfLinks;
   readonly unconfirmed: ServerUnconfirmedErasures;
+  readonly series: ErasureSeries | undefined;
   protected readonly call: ConversationCall;
   /** The traces of a running chat are taken from these. */
   protected readonly keptReaders: ConversationCall["readers"];
@@ -93,7 +95,8 @@ export class ServerErasurePort implements ErasurePort {
 
   constructor(parts: ServerPortParts, pass: Pass, signal: AbortSignal) {
     this.signal = signal;
-    this.links = new ServerHalfLinks(parts.notes, pass, signal, this.gaps);
+    this.series = parts.notes.erasures.series?.();
+    this.links = new ServerHalfLinks(parts.notes, pass, signal, this.gaps, this.series);
     this.unconfirmed = new ServerUnconfirmedErasures(parts.notes, pass, signal, this.gaps);
     this.#parts = parts;
     this.#pass = pass;
@@ -328,7 +331,10 @@ export class ServerErasurePort implements ErasurePort {
     const { from, to } = range === "all" ? {} : range;
     // The key keeps a cluster's own retry from erasing newer entries.
     const input = { contextId, from, to, reason, idempotencyKey: crypto.randomUUID() };
-    return await this.#parts.eraseEntries(this.#pass, input, this.signal, onlyRecords);
+    return await this.#parts.eraseEntries(this.#pass, input, this.signal, {
+      series: this.series,
+      onlyRecords,
+    });
   }
 
   #addGaps(gaps: readonly string[]): void {

@@ -20,8 +20,8 @@ type Reader = Pick<LedgerApi, "describe" | "get">;
 
 /** The scope to erase a context is enough for its feedback, so `ledger` is unguarded. */
 export function withFeedbackErasure(eraseEntries: EraseEntries, ledger: Reader): EraseEntries {
-  return async (pass, input, signal, onlyRecords) => {
-    const result = await eraseEntries(pass, input, signal, onlyRecords);
+  return async (pass, input, signal, how) => {
+    const result = await eraseEntries(pass, input, signal, how);
     const reachesEnd = input.to === undefined || result.toSequence + 1n === result.recordSequence;
     if (result.fromSequence !== 1n || !reachesEnd) return result;
     for (const contextId of feedbackContextsOf(input.contextId, false, [])) {
@@ -31,7 +31,7 @@ export function withFeedbackErasure(eraseEntries: EraseEntries, ledger: Reader):
       const untilNs = await timeIfReused(ledger, input.contextId, result.recordSequence);
       for (const { from, to } of await rangesToErase(ledger, contextId, untilNs)) {
         const own = { contextId, from, to, reason: input.reason, idempotencyKey: crypto.randomUUID() };
-        for (const pending of (await eraseEntries(pass, own, signal)).pending)
+        for (const pending of (await eraseEntries(pass, own, signal, { series: how?.series })).pending)
           if (!result.pending.some(({ node }) => node === pending.node)) result.pending.push(pending);
       }
     }

@@ -21,11 +21,12 @@ export function entryEraser(
   remnants: readonly Pick<Remnant, "place" | "remedy">[],
   charges: Pick<RecordCharges, "addRecord">,
 ): EraseEntries {
-  return async ({ caller }, input, signal, onlyRecords = false) => {
+  return async ({ caller }, input, signal, { series, onlyRecords = false } = {}) => {
+    const eraser = series ?? erasures;
     const by = caller.author || "anonymous";
     const result = onlyRecords
-      ? { ...(await erasures.record({ ...input, by }, signal)), pending: [] }
-      : await erasures.erase({ ...input, by }, signal);
+      ? { ...(await eraser.record({ ...input, by }, signal)), pending: [] }
+      : await eraser.erase({ ...input, by }, signal);
     if (!result.duplicate) charges.addRecord(caller, jsonBytes({ by, reason: input.reason }));
     return create(EraseResponseSchema, eraseMessage(result, [...result.pending], [...remnants]));
   };

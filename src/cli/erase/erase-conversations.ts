@@ -131,7 +131,8 @@ async function* eventsOf(
   }
   const { clientErasurePort } = await import("../../answers/erasure/client-port.ts");
   const { eraseConversations: erase } = await import("../../answers/erasure/erase.ts");
-  yield* erase(await clientErasurePort(client, signal), request);
+  for await (const step of erase(await clientErasurePort(client, signal), request))
+    if (step.case !== "pause") yield step;
 }
 
 async function printPlan(

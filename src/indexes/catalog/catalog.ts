@@ -51,6 +51,10 @@ export class Catalog implements DerivedData {
     return this.#forgetSoon();
   }
 
+  forgetInMemory(erased: readonly SequenceRange[]): void {
+    this.refresher.readers.forget(erased.map(({ contextId }) => contextId));
+  }
+
   async #forgetWaiting(): Promise<void> {
     const ranges = this.#erased.splice(0).flat();
     const contextIds = [...new Set(ranges.map(({ contextId }) => contextId))];

@@ -13,4 +13,6 @@ export interface DerivedData {
    * so it can leave out a range that a fork has given to other entries. Rejects with StoreError.
    */
   forget(erased: () => readonly SequenceRange[]): Promise<void>;
+  /** Drops only the copies in memory, so that reads see the tombstones before `forget` is called. */
+  forgetInMemory?(erased: readonly SequenceRange[]): void;
 }

@@ -18,22 +18,20 @@ import { orAborted } from "../../system/tasks/or-aborted.ts";
 import { inSameTurn } from "../../system/tasks/same-turn.ts";
 import { singleFlight } from "../../system/tasks/serial.ts";
 import { type Share, wholeShare } from "../../system/tasks/share.ts";
-import type { DerivedData, SequenceRange } from "./derived-data.ts";
+import { type CleanUpParts, CleanUps, type Pass } from "./clean-ups.ts";
 import { inTurns } from "./in-turns.ts";
 import { pendingPages } from "./pending-pages.ts";
 import { applies, RecordChains } from "./record-checks.ts";
 
 type ErasedContext = Pick<ContextState, "id" | "head" | "cuts" | "shared" | "pin">;
 
-export interface EraserParts extends Pick<LedgerInside, "store" | "hasher" | "repairOrder"> {
+export interface EraserParts extends CleanUpParts, Pick<LedgerInside, "hasher"> {
   readonly contexts: { load(contextId: string): Promise<ErasedContext> };
   readonly clock: Pick<LedgerInside["clock"], "yield">;
   readonly damage: Pick<LedgerInside["damage"], "load" | "verified">;
   /** Is given what `contexts` has returned. */
   readonly watches: { advanced(state: ErasedContext, entries: readonly StoredEntry[]): void };
   readonly loader: Pick<LedgerInside["loader"], "abandonOvertaken">;
-  /** Undefined for a store that has no indexes. */
-  readonly derived?: DerivedData;
 }
 
 interface CarryOutOptions {
@@ -43,15 +41,8 @@ interface CarryOutOptions {
   readonly signal?: AbortSignal | undefined;
   /** A record that meets a damaged entry stays pending, and is no failure. */
   readonly ignoresDamage?: boolean;
-}
-
-/** A record whose entries were overwritten. */
-interface Pass {
-  readonly done: ErasureStep;
-  /** Undefined if the record erases nothing. */
-  readonly erased?: SequenceRange;
-  /** False once a repair, a fork or a load may have changed them. */
-  holds(): boolean;
+  /** Only the entries are overwritten. The records stay pending until the next clean-up. */
+  readonly leavesCleanUp?: boolean;
 }
 
 const sharedLogsMax = 256;
@@ -73,19 +64,14 @@ export class Eraser {
   /** What the next commit writes. */
   readonly #steps: ErasureStep[] = [];
   readonly #commit = singleFlight(() => this.#parts.store.erase(this.#steps.splice(0)));
-  readonly #withOthers = inSameTurn(
-    sharedLogsMax,
-    (logs: readonly number[]) => {
-      const all = this.#carryOut([...new Set(logs)]);
-      // The failure may be that of another log.
-      return logs.map((log) => (logs.length === 1 ? all : all.catch(() => this.carryOut({ log }))));
-    },
-    () => this.#parts.clock.yield(),
-  );
+  readonly #cleanUps: CleanUps;
+  readonly #carryOutTogether = this.#together({});
+  readonly #overwriteTogether = this.#together({ leavesCleanUp: true });
 
   constructor(parts: EraserParts, chains: RecordChains = new RecordChains(parts)) {
     this.#parts = parts;
     this.#chains = chains;
+    this.#cleanUps = new CleanUps(parts);
   }
 
   /**
@@ -96,9 +82,26 @@ export class Eraser {
     return this.#carryOut(log === undefined ? undefined : [log], options);
   }
 
-  /** As `carryOut` for one log. The calls of one turn share their commits, the work on indexes and the wipe. */
+  /** As `carryOut` for one log. The calls of one turn share their commits. */
   carryOutWithOthers(log: number): Promise<void> {
-    return this.#withOthers(log);
+    return this.#carryOutTogether(log);
+  }
+
+  /** Like `carryOutWithOthers`, but indexes and files keep what they have until any record is carried out. */
+  overwriteWithOthers(log: number): Promise<void> {
+    return this.#overwriteTogether(log);
+  }
+
+  #together(options: CarryOutOptions): (log: number) => Promise<void> {
+    return inSameTurn(
+      sharedLogsMax,
+      (logs: readonly number[]) => {
+        const all = this.#carryOut([...new Set(logs)], options);
+        // The failure may be that of another log.
+        return logs.map((log) => (logs.length === 1 ? all : all.catch(() => this.#carryOut([log], options))));
+      },
+      () => this.#parts.clock.yield(),
+    );
   }
 
   async #carryOut(logs: readonly number[] | undefined, options: CarryOutOptions = {}): Promise<void> {
@@ -131,40 +134,32 @@ export class Eraser {
       await inTurns(clock, page, smallLanes, (pending) => carryOutOne(pending, true));
       await inTurns(clock, large, largeLanes, (pending) => carryOutOne(pending, false));
       signal.throwIfAborted();
-      const isForgotten = passes.length > 0 && (await orAborted(this.#forget(passes, failures), signal));
-      // A wipe can take minutes; closing the store ends it.
-      if (passes.length + failures.length + damage.length > 0 || logs !== undefined)
-        await orAborted(store.wipe(), signal);
-      if (isForgotten) await this.#finish(passes);
+      if (options.leavesCleanUp === true) {
+        this.#parts.derived?.forgetInMemory?.(passes.flatMap(({ erased }) => erased ?? []));
+      } else if (passes.length + failures.length + damage.length > 0 || logs !== undefined) {
+        // A wipe can take minutes; closing the store ends it.
+        const cleaning = this.#cleanUps
+          .finish(passes)
+          .catch((error: unknown) => void failures.unshift(error));
+        await orAborted(cleaning, signal);
+      }
     }
     if (!ignoresDamage) failures.push(...damage);
     if (failures.length > 0) throw failures[0];
   }
 
-  /** After a failure, which is added to `failures`, the files are wiped all the same and the records stay pending. */
-  async #forget(passes: readonly Pass[], failures: unknown[]): Promise<boolean> {
-    try {
-      await this.#parts.derived?.forget(() =>
-        passes.flatMap((pass) => (pass.holds() ? (pass.erased ?? []) : [])),
-      );
-      return true;
-    } catch (error) {
-      failures.push(error);
-      return false;
-    }
-  }
-
-  /** Takes the marks off. The record of a pass that no longer holds stays pending, and is carried out again. */
-  #finish(passes: readonly Pass[]): Promise<void> {
-    return this.#parts.repairOrder.between(async () => {
-      const steps = passes.filter((pass) => pass.holds()).map(({ done }) => done);
-      if (steps.length > 0) await this.#parts.store.erase(steps);
-    });
-  }
-
-  #once(state: ErasedContext, pending: PendingErasure, signal: AbortSignal): Promise<Pass | undefined> {
-    return this.#running.getOrInsertComputed(`${pending.log} ${pending.sequence}`, (name) =>
-      this.#overwrite(state, pending, signal).finally(() => this.#running.delete(name)),
+  async #once(state: ErasedContext, pending: PendingErasure, signal: AbortSignal): Promise<Pass | undefined> {
+    const name = `${pending.log} ${pending.sequence}`;
+    const overwrite = async (): Promise<Pass | undefined> => {
+      const pass = await this.#overwrite(state, pending, signal);
+      if (pass !== undefined) this.#cleanUps.add(name, pass, state.pin());
+      return pass;
+    };
+    return (
+      this.#cleanUps.waiting(name) ??
+      (await this.#running.getOrInsertComputed(name, () =>
+        overwrite().finally(() => this.#running.delete(name)),
+      ))
     );
   }
 

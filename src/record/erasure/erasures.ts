@@ -11,6 +11,7 @@ import { isNeverErased } from "../../core/own-contexts.ts";
 import { patternHint } from "../../core/context-pattern.ts";
 import { refused } from "../../core/reasons.ts";
 import { checkContextId, checkIdempotencyKey, checkText } from "../../core/validate.ts";
+import type { ErasureSeries } from "./series.ts";
 
 export interface EraseInput {
   readonly contextId: string;
@@ -48,6 +49,8 @@ export interface Erasures {
   confirm(record: EntryReference, signal: AbortSignal): Promise<EraseResult["pending"]>;
   /** Carries out the records that a crash or another call has left unfinished in this server's store, except those of damaged entries. */
   finishEarlier(signal: AbortSignal): Promise<void>;
+  /** Begins erasures that share one clean-up. A cluster has none: all its nodes confirm each erasure. */
+  series?(): ErasureSeries;
   /** Resolves with true if this process is the one that erases a context by age, and can append to it now. */
   leads(contextId: string): Promise<boolean>;
 }

@@ -18,6 +18,10 @@ import { relistHidden, relistingSpec } from "./hidden-contexts.ts";
 import { RecordChains } from "./record-checks.ts";
 import { Recorder } from "./recorder.ts";
 import { type OnDelayed, Retention, type RetentionParts, type RetentionPeers } from "./retention.ts";
+import { ErasureSeries } from "./series.ts";
+
+/** A long series, or one whose caller does not go on, is cleaned up at this interval. */
+const holdMsMax = 15_000;
 
 interface ErasureParts extends LedgerInside {
   readonly others: OtherWriters | undefined;
@@ -38,6 +42,8 @@ export class LocalErasures implements Erasures {
   readonly #derived: DerivedData[] = [];
   /** Callers share the work, so no caller's signal may end it. */
   readonly #finishAll = singleFlight(() => this.#eraser.carryOut({ ignoresDamage: true }));
+  /** The contexts that a series is erasing, each with the end of its hold. */
+  readonly #held = new Map<string, { readonly untilMs: number }>();
   #relisting: ContextSchedule | undefined;
 
   constructor(parts: ErasureParts) {
@@ -45,7 +51,11 @@ export class LocalErasures implements Erasures {
     this.areListsTrusted = createListCheck(parts);
     this.#recorder = new Recorder(parts);
     const chains = new RecordChains(parts);
-    this.#eraser = new Eraser({ ...parts, derived: { forget: (erased) => this.#forget(erased) } }, chains);
+    const derived: DerivedData = {
+      forget: (erased) => this.#forget(erased),
+      forgetInMemory: (erased) => this.#derived.forEach((data) => data.forgetInMemory?.(erased)),
+    };
+    this.#eraser = new Eraser({ ...parts, derived }, chains);
     this.#expiry = {
       ...parts,
       chains,
@@ -79,6 +89,15 @@ export class LocalErasures implements Erasures {
     } catch (error) {
       return [{ node: "", why: fromStoreError(error).message }];
     }
+  }
+
+  series(): ErasureSeries {
+    return new ErasureSeries({
+      record: (input) => this.record(input),
+      confirm: (record, signal) => this.confirm(record, signal),
+      overwrite: (record, signal) => this.#overwrite(record, signal).catch(rethrowForClient),
+      hold: (contextId) => this.#hold(contextId),
+    });
   }
 
   async leads(): Promise<boolean> {
@@ -121,7 +140,9 @@ export class LocalErasures implements Erasures {
    */
   async finishPending(signal?: AbortSignal, share?: Share): Promise<void> {
     if (share !== undefined || (await this.leads()))
-      await this.#eraser.carryOut({ signal, share }).catch(rethrowForClient);
+      await this.#eraser
+        .carryOut({ signal, share: share && this.#withoutHeld(share) })
+        .catch(rethrowForClient);
   }
 
   async finishEarlier(signal: AbortSignal): Promise<void> {
@@ -171,6 +192,33 @@ export class LocalErasures implements Erasures {
     const value = (await this.olderServers().catch(rethrowForClient)).join(", ");
     if (value !== "")
       throw refused("ERASURE_NEEDS_UPGRADE", `a version that cannot erase runs on ${value}`, { value });
+  }
+
+  async #overwrite({ contextId, sequence }: EntryReference, signal: AbortSignal): Promise<void> {
+    const { contexts, waits } = this.#parts;
+    const state = await contexts.load(contextId);
+    using _ = state.pin();
+    await waits.until(state, BigInt(sequence), signal);
+    if (state.head !== undefined) await this.#eraser.overwriteWithOthers(state.head.log);
+    await contexts.refresh(state);
+  }
+
+  #hold(contextId: string): Disposable {
+    const hold = { untilMs: this.#parts.clock.monotonicMs() + holdMsMax };
+    this.#held.set(contextId, hold);
+    return {
+      [Symbol.dispose]: () => void (this.#held.get(contextId) === hold && this.#held.delete(contextId)),
+    };
+  }
+
+  #withoutHeld(share: Share): Share {
+    const isHeld = (id: string): boolean =>
+      (this.#held.get(id)?.untilMs ?? 0) > this.#parts.clock.monotonicMs();
+    return {
+      isMine: (id) => share.isMine(id) && !isHeld(id),
+      renew: () => share.renew(),
+      takeovers: share.takeovers,
+    };
   }
 
   async #forget(erased: Parameters<DerivedData["forget"]>[0]): Promise<void> {

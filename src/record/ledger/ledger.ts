@@ -204,9 +204,9 @@ export class Ledger implements LedgerApi {
     };
     this.order = new LocalOrder({ ...shared, watches });
     this.erasures = new LocalErasures({ ...this.inside, others, ledger: this, waits: this.#waits });
-    this.erasures.addDerived({
-      forget: async (erased) => erased().forEach((range) => cache.forget(range.contextId)),
-    });
+    const forgetInMemory = (erased: readonly { contextId: string }[]): void =>
+      erased.forEach(({ contextId }) => cache.forget(contextId));
+    this.erasures.addDerived({ forgetInMemory, forget: async (erased) => forgetInMemory(erased()) });
     others?.tell(followOthers(this.inside, this.#waits, () => (this.#rollbacks += 1)));
     const scrubberParts = {
       store,

@@ -10,6 +10,7 @@ import { readFailure } from "../../../client/failure.ts";
 import { halvesContextId } from "../../../core/own-contexts.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../core/utf8.ts";
 import type { Erasures } from "../../../record/erasure/erasures.ts";
+import type { ErasureSeries } from "../../../record/erasure/series.ts";
 import { decodeStored } from "../../../record/ledger/data-loss.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../../../record/ledger/ledger-api.ts";
 import { Seal } from "../../../record/own-contexts/seal.ts";
@@ -89,17 +90,22 @@ export class NoteStore {
     );
   }
 
-  async erase(notes: readonly StoredNote[], signal: AbortSignal): Promise<void> {
+  async erase(notes: readonly StoredNote[], signal: AbortSignal, series?: ErasureSeries): Promise<void> {
     const sequences = notes
       .toSorted((a, b) => a.sequence - b.sequence)
       .flatMap((note) => keysOf(note).map((_, at) => BigInt(note.sequence + at)));
-    await this.#erase(sequences, "all halves are erased", signal);
+    await this.#erase(sequences, "all halves are erased", signal, series);
   }
 
-  async #erase(sequences: readonly bigint[], reason: string, signal: AbortSignal): Promise<void> {
+  async #erase(
+    sequences: readonly bigint[],
+    reason: string,
+    signal: AbortSignal,
+    series?: ErasureSeries,
+  ): Promise<void> {
     const record = { contextId, by: "converge-ledger", reason, idempotencyKey: "" };
     for (const range of rangesOf(new Set(sequences)))
-      await this.#erasures.erase({ ...record, ...range }, signal);
+      await (series ?? this.#erasures).erase({ ...record, ...range }, signal);
   }
 
   #withKey(key: string): Promise<StoredNote[]> {

@@ -6,6 +6,7 @@
 
 import type { Pass } from "../../../record/access/pass.ts";
 import { onContext } from "../../../record/access/scopes.ts";
+import type { ErasureSeries } from "../../../record/erasure/series.ts";
 import { RelatedRows } from "../../../indexes/catalog/related-rows.ts";
 import { openRows, type RowSource } from "../../../indexes/catalog/row-source.ts";
 import type { Row } from "../../../readers/rows/row.ts";
@@ -33,10 +34,12 @@ export class ServerHalfLinks implements HalfLinks {
   readonly #signal: AbortSignal;
   readonly #gaps: Set<string>;
   readonly #taker: NoteTaker;
+  readonly #series: ErasureSeries | undefined;
   /** The notes that the caller has got, with all their halves, by sequence. */
   readonly #whole = new Map<number, StoredNote>();
 
-  constructor(parts: NoteParts, pass: Pass, signal: AbortSignal, gaps: Set<string>) {
+  constructor(parts: NoteParts, pass: Pass, signal: AbortSignal, gaps: Set<string>, series?: ErasureSeries) {
+    this.#series = series;
     this.#parts = parts;
     this.#pass = pass;
     this.#signal = signal;
@@ -153,7 +156,7 @@ export class ServerHalfLinks implements HalfLinks {
       spent.push(note);
       this.#whole.delete(note.sequence);
     }
-    await store.erase(spent, this.#signal);
+    await store.erase(spent, this.#signal, this.#series);
   }
 
   async #areGone(ids: readonly string[], settled: ReadonlySet<string>): Promise<boolean> {
