@@ -46,7 +46,7 @@ export function isFlagged(finish: Finish | undefined): boolean {
 function mayEndBadly({ finish, parts }: Message): boolean {
   return (
     isFlagged(finish) ||
-    (finish !== undefined && !parts.some(isContent)) ||
+    (finish !== undefined && parts.every((part) => !isContent(part) || isSideData(part))) ||
     parts.some((part) => "isError" in part && part.isError === true)
   );
 }
@@ -180,9 +180,13 @@ function partsOf(step: Step): Part[] {
 
 function isBlank(step: Step): boolean {
   const wasStopped = isFlagged(step.finish) && step.finish !== "empty";
-  return partsOf(step).every(
-    (part) => !isContent(part) || (wasStopped && part.kind === "data" && sideData.test(part.label)),
-  );
+  // An application may put the answer into a data part, but not if it has streamed the provider's response.
+  const ignoresData = wasStopped || step.message.responseId !== undefined;
+  return partsOf(step).every((part) => !isContent(part) || (ignoresData && isSideData(part)));
+}
+
+function isSideData(part: Part): boolean {
+  return part.kind === "data" && sideData.test(part.label);
 }
 
 /** A text beside a tool call only announces the answer. */

@@ -2,7 +2,7 @@ import { answerEvents, Handover } from "./answer.js";
 import { pathOf, throughOutage } from "./api.js";
 import { Feed } from "./feed.js";
 import { StandingMessages } from "./standing-messages.js";
-import { OwnDecisions, waitingCalls } from "./tool-parts.js";
+import { OwnDecisions, waitingCalls, withSkippedDenied } from "./tool-parts.js";
 import { browser, isHidden } from "./turn.js";
 export class ChatSync {
     #chat;
@@ -231,7 +231,8 @@ export class ChatSync {
         const last = stored && this.#decisions.addedTo(stored);
         this.#ending = undefined;
         // Outside React the SDK changes a continued message in place, and the feed builds on its own copy.
-        chat.messages = last === undefined ? [] : [...state.messages.slice(0, -1), copyOf(last)];
+        chat.messages =
+            last === undefined ? [] : [...state.messages.slice(0, -1).map(withSkippedDenied), copyOf(last)];
         this.#standing.show(state.messages);
         const error = state.status === "error" ? errorWith(state.error, chat.error) : undefined;
         chat.setStatus({ status: state.status, error });

@@ -16,6 +16,7 @@ export interface ToolPart {
     readonly state: string;
     readonly toolName?: string;
     readonly input?: unknown;
+    readonly approval?: object;
     readonly providerExecuted?: boolean;
 }
 export interface StreamEvent {

@@ -17,6 +17,12 @@ export class OwnDecisions {
         return parts.every((part, index) => part === stored.parts[index]) ? stored : { ...stored, parts };
     }
 }
+export function withSkippedDenied(message) {
+    const parts = message.parts.map((part) => isToolPart(part) && part.state === "approval-requested"
+        ? { ...part, state: "output-denied", approval: { ...part.approval, approved: false } }
+        : part);
+    return parts.every((part, index) => part === message.parts[index]) ? message : { ...message, parts };
+}
 export function waitingCalls({ parts }) {
     return parts
         .filter(isToolPart)

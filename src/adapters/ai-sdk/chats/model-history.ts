@@ -98,8 +98,7 @@ class HistoryWriter {
     this.#callIds.add(toolCallId);
     const named = toolCallId === storedId ? call : { ...call, toolCallId };
     const input = call["input"] ?? call["rawInput"];
-    const isRecord = isObject(input) && !Array.isArray(input);
-    const isInvalid = input === undefined || (call["state"] === "output-error" && !isRecord);
+    const isInvalid = input === undefined || (call["state"] === "output-error" && !isObject(input));
     return isInvalid ? { ...named, input: input === undefined ? {} : { rawInvalidInput: input } } : named;
   }
 

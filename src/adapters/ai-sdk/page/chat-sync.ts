@@ -10,7 +10,7 @@ import { type ChatApi, pathOf, throughOutage } from "./api.ts";
 import { type Branches, Feed, type StoredState } from "./feed.ts";
 import type { Finish, PageMessage, SdkChat, SdkChatInit, SendOptions, StreamEvent, ToolCall } from "./sdk.ts";
 import { StandingMessages } from "./standing-messages.ts";
-import { OwnDecisions, waitingCalls } from "./tool-parts.ts";
+import { OwnDecisions, waitingCalls, withSkippedDenied } from "./tool-parts.ts";
 import { browser, type ChatRequest, isHidden, type Turn } from "./turn.ts";
 
 /** What the page knows beside the SDK's messages, status and error. */
@@ -265,7 +265,8 @@ export class ChatSync {
     const last = stored && this.#decisions.addedTo(stored);
     this.#ending = undefined;
     // Outside React the SDK changes a continued message in place, and the feed builds on its own copy.
-    chat.messages = last === undefined ? [] : [...state.messages.slice(0, -1), copyOf(last)];
+    chat.messages =
+      last === undefined ? [] : [...state.messages.slice(0, -1).map(withSkippedDenied), copyOf(last)];
     this.#standing.show(state.messages);
     const error = state.status === "error" ? errorWith(state.error, chat.error) : undefined;
     chat.setStatus({ status: state.status, error });

@@ -27,6 +27,16 @@ export class OwnDecisions {
   }
 }
 
+/** Returns an answer before the last question as its model gets it. A later decision would have no effect. */
+export function withSkippedDenied(message: PageMessage): PageMessage {
+  const parts = message.parts.map((part) =>
+    isToolPart(part) && part.state === "approval-requested"
+      ? { ...part, state: "output-denied", approval: { ...part.approval, approved: false } }
+      : part,
+  );
+  return parts.every((part, index) => part === message.parts[index]) ? message : { ...message, parts };
+}
+
 /** Returns the calls that wait for an output, as `onToolCall` receives them. */
 export function waitingCalls({ parts }: PageMessage): ToolCall[] {
   return parts

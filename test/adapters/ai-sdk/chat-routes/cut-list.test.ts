@@ -189,3 +189,17 @@ test.each(["is stopped before it has begun", "runs on"])(
   },
   limitMs,
 );
+
+test(
+  "an approval that the next question has skipped is shown as denied",
+  async () => {
+    const { willReply, openTab } = startApplication();
+    await using tab = await openTab();
+    willReply([{ tool: "pay", input: {} }]);
+    await tab.ask("Pay.");
+    expect(tab.chat.messages[1]?.parts.at(-1)).toMatchObject({ state: "approval-requested" });
+    await tab.ask("How much?");
+    await until("the denial", () => JSON.stringify(tab.chat.messages[1]).includes('"state":"output-denied"'));
+  },
+  limitMs,
+);

@@ -222,3 +222,14 @@ test(
   },
   limitMs,
 );
+
+test(
+  "data parts do not hide that the model has given no answer",
+  async () => {
+    const [store, assistant] = [storeOf(), createAssistant()];
+    assistant.willReply([]);
+    await ask(store, "c", "Weather?", withData(assistant));
+    expect((await ledger.conversation(await store.contextOf("c"))).failures).toBe(1);
+  },
+  limitMs,
+);

@@ -18,8 +18,6 @@ export class ExpectedTotals {
   /** The last turn has failed by this, unless a retry follows. */
   #lacksAnswer = false;
   #hasSpoken = false;
-  /** A data part of the application may be the answer of the call after it. */
-  #followsData = false;
 
   get totals(): Totals {
     return { ...this.#tokens, failures: this.#failures + Number(this.#lacksAnswer) };
@@ -32,8 +30,7 @@ export class ExpectedTotals {
     this.#lacksAnswer = false;
   }
 
-  addRequest(kind: RequestKind, writesData: boolean): void {
-    this.#followsData = writesData;
+  addRequest(kind: RequestKind): void {
     if (kind !== "continues") this.#hasSpoken = false;
     if (kind !== "begins") return;
     this.#failures += Number(this.#lacksAnswer);
@@ -48,9 +45,7 @@ export class ExpectedTotals {
       return;
     }
     const calls = reply.blocks.filter((block) => block.type === "call");
-    const mayBeSilent =
-      calls.length > 0 || (reply.finish === "stop" && (this.#hasSpoken || this.#followsData));
-    this.#followsData = false;
+    const mayBeSilent = calls.length > 0 || (reply.finish === "stop" && this.#hasSpoken);
     this.#failures += calls.filter(({ input }) => input === brokenInput).length;
     this.#lacksAnswer = !hasWords(reply) && !mayBeSilent;
     this.#hasSpoken ||= hasWords(reply);

@@ -86,7 +86,7 @@ export class Visit implements AsyncDisposable {
       throw new Error(`No request has reached the provider: ${this.chat.error?.message} ${lastError}`);
     }
     this.#expectAccepted(made, expected);
-    this.#expected.addRequest(expected.kind, this.application.writesData);
+    this.#expected.addRequest(expected.kind);
     for (const call of made) this.#expected.addCall(call, call === this.#stoppedInTools);
     for (const { tool } of toolRuns.slice(firstRun)) if (tool === "broken") this.#expected.addFailedTool();
     await this.#expectStored(expected.questions);

@@ -178,3 +178,9 @@ test("a streamed answer is no title, even if its instructions speak of a chat an
   const answers = messages.filter(({ role, sideCall }) => role === "assistant" && !sideCall);
   expect(answers.map(({ parts }) => parts[0]?.text)).toEqual(["That is Moby-Dick."]);
 });
+
+test("a prompt for a title needs no question if it is in the trace of the answer", () =>
+  expectTitleApart(
+    { isStored: true, integration: "current", hasRouteSpan: true, order: "after" },
+    { turns: [first], instructions, titleCallOf: () => ({ prompt: "Write a short title for this chat" }) },
+  ));

@@ -21,7 +21,7 @@ const questionStartLength = 24;
 /** An application makes a title sooner than a person asks again. */
 const pauseNs = 3_000_000_000n;
 
-/** Takes the exchanges outside all tools, in order. A call counts only beside another that has the same question. */
+/** Takes the exchanges outside all tools, in order. A call counts only beside another that has the same question or trace. */
 export function titleCallsOf(exchanges: readonly Exchange[], runs: ReadonlyMap<Span, Run>): Set<Exchange> {
   const runOf = ({ first }: Exchange): Run | undefined => firstOf(first.layers, (layer) => runs.get(layer));
   const makesTitle = (exchange: Exchange, at: number): boolean => {
@@ -43,8 +43,15 @@ export function titleCallsOf(exchanges: readonly Exchange[], runs: ReadonlyMap<S
 function isTitleOf({ first: call }: Exchange, { first: chat, last }: Exchange): boolean {
   if (isStreamed(call) && !isStreamed(chat)) return false;
   const isBare = hasSameWords(call.request, chat.request);
-  if ((isBare && instructionsOf(call) === instructionsOf(chat)) || !hasQuestionOf(call, chat)) return false;
+  if (isBare && instructionsOf(call) === instructionsOf(chat)) return false;
   const [asked, chatSigns] = [titleSignsIn(call.instructions), titleSignsIn(chat.instructions)];
+  // A prompt without the question must say plainly what it is for, within the request of the chat's call.
+  if (!hasQuestionOf(call, chat))
+    return (
+      call.span.traceId === chat.span.traceId &&
+      Math.max(asked, titleSignsIn(call.request)) === 2 &&
+      Math.max(chatSigns, titleSignsIn(chat.request)) === 0
+    );
   if (asked === 2 && chatSigns < 2) return true;
   // Without that, the call may be a further turn, or the user's own words may be about titles.
   const followsAtOnce = call.startNs - last.span.endNs < pauseNs && chat.startNs - call.span.endNs < pauseNs;
