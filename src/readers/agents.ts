@@ -4,6 +4,7 @@
  * @module
  */
 
+import { encodeName } from "../adapters/names.ts";
 import type { Row } from "./rows/row.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import { keptText } from "./rows/step-rows.ts";
@@ -12,7 +13,7 @@ import { frameworkFormatOf } from "./formats/formats.ts";
 import { conversationSegmentOf } from "./formats/otel/pointers.ts";
 import { percentDecoded } from "./formats/values.ts";
 
-export type AgentHalf = Pick<Row, "id" | "source" | "steps" | "agents">;
+export type AgentHalf = Pick<Row, "id" | "source" | "steps" | "agents" | "users">;
 
 const tracedAgentsMax = 8;
 
@@ -21,6 +22,7 @@ export function hasAgent(halves: readonly AgentHalf[], agent: string): boolean {
   return halves.some(
     (half) =>
       applicationOf(half) === agent ||
+      offeredApplicationOf(half) === agent ||
       half.agents?.includes(agent) === true ||
       half.steps.some((step) => step.agent === agent),
   );
@@ -28,7 +30,7 @@ export function hasAgent(halves: readonly AgentHalf[], agent: string): boolean {
 
 /** Returns the values that are worth offering. Side calls have names too, but use no tools. */
 export function offeredAgentsOf(half: AgentHalf): Set<string> {
-  const names = new Set([applicationOf(half), ...(half.agents ?? [])]);
+  const names = new Set([offeredApplicationOf(half), ...(half.agents ?? [])]);
   for (const { kind, agent } of half.steps) if (kind === "tool" && agent !== undefined) names.add(agent);
   names.delete("");
   return names;
@@ -50,6 +52,21 @@ export function tracedAgentsOf({ id, source, spans = [] }: Conversation): string
   ]);
   names.delete(applicationOf({ id, source }));
   return names.size === 0 ? undefined : [...names].slice(0, tracedAgentsMax).map(keptText);
+}
+
+/** Leaves out the folder that a chat store has for each user. */
+function offeredApplicationOf(half: AgentHalf): string {
+  const path = applicationOf(half);
+  if (frameworkFormatOf(half.source ?? "")?.senderGuide.showsUserFolder === undefined) return path;
+  const slash = path.lastIndexOf("/");
+  const folder = path.slice(slash + 1);
+  return half.users.some((user) => isNameOf(folder, user)) ? path.slice(0, Math.max(0, slash)) : path;
+}
+
+/** A long name is cut, and ends with `~` and a hash. */
+function isNameOf(name: string, id: string): boolean {
+  const [beginning = "", hash] = name.split("~");
+  return hash === undefined ? encodeName(id) === name : encodeName(id).startsWith(beginning);
 }
 
 /** Returns the service of a traced conversation, or the adapter's prefix of a stored one. Empty if the id has neither. */

@@ -6,7 +6,6 @@
  */
 
 import { parseQueryText } from "../../indexes/search/text/query-text.ts";
-import { stopWords } from "../../indexes/search/text/stop-words.ts";
 import { foldedSpelling, piecesOf, type Word } from "../../indexes/search/text/word-forms.ts";
 import { newWordCursor, visitWords, visitWordsUntil } from "../../indexes/search/text/words.ts";
 
@@ -27,14 +26,15 @@ const stepLength = 4096;
 /** Within a word: an underscore, an apostrophe, or the hyphen of a UUID. */
 const joiner = /[_'’-]/;
 
-/** Punctuation has no meaning. Throws LedgerError if the text is past a limit of searches. */
+/**
+ * Punctuation has no meaning. Stop words count, so that a further word never finds more. Throws LedgerError if the text is past a limit
+ * of searches.
+ */
 export function typedWordsOf(text: string): TypedWord[] {
   parseQueryText(text);
   const words: TypedWord[] = [];
   visitWords(text, (word, start, end) => {
     const beginnings = segmentsOf(word, text.slice(start, end)).map(formOf);
-    // A stop word is left out only when another word follows it: "in" may become "ingress".
-    if (words.at(-1)?.beginnings.every((each) => stopWords.has(each))) words.pop();
     words.push({ beginnings, terms: word.terms });
   });
   return words;

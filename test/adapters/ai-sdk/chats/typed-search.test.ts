@@ -41,6 +41,23 @@ test("each keystroke keeps the chat", async () => {
     expect([length, await found(chats, text.slice(0, length))]).toEqual([length, "pods"]);
 });
 
+test("a further word never finds more", async () => {
+  const store = storeOf();
+  await store.save("how", talk("How do I start?"));
+  await store.save("other", talk("Is it late?"));
+  for (const text of ["how", "how do", "how do i"])
+    expect([text, await found(store, text)]).toEqual([text, "how"]);
+});
+
+test("the store is one agent for all its users, and a user's folder still selects their chats", async () => {
+  for (const userId of ["a b@example.com", "long".repeat(70)])
+    await createChatStore({ client, userId, prefix: "shop/help/" }).save("1", talk("Hello?"));
+  expect((await client.countConversations({ prefix: "shop/" })).agents).toEqual(["shop/help"]);
+  const listed = async (agent: string): Promise<number> =>
+    (await client.conversations({ agent })).conversations.length;
+  expect([await listed("shop/help"), await listed("chats/77"), await listed("shop")]).toEqual([2, 1, 0]);
+});
+
 test.each([
   ["KUBÉ", "pods"],
   ["runni", "pods"],
@@ -63,7 +80,8 @@ test.each([
   ["max_t", "code"],
   ["c++", "code"],
   ["the", "code"],
-  ["where are the kube", "pods"],
+  ["where are the kube", ""],
+  ["why is kube", "pods"],
   ["kube the", ""],
   ["-kube* (ingress:", "pods"],
   ['"', "code asia food pods"],
