@@ -207,6 +207,9 @@ export const noUser = "";
 /** The roles that ask a model for an answer. */
 export const requestRoles: ReadonlySet<string> = new Set(["user", "task", "prompt"]);
 
+/** The result of a denied call whose source has none. */
+export const denialText = "The call was denied.";
+
 /** Returns a parsed value as a part takes it. A `Json` that was read in place is better: its numbers keep their digits. */
 export function jsonOf(value: unknown): Json {
   return new TextEncoder().encode(JSON.stringify(value ?? null));

@@ -36,7 +36,7 @@ async function shows(page: Page, roles: string, ...blocks: string[]): Promise<vo
 const invoice = "Arguments invoice: 7";
 const waiting = `pay(7) waiting Approval requested ${invoice}`;
 const approved = `pay(7) approved Approval requested Approved ${invoice} Result paid in full`;
-const rejected = `pay(7) rejected Approval requested Rejected reason Too expensive. ${invoice} Result The call was denied.`;
+const rejected = `pay(7) rejected Approval requested Rejected reason Too expensive. ${invoice}`;
 
 describe.skipIf(lacksChromium)("a call that needs an approval is one block (needs Chromium)", () => {
   test.each(["without", "with"])("while it waits, and after either decision, %s traces", async (traces) => {

@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import type { Notice, ToolCall, ToolResult } from "../../../src/readers/message.ts";
+import { denialText, type Notice, type ToolCall, type ToolResult } from "../../../src/readers/message.ts";
 import { shortened } from "../../../src/core/json-view.ts";
 import { Fold } from "../../payload/bounded.tsx";
 import { count, durationText } from "../../shell/format.ts";
@@ -30,6 +30,7 @@ export function ToolLine(props: Props): JSX.Element {
   const hasFailed = result?.isError === true;
   const isWaiting = state === "waiting" && lastPause?.isAnswer !== true;
   const isRejected = result?.isRejected === true || lastPause?.approval === "rejected";
+  const repeatsRejection = lastPause?.approval === "rejected" && result !== undefined && isDenialText(result);
   const head = (
     <>
       <span class="tool-gist">
@@ -60,11 +61,15 @@ export function ToolLine(props: Props): JSX.Element {
     <div class={`tool-line${hasFailed ? " has-failed" : ""}${isWaiting ? " is-waiting" : ""}`}>
       <Fold head={head} opens={opens || hasFailed || isWaiting || lastPause !== undefined}>
         {children}
-        <ToolBody call={call} reading={reading} result={result} />
+        <ToolBody call={call} reading={reading} result={repeatsRejection ? undefined : result} />
       </Fold>
       <span class="message-head">{source}</span>
     </div>
   );
+}
+
+function isDenialText({ isRejected, value }: ToolResult): boolean {
+  return isRejected === true && new TextDecoder().decode(value) === JSON.stringify(denialText);
 }
 
 function changesText(lines: readonly DiffLine[]): string {

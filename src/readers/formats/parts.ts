@@ -5,7 +5,15 @@
  */
 
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../core/json-values.ts";
-import { type Attachment, type Data, dataPart, jsonOf, type Part, type ToolCall } from "../message.ts";
+import {
+  type Attachment,
+  type Data,
+  dataPart,
+  denialText,
+  jsonOf,
+  type Part,
+  type ToolCall,
+} from "../message.ts";
 import { approvalAnswer, approvalRequest } from "./approvals.ts";
 import { isCompaction, resultWithoutBookkeeping, withoutBookkeeping } from "./provider-bookkeeping.ts";
 
@@ -128,7 +136,7 @@ function approvalNoticeOf(type: string, block: JsonObject): Part | undefined {
 }
 
 export function denialParts(callId: string, name: string | undefined, reason: unknown): Part[] {
-  return resultParts(callId, name, firstText(reason) ?? "The call was denied.", false).map(asRejected);
+  return resultParts(callId, name, firstText(reason) ?? denialText, false).map(asRejected);
 }
 
 /** A part of the AI SDK's UI messages has a call together with its result. */
