@@ -1,6 +1,7 @@
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { ConversationSummary } from "../../src/client/conversations.ts";
+import { isOnlyStopped } from "../../src/core/money.ts";
 import { withoutControls } from "../../src/core/utf8.ts";
 import { fileNameOf } from "../../src/readers/files/paths.ts";
 import { count, counted } from "../shell/format.ts";
@@ -144,16 +145,18 @@ function Owner({ of: { user, project } }: { readonly of: ConversationSummary }):
 }
 
 function Marks({
-  of: { feedback, erasedEntries, problem },
+  of: { feedback, erasedEntries, problem, spend },
 }: {
   readonly of: ConversationSummary;
 }): JSX.Element {
   const { thumbsUp = 0, thumbsDown = 0, notes = 0 } = feedback ?? {};
+  const stops = spend?.stoppedCalls ?? 0;
   return (
     <>
       {thumbsDown > 0 && <Badge tone="bad">{counted(thumbsDown, "thumb")} down</Badge>}
       {thumbsUp > 0 && <Badge tone="good">{counted(thumbsUp, "thumb")} up</Badge>}
       {notes > 0 && <Badge tone="plain">{counted(notes, "note")}</Badge>}
+      {stops > 0 && <Badge tone="plain">{isOnlyStopped(spend) ? "stopped" : counted(stops, "stop")}</Badge>}
       {erasedEntries > 0 && <Badge tone="warn">partly erased</Badge>}
       {problem !== "" && (
         <span class="badge warn row-problem" title={withoutControls(problem)}>

@@ -5,7 +5,7 @@
  */
 
 import type { DayUsage } from "../../src/client/usage.ts";
-import { missingRatesOf } from "../../src/core/money.ts";
+import { missingRatesOf, modelLabel } from "../../src/core/money.ts";
 
 export type Measure = "cost" | "tokens";
 export type Unit = (typeof units)[number]["name"];
@@ -70,7 +70,10 @@ export function seriesOf(rows: readonly DayUsage[], measure: Measure): Series[] 
     .sort((a, b) => b.amount - a.amount)
     .map(({ model }) => model);
   const rest = models.length > seriesMax ? models.splice(seriesMax - 1) : [];
-  const named = models.toSorted().map((model) => ({ name: model || "(no name)", models: new Set([model]) }));
+  const named = models.toSorted().map((model) => ({
+    name: modelLabel(model, spendOf(rows.filter((row) => row.model === model))) || "(no name)",
+    models: new Set([model]),
+  }));
   return rest.length === 0
     ? named
     : [...named, { name: `${rest.length} other models`, models: new Set(rest) }];

@@ -7,7 +7,7 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import type { DayUsage, UsageReport } from "../../src/client/usage.ts";
-import { spendNote } from "../../src/core/money.ts";
+import { isOnlyStopped, spendNote } from "../../src/core/money.ts";
 import { withoutControls } from "../../src/core/utf8.ts";
 import { costText } from "../shell/cost-text.ts";
 import { localTime } from "../shell/format.ts";
@@ -96,9 +96,11 @@ function rowsOf({ models }: Series, rows: readonly DayUsage[]): DayUsage[] {
 
 function amountText(rows: readonly DayUsage[], measure: Measure): string {
   if (rows.length === 0) return "no calls";
+  const spend = spendOf(rows);
   const amount = amountOf(rows, measure);
+  if (isOnlyStopped(spend)) return "stopped";
   if (measure === "tokens") return tokensText(amount);
-  return amount === undefined ? "no price" : costText(spendOf(rows));
+  return amount === undefined ? "no price" : costText(spend);
 }
 
 /** The bars cover the period up to today. All time is bounded by its calls alone. */

@@ -7,6 +7,7 @@
 import type { ComponentChildren, ComponentProps, JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { CallUsage, FailureGroup, Spender } from "../../src/client/usage.ts";
+import { isOnlyStopped, modelLabel } from "../../src/core/money.ts";
 import { withoutControls } from "../../src/core/utf8.ts";
 import { count } from "../shell/format.ts";
 import { Money } from "../shell/money.tsx";
@@ -210,12 +211,12 @@ function CallCells(props: {
   readonly of: CallUsage;
   readonly slowest: CallUsage | undefined;
 }): JSX.Element {
-  const { name, calls, failures, durations } = props.of;
+  const { name, calls, failures, durations, spend } = props.of;
   const share = (durations?.medianMs ?? 0) / (props.slowest?.durations?.medianMs || 1);
   const measured = `Measured in ${count(durations?.measured ?? 0)} of ${count(calls)} calls`;
   return (
     <>
-      <NameCell name={name} link={listLink({ [props.filter]: name || none })} />
+      <NameCell name={modelLabel(name, spend)} link={listLink({ [props.filter]: name || none })} />
       <td class="number">{count(calls)}</td>
       <td class={`number ${failures > 0 ? "error-text" : "muted"}`}>{count(failures)}</td>
       <td class="number" title={measured}>
@@ -235,7 +236,7 @@ function SpendCells({ of: { tokens, spend } }: { readonly of: CallUsage | Spende
     <>
       <td class="number wide">{tokensText(tokens)}</td>
       <td class="number">
-        <Money of={spend} />
+        {isOnlyStopped(spend) ? <span class="muted">stopped</span> : <Money of={spend} />}
       </td>
     </>
   );

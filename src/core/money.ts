@@ -37,6 +37,16 @@ export function callsWithoutPrice(spend: SpendFigures | undefined): number {
   return (spend?.unpricedCalls ?? 0) - (spend?.stoppedCalls ?? 0);
 }
 
+/** Tells if a sum has no amount because its calls were stopped, and not for lack of a price. */
+export function isOnlyStopped(spend: SpendFigures | undefined): boolean {
+  return spend?.total === undefined && (spend?.stoppedCalls ?? 0) > 0 && callsWithoutPrice(spend) === 0;
+}
+
+/** A store learns the model at the end of a call, so its stopped calls name none. Empty for other calls without a name. */
+export function modelLabel(model: string, spend: SpendFigures | undefined): string {
+  return model === "" && isOnlyStopped(spend) ? "(stopped calls)" : model;
+}
+
 /** Explains the marks of `moneyText`, and counts the stopped calls. Empty if every call has a reported cost. */
 export function spendNote(spend: SpendFigures | undefined): string {
   if (spend === undefined) return "";

@@ -135,6 +135,37 @@ describe.skipIf(lacksChromium)("Usage in Chromium", () => {
     await expectAccessible(page, "usage-missing-rate");
   });
 
+  test("costs and times in words fit their places", async () => {
+    const model = "claude-sonnet-4-5";
+    const [call, tool] = spansOf({ day: "2025-10-05", model, toolMs: 0 }, 97);
+    const [other] = spansOf({ day: "2025-10-05", model }, 96);
+    const attributes = {
+      "gen_ai.operation.name": "chat",
+      "gen_ai.request.model": model,
+      "gen_ai.conversation.id": "lacking",
+    };
+    await send(server.url, [
+      { ...call },
+      { ...tool, endTimeUnixNano: `${Date.parse("2025-10-05T12:00Z") + 900}200000` },
+      { ...other, attributes, status: { code: 2, message: "429" } },
+    ]);
+    await using tab = await open(`${server.url}/console/usage?during=2025-10`);
+    const { page } = tab;
+    await page.locator(".share-meter").getByText("under 1 ms").waitFor();
+    await page
+      .getByRole("list", { name: "Legend" })
+      .getByText(/or more/)
+      .last()
+      .waitFor();
+    const cut = `[...document.querySelectorAll(".day-legend a, .share-meter")]
+      .filter((each) => each.scrollWidth > each.clientWidth).map((each) => each.textContent)`;
+    expect(await page.evaluate<string[]>(cut)).toEqual([]);
+    const [count, , cost] = await page.evaluate<number[]>(
+      `[...document.querySelectorAll(".usage-totals strong")].map((each) => each.clientHeight)`,
+    );
+    expect(cost).toBeLessThan(1.5 * (count ?? 0));
+  });
+
   test("a refused call is not taken for an application that sends no tokens", async () => {
     const [call] = spansOf({ day: "2025-11-05", model: "gpt-4o" }, 99);
     const attributes = {

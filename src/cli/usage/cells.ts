@@ -5,7 +5,7 @@
  */
 
 import type { FailureGroup, Outcomes, UsageTotals } from "../../client/usage.ts";
-import { moneyText, type SpendFigures } from "../../core/money.ts";
+import { isOnlyStopped, moneyText, type SpendFigures } from "../../core/money.ts";
 import { roughDuration } from "../../core/time-text.ts";
 import { zoneOffsetOf } from "../../core/time-zone.ts";
 import { percentText } from "../../core/turn-figures.ts";
@@ -55,7 +55,7 @@ export function costCells({
   readonly spend?: SpendFigures | undefined;
   readonly tokens?: number | undefined;
 }): Cells {
-  return [moneyText(spend), numberText(tokens)];
+  return [isOnlyStopped(spend) ? "stopped" : moneyText(spend), numberText(tokens)];
 }
 
 export function periodText({ since, until }: UsageTotals, clock: Clock): string {

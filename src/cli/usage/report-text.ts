@@ -13,7 +13,7 @@ import type {
   UsageReport,
   UsageTotals,
 } from "../../client/usage.ts";
-import { moneyText, spendNote } from "../../core/money.ts";
+import { modelLabel, moneyText, spendNote } from "../../core/money.ts";
 import { escapeText, table } from "../text.ts";
 import {
   type Cells,
@@ -62,7 +62,10 @@ export function usageText(overview: UsageOverview, layout: UsageLayout): string 
     section(
       "Models",
       ["MODEL", ...callHeading, "COST", "TOKENS"],
-      report.models.map((model) => [...callCells(model), ...costCells(model)]),
+      report.models.map((model) => [
+        ...callCells({ ...model, name: modelLabel(model.name, model.spend) }),
+        ...costCells(model),
+      ]),
     ),
     section(
       "Days, the latest first",
@@ -128,7 +131,7 @@ function callCells({ name, calls, failures, durations }: CallUsage): Cells {
 }
 
 function dayCells(usage: DayUsage): Cells {
-  return [usage.day, nameText(usage.model), ...costCells(usage)];
+  return [usage.day, nameText(modelLabel(usage.model, usage.spend)), ...costCells(usage)];
 }
 
 function conversationCells(chat: Spender): Cells {

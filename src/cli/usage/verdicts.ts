@@ -46,10 +46,20 @@ function mayTip(condition: Condition, value: number, allowance: number): boolean
   return [nearest, highest].some((other) => holds(condition, other) !== holds(condition, value));
 }
 
-function stopsText({ figure }: Condition, allowance: number, { stopAllowance }: CheckedTotals): string {
-  const stops = stopAllowance?.stops ?? 0;
+/** The number of calls is that of the report. A stop before the first word counts as no call. */
+function stopsText(
+  { figure }: Condition,
+  allowance: number,
+  { spend, stopAllowance }: CheckedTotals,
+): string {
+  const calls = spend?.stoppedCalls ?? 0;
+  const early = (stopAllowance?.stops ?? 0) - calls;
+  const stops = [
+    ...(calls > 0 ? [`${numberText(calls)} stopped ${calls === 1 ? "call" : "calls"}`] : []),
+    ...(early > 0 ? [`${numberText(early)} ${early === 1 ? "stop" : "stops"} before the first word`] : []),
+  ];
   const amount = figures[figure].unit === "dollars" ? dollarText(allowance) : numberText(allowance);
-  return `${numberText(stops)} stopped ${stops === 1 ? "call" : "calls"} may add up to ${amount}`;
+  return `${stops.join(" and ")} may add up to ${amount}`;
 }
 
 /** Returns what a reader should know although all conditions hold. */

@@ -77,6 +77,10 @@ describe.each([
     const report = await usage();
     expect(report.stdout).toContain(`; ${stoppedCalls} calls were stopped, and reported no tokens.`);
     expect(report.stdout).not.toMatch(/no price|\d\+/);
+    if (integration === undefined) {
+      expect(report.stdout).toMatch(/^\(stopped calls\)\s+4\s+0\s+–\s+–\s+stopped\s/m);
+      expect(report.stdout).toMatch(/^[\d-]+\s+\(stopped calls\)\s+stopped\s/m);
+    }
     expect(report.stderr).toBe("");
     const quiet = { code: 0, stdout: "", stderr: "" };
     expect(await usage("--check", "cost<1", "--check", "cost-per-turn<0.1", "--check", "tokens<1M")).toEqual(
@@ -84,7 +88,8 @@ describe.each([
     );
     const tight = await usage("--check", "cost<0.01");
     expect(tight.code).toBe(3);
-    expect(tight.stdout).toContain(`since ${stops} stopped calls may add up to $0.0`);
+    const early = stops > stoppedCalls ? ` and ${stops - stoppedCalls} stops before the first word` : "";
+    expect(tight.stdout).toContain(`since ${stoppedCalls} stopped calls${early} may add up to $0.0`);
     expect(server.stderr()).not.toMatch(/"level":"(?:warn|error)/);
   }, 120_000);
 });
