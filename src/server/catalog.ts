@@ -36,7 +36,7 @@ const lanesPerThread = 4;
 const clusterLanesMin = 16;
 
 export function catalogFeature(server: Foundation): CatalogFeature {
-  const { storage, postgres, local, clock, notices } = server;
+  const { storage, postgres, local, clock, notices, foreground } = server;
   const catalog = catalogOf(server);
   const cluster = server.extension?.catalogSource;
   cluster?.attach(catalog);
@@ -52,10 +52,11 @@ export function catalogFeature(server: Foundation): CatalogFeature {
     entries: async () => (await storage.store.order()).end,
     appendWaitMs: cluster && (() => cluster.appendWaitMs()),
     notices,
+    standsBack: foreground.forJob(clock),
     cpuMs,
     cores: availableParallelism(),
   });
-  const own = [job, { start: () => startStaleUsersJob(catalog) }];
+  const own = [job, { start: () => startStaleUsersJob(catalog, foreground.forJob(clock)) }];
   const jobs = cluster === undefined ? own : [...own, cluster];
   const start = async (): Promise<BackgroundJob> => {
     const running = allJobs(jobs.map((each) => each.start()));

@@ -59,6 +59,7 @@ export function derivedIndexFeature<Entry extends LedgerEntry>(
     builder,
     onChange: (listener) => local.onChange(listener),
     notices,
+    standsBack: server.foreground.forJob(clock),
     cpuMs,
     cores: availableParallelism(),
   });

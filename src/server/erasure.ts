@@ -53,7 +53,7 @@ export function erasureFeature(
   };
   const eraseEntries = withFeedbackErasure(entryEraser(erasures, postgres?.remnants ?? [], charges), ledger);
   const notes = { ...readers, ledger, erasures, clock };
-  const conversations = new ConversationErasures({ ...readers, eraseEntries, notes });
+  const conversations = new ConversationErasures({ ...readers, eraseEntries, notes }, server.foreground);
   return {
     conversations,
     services: [

@@ -22,6 +22,7 @@ import { createZstd, inflate } from "../system/decoders.ts";
 import { Nursery } from "../system/nursery.ts";
 import { Renewals } from "../system/renewals.ts";
 import { systemRandom } from "../system/system-clock.ts";
+import { Foreground } from "../system/tasks/foreground.ts";
 import { type ShareOf, wholeShare } from "../system/tasks/share.ts";
 import type { Extension, ServerInside } from "../api/extension.ts";
 import type { NoticeBoard } from "./notice-board.ts";
@@ -71,6 +72,7 @@ export interface Foundation extends FoundationOptions, ServerLinks {
   readonly ledger: LedgerApi & StoredKeys & ChangeFeed;
   readonly attributeNames: NameRecords;
   readonly shareOf: ShareOf;
+  readonly foreground: Foreground;
   readonly extension: Extension | undefined;
   readonly witnessing: Witnessing | undefined;
   readonly nodesHashed: HasherChoice["nodesHashed"];
@@ -163,6 +165,7 @@ export async function createFoundation(options: FoundationOptions, links: Server
     ledger,
     attributeNames,
     shareOf,
+    foreground: new Foreground(),
     extension,
     witnessing,
     nodesHashed,

@@ -78,6 +78,19 @@ test("in a busy ledger a conversation is read soon after its turn, also one that
   expect([world.catalogStore.tables.marks.size, world.clock.pending]).toEqual([0, 0]);
 });
 
+test("the job stands back in the middle of a step, and then catches up", async () => {
+  const world = catalogWorld();
+  let readsMax = 1;
+  await using running = start(world, { standsBack: () => world.reads.length >= readsMax });
+  const ids = Array.from({ length: 12 }, (_, chat) => `chat-${chat}`);
+  for (const id of ids) await say(world.ledger, id, "hello");
+  await running.wait(6);
+  expect(world.reads.length).toBeWithin(1, 1 + world.catalog.parts.lanes);
+  readsMax = Infinity;
+  await running.wait(4);
+  expect([world.reads.toSorted(), world.catalogStore.tables.marks.size]).toEqual([ids.toSorted(), 0]);
+});
+
 test("near the memory limit a conversation is not read while it is going on", async () => {
   const MiB = 2 ** 20;
   let usedMiB = 150;

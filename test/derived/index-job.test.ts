@@ -28,6 +28,20 @@ test("the job indexes new entries, and makes no call while the ledger is idle", 
   await running.stop();
 });
 
+test("the job makes no call while it stands back, and then catches up", async () => {
+  const world = new IndexWorld();
+  let isAwaited = true;
+  const server = world.start({ standsBack: () => isAwaited });
+  const running = server.job.start();
+  await append(server.ledger, "c");
+  for (let second = 0; second < 4; second += 1) await world.clock.advance(1000);
+  expect(server.calls).toEqual([]);
+  isAwaited = false;
+  await until("the job sleeps", async () => (await world.clock.advance(1000), world.clock.pending === 0));
+  expect(await indexedEntries(server)).toBe(1);
+  await running.stop();
+});
+
 test("small segments are merged, and replaced ones leave no rows", async () => {
   const world = new IndexWorld();
   const server = world.start({ builder: { batchEntriesMax: 1 } });

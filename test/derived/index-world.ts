@@ -33,6 +33,7 @@ export const never: AbortSignal = new AbortController().signal;
 export const everything: readonly ContextPart[] = [{ id: "", isPrefix: true }];
 
 export interface ServerOptions {
+  readonly standsBack?: () => boolean;
   readonly definition?: Partial<IndexDefinition>;
   /** Set for a server on a shared database. */
   readonly others?: IndexParts["others"];
@@ -132,6 +133,7 @@ export class IndexServer {
       notices: { raise: put, clear() {} },
       cpuMs: options.cpuMs ?? (() => 0),
       cores: 2,
+      standsBack: () => options.standsBack?.() === true,
     });
   }
 

@@ -6,6 +6,7 @@
 
 import type { Pass } from "../../record/access/pass.ts";
 import { FairQueue } from "../../system/tasks/fair-queue.ts";
+import { Foreground } from "../../system/tasks/foreground.ts";
 import { JobLine } from "../../system/tasks/job-line.ts";
 import type { ExportEvent, ExportRequest } from "../export/export-user.ts";
 import type { ErasureEvent, ErasureRequest } from "./request.ts";
@@ -20,9 +21,11 @@ export class ConversationErasures {
   readonly #steps = new FairQueue({ runningMax, waitingMax, calls: "erasures of conversations" });
   readonly #exportSteps = new FairQueue({ runningMax: 2, waitingMax, calls: "exports of users" });
   readonly #userErasures: JobLine;
+  readonly #foreground: Foreground;
 
-  constructor(parts: ServerPortParts) {
+  constructor(parts: ServerPortParts, foreground: Foreground = new Foreground()) {
     this.#parts = parts;
+    this.#foreground = foreground;
     this.#userErasures = new JobLine(parts.notes.clock, {
       runningMax,
       waitingMax,
@@ -50,10 +53,11 @@ export class ConversationErasures {
     using _ = port.series;
     const steps = eraseConversations(port, request);
     for (;;) {
-      const { done, value } = await this.#steps.run(pass.caller, signal, () => steps.next());
+      const step = this.#steps.run(pass.caller, signal, () => steps.next());
+      const { done, value } = await this.#foreground.during(step);
       if (done === true) return;
       // Erasures that wait for a clean-up hold no place, so any number can share it.
-      if (value.case === "pause") await value.until;
+      if (value.case === "pause") await this.#foreground.during(value.until);
       else yield value;
     }
   }
@@ -71,7 +75,8 @@ export class ConversationErasures {
     const events = exportUser(new ExportPort(this.#parts, pass, signal), request);
     try {
       for (;;) {
-        const { done, value } = await this.#exportSteps.run(pass.caller, signal, () => events.next());
+        const step = this.#exportSteps.run(pass.caller, signal, () => events.next());
+        const { done, value } = await this.#foreground.during(step);
         if (done === true) return;
         yield value;
       }

@@ -12,6 +12,7 @@ import { Pace, type PaceParts } from "../derived/pace.ts";
 import { nodeLogId, StoreError } from "../../record/ledger/store-port.ts";
 import { type BackgroundJob, startJob } from "../../system/tasks/background-job.ts";
 import { delayUnlessAborted } from "../../system/tasks/delay.ts";
+import { standBackMs, type StandsBack } from "../../system/tasks/foreground.ts";
 import { orAborted } from "../../system/tasks/or-aborted.ts";
 import { type Share, wholeShare } from "../../system/tasks/share.ts";
 import type { Catalog } from "./catalog.ts";
@@ -34,6 +35,7 @@ export interface CatalogJobParts extends Omit<PaceParts, "clock"> {
   /** Returns the number of entries in the commit order, whose growth is the load. */
   readonly entries: () => Promise<number>;
   readonly notices: Notices;
+  readonly standsBack?: StandsBack;
 }
 
 /** `more`: the next step is due. `waiting`: marks are left, but none is due. */
@@ -121,6 +123,10 @@ export class CatalogJob {
       return idleMs;
     }
     while (!signal.aborted) {
+      if (this.#standsBack()) {
+        await delayUnlessAborted(clock, standBackMs, signal);
+        continue;
+      }
       await this.#measureLoad(signal);
       if (signal.aborted) break;
       if (this.#pace.restMs > 0) {
@@ -137,6 +143,10 @@ export class CatalogJob {
       await clock.yield();
     }
     return this.#isIdle ? 0 : idleMs;
+  }
+
+  #standsBack(): boolean {
+    return this.#parts.standsBack?.() === true;
   }
 
   /** The job's own work slows appends, so a full load looks light unless it is measured during a rest. */
@@ -229,9 +239,15 @@ export class CatalogJob {
         const load = { isBusy: this.#pace.isBusy || !gauge.hasSpareRoom() };
         const rested = marks.filter((mark) => this.#quiet.isDue(mark, load)).map(({ id }) => id);
         const due = await withoutWaitingTraces(parts.store, rested);
+        // A step is long, so a caller who arrives during one does not wait for its end.
+        const postpones = (id: string): boolean => {
+          const isPostponed = this.#standsBack();
+          if (isPostponed) due.push(id);
+          return isPostponed;
+        };
         do {
           const ids = due.splice(0, contextsPerStep[this.#pace.isBusy ? "underLoad" : "usual"]);
-          await refresher.refresh(ids, { signal, onRead }).catch((error: unknown) => {
+          await refresher.refresh(ids, { signal, onRead, postpones }).catch((error: unknown) => {
             if (failures.length === 0) this.#failedIds = ids;
             if (error instanceof StoreError) throw error;
             failures[0] ??= error;

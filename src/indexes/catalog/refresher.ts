@@ -28,6 +28,8 @@ export interface RefreshOptions {
   /** Ends the call before its next context. */
   readonly signal: AbortSignal;
   readonly onRead?: (id: string, cost: ReadCost) => void;
+  /** Asked before each context. After `true` it stays marked. */
+  readonly postpones?: (id: string) => boolean;
 }
 
 /** A transaction is written once it has so many rows, or so many steps. */
@@ -69,7 +71,7 @@ export class Refresher {
    * Reads those of the contexts that are marked. Some may still be marked afterwards. Returns false if the catalog cannot be used any more. A context
    * that cannot be read holds up no other: the call rejects with its failure at the end.
    */
-  async refresh(ids: readonly string[], { signal, onRead }: RefreshOptions): Promise<boolean> {
+  async refresh(ids: readonly string[], { signal, onRead, postpones }: RefreshOptions): Promise<boolean> {
     const { lanes, clock, store } = this.#parts;
     if (ids.length === 0) return true;
     const begun = await this.#writer.snapshot();
@@ -79,7 +81,7 @@ export class Refresher {
     const marks = await store.marksOf(ids);
     const erased = await this.#parts.erasedAmong?.(marks.map(({ id }) => id));
     await inLanes(marks, lanes, async ({ id }) => {
-      if (signal.aborted || this.#isOwned(id)) return;
+      if (signal.aborted || this.#isOwned(id) || postpones?.(id) === true) return;
       const [beganMs, beganCpuMs] = [clock.monotonicMs(), threadTime.nowMs()];
       let threadMs: number | undefined;
       const call = { ...this.#call, onThreadTime: (ms: number) => (threadMs = (threadMs ?? 0) + ms) };

@@ -5,6 +5,7 @@
  */
 
 import { type BackgroundJob, startJob } from "../../system/tasks/background-job.ts";
+import { standBackMs, type StandsBack } from "../../system/tasks/foreground.ts";
 import { orAborted } from "../../system/tasks/or-aborted.ts";
 import type { Catalog } from "./catalog.ts";
 import { allIds } from "./id-ranges.ts";
@@ -18,7 +19,10 @@ const demandMs = 600_000;
 /** A larger backlog is that of a build, whose contexts are read soon. */
 const marksMax = 5000;
 
-export function startStaleUsersJob({ parts, writer, staleUsers }: Catalog): BackgroundJob {
+export function startStaleUsersJob(
+  { parts, writer, staleUsers }: Catalog,
+  standsBack?: StandsBack,
+): BackgroundJob {
   const { store, clock } = parts;
   let examinedVersion: number | undefined;
   const pass = async (signal: AbortSignal): Promise<void> => {
@@ -31,6 +35,7 @@ export function startStaleUsersJob({ parts, writer, staleUsers }: Catalog): Back
   };
   const run = async (signal: AbortSignal): Promise<number> => {
     await staleUsers.untilWanted(demandMs);
+    if (standsBack?.() === true) return standBackMs;
     const beganMs = clock.monotonicMs();
     // The job of the catalog meets a failure too, and reports it.
     await pass(signal).catch(() => {});

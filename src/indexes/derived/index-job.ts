@@ -9,6 +9,7 @@ import { hex } from "../../core/hex.ts";
 import type { Notices } from "../../core/log.ts";
 import { nodeLogId } from "../../record/ledger/store-port.ts";
 import { type BackgroundJob, startJob } from "../../system/tasks/background-job.ts";
+import { standBackMs, type StandsBack } from "../../system/tasks/foreground.ts";
 import { orAborted } from "../../system/tasks/or-aborted.ts";
 import type { DerivedIndex, IndexSnapshot } from "./derived-index.ts";
 import { Duty } from "./duty.ts";
@@ -27,6 +28,7 @@ export interface IndexJobParts<Entry extends LedgerEntry> extends Omit<PaceParts
   /** As `LedgerApi.onChange`, for this node's store. */
   readonly onChange: (listener: (contextId: string) => void) => () => void;
   readonly notices: Notices;
+  readonly standsBack?: StandsBack;
 }
 
 /** `more`: the next step is due. `collecting`: new entries may gather first. `idle`: nothing is left. */
@@ -144,6 +146,7 @@ export class IndexJob<Entry extends LedgerEntry> {
     const isWoken = wasIdle && this.#hasNews;
     this.#hasNews = false;
     this.#news = Promise.withResolvers();
+    if (!isWoken && this.#parts.standsBack?.() === true) return standBackMs;
     const snapshot = await this.#index.snapshot();
     this.progress.note(snapshot);
     this.#pace.observe(snapshot.order.end);
