@@ -166,6 +166,7 @@ async function start(
       directory: config.data,
       workerUrl,
       expectExisting: wasOpen,
+      wipesAhead: true,
       notices,
       onProblem: (problem) => log.warn("the storage has a problem", { problem }),
     });

@@ -19,6 +19,7 @@ export interface OpenWriter extends Disposable {
   readonly wal: WriteAheadLog;
   newLog(): number;
   wipe(): Steps<void>;
+  wipeAhead(): Steps<void>;
   compact(): Steps<unknown>;
   commit(commit: Commit): CommitOutcome;
   /** Returns the first column of the first row. */
@@ -45,6 +46,7 @@ export function openWriter(
     writer,
     wal,
     wipe: () => wiper.wipe(files.descriptors(paths)),
+    wipeAhead: () => wiper.wipeAhead(files.descriptors(paths)),
     compact: () => wiper.compact(),
     newLog: () => next++,
     commit: ({ rows, heads, ...extras }) =>

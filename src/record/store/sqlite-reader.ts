@@ -154,9 +154,16 @@ export class SqliteReader {
   totals(): Totals {
     return this.#inSnapshot("read the totals", () => {
       const { contexts, entries, bytes } = this.#file.totals();
-      const erased = Number(this.#prepared(ofErasure.erasedBytes).values()[0]?.[0]);
-      return { contexts, entries, bytes: Math.max(0, bytes - erased) };
+      return { contexts, entries, bytes: Math.max(0, bytes - this.#erasedBytes()) };
     });
+  }
+
+  hasErased(): boolean {
+    return this.#inSnapshot("read the totals", () => this.#erasedBytes() > 0);
+  }
+
+  #erasedBytes(): number {
+    return Number(this.#prepared(ofErasure.erasedBytes).values()[0]?.[0]);
   }
 
   /** A file from before step 8 is only read where nothing can be written, so it has none. */

@@ -29,6 +29,8 @@ export interface SqliteStoreOptions {
   readonly expectExisting?: boolean;
   /** True for the one who copies a ledger into it. */
   readonly isCopy?: boolean;
+  /** True for a server: a ledger that has erased before is then wiped in the background, so that its next erasure is short. */
+  readonly wipesAhead?: boolean;
   /** Learns once of a risk; and of failures in the background that are tried again, if there are no `notices`. */
   readonly onProblem?: (problem: string) => void;
   /** Where it says what somebody should look after, such as a full disk. */

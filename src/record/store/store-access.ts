@@ -168,6 +168,15 @@ export class StoreAccess {
     this.#reader = reader;
     this.#writer = writer;
     writer.crashed.then((error) => this.#reportCrash(error)).catch(reportError);
+    if (this.#options.wipesAhead === true) this.#wipeAhead(reader, writer);
+  }
+
+  #wipeAhead(reader: SqliteReader, writer: WriterClient): void {
+    try {
+      if (reader.hasErased()) writer.wipeAhead(this.#files.descriptors(this.#paths));
+    } catch {
+      // The first erasure then reads the whole file, and reports the failure if it lasts.
+    }
   }
 
   /** Call it before the file is opened, which takes the signs away. The notice stays until the process ends. */

@@ -131,6 +131,10 @@ export class WriterClient {
     return this.#call({ kind: "wipe", descriptors });
   }
 
+  wipeAhead(descriptors: Descriptors): void {
+    if (this.#state === "open") this.#post({ kind: "wipe-ahead", descriptors });
+  }
+
   compact(): Promise<Compacted> {
     return this.#call({ kind: "compact" });
   }

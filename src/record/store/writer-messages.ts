@@ -41,7 +41,9 @@ export type WriterTask =
 export type WriterRequest =
   | (WriterTask & { readonly call: number })
   /** Has no reply. */
-  | { readonly kind: "repair-pointers"; readonly pointer: DamagedPointer };
+  | { readonly kind: "repair-pointers"; readonly pointer: DamagedPointer }
+  /** Has no reply. */
+  | { readonly kind: "wipe-ahead"; readonly descriptors: Descriptors };
 
 export type WriterReply =
   /** The answer has the type that the method of `WriterClient` returns. */

@@ -41,6 +41,8 @@ interface OpenWriter {
   readonly indexes: IndexWriter;
   readonly catalog: CatalogWriter;
   readonly jobs: StepQueue;
+  /** For work that nobody waits for, and that writes no commit. */
+  readonly background: StepQueue;
   readonly fileWatch: ReturnType<typeof setInterval>;
   readonly packed: SharedArrayBuffer;
   readonly requests: Signal;
@@ -97,6 +99,7 @@ function open(
       indexes: new IndexWriter(db, wal),
       catalog: new CatalogWriter(db, wal),
       jobs,
+      background: new StepQueue(() => {}),
       fileWatch,
       packed: shared.packed,
       requests,
@@ -166,6 +169,9 @@ function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open"
     case "compact":
       parts.jobs.add(job(parts.wiper, request));
       break;
+    case "wipe-ahead":
+      parts.background.add(parts.wiper.wipeAhead(request.descriptors));
+      break;
     case "repair-pointers":
       writer.heap.planRepair(request.pointer);
       break;
@@ -222,9 +228,10 @@ function fail(call: number, error: StoreError): void {
   } else reply({ kind: "failed", call, failure: error.failure, message: error.message });
 }
 
-function close({ db, writer, wal, room, upkeep, jobs, fileWatch, requests }: OpenWriter): void {
+function close({ db, writer, wal, room, upkeep, jobs, background, fileWatch, requests }: OpenWriter): void {
   requests.stop();
   jobs.stop();
+  background.stop();
   clearInterval(fileWatch);
   upkeep.stop();
   try {

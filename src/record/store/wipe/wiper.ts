@@ -23,16 +23,20 @@ import { WrittenPages } from "./written-pages.ts";
 const pagesPerStep = { min: 1024, max: 16_384 };
 /** How a reader that is in the way is waited for: 5 s in all. Commits wait with it for `waitMs`. */
 const patience = { tries: 40, waitMs: 25, pauseMs: 100 };
+/** After each step, the wipe ahead rests `factor` times as long as that took, within these bounds. */
+const restAhead = { firstMs: 500, minMs: 100, maxMs: 1000, factor: 9 };
 
-/** One job at a time. Steps throw StoreError, and what SQLite and the system throw. */
+/** One job at a time, beside `wipeAhead`. Steps throw StoreError, and what SQLite and the system throw. */
 export class Wiper {
   readonly #db: Database;
   readonly #writer: CommitWriter;
   readonly #wal: WriteAheadLog;
-  /** Undefined until the first wipe, so that a ledger that erases nothing pays nothing. */
+  /** Undefined until a wipe begins, so that a ledger that erases nothing pays nothing. */
   #written: WrittenPages | undefined;
   /** True if remnants could not be cleared; it is not tried again on the same pages. */
   #isDamaged = false;
+  /** True once a wipe or a compaction has begun. */
+  #wasAsked = false;
 
   constructor({ db, writer, wal }: { db: Database; writer: CommitWriter; wal: WriteAheadLog }) {
     this.#db = db;
@@ -41,9 +45,9 @@ export class Wiper {
   }
 
   *wipe(descriptors: Descriptors): Steps<void> {
+    this.#wasAsked = true;
     const file = new PageFile(descriptors.ledger);
-    const written = (this.#written ??= new WrittenPages(descriptors.walIndex));
-    this.#wal.onUse = this.#writer.heap.passes.beforeTransaction = () => written.note();
+    const written = this.#trackWrites(descriptors);
     yield* this.#discardLeftovers();
     yield* this.#writer.heap.forgetRemoved();
     if (
@@ -73,7 +77,27 @@ export class Wiper {
     );
   }
 
+  /**
+   * Goes over the file once, with rests, so that the first wipe finds few pages left. It promises nothing and never throws: that wipe
+   * ends it, and takes the pages that it has not reached, could not clean, or that were written since.
+   */
+  *wipeAhead(descriptors: Descriptors): Steps<void> {
+    yield restAhead.firstMs;
+    try {
+      for (let after: number | undefined = 0; after !== undefined && !this.#wasAsked;) {
+        const beganMs = performance.now();
+        after = this.#zeroAhead(descriptors, after);
+        const restMs = restAhead.factor * (performance.now() - beganMs);
+        yield Math.min(restAhead.maxMs, Math.max(restAhead.minMs, restMs));
+      }
+    } catch {
+      // Pages may count as clean that are not. The next wipe reads all, and reports the failure if it lasts.
+      this.#written?.loseTrack();
+    }
+  }
+
   *compact(): Steps<Compacted> {
+    this.#wasAsked = true;
     requireIntact(this.#db);
     yield* this.#discardLeftovers();
     yield* this.#writer.heap.forgetRemoved();
@@ -85,6 +109,27 @@ export class Wiper {
     yield;
     yield* this.#drain("TRUNCATE");
     return { bytesBefore, bytesAfter: fileBytes(this.#db.filename) ?? 0 };
+  }
+
+  #trackWrites({ walIndex }: Descriptors): WrittenPages {
+    const written = (this.#written ??= new WrittenPages(walIndex));
+    this.#wal.onUse = this.#writer.heap.passes.beforeTransaction = () => written.note();
+    return written;
+  }
+
+  /** Cleans some pages after `after`, unless a reader is in the way. Returns the page to go on after; undefined at the end. */
+  #zeroAhead(descriptors: Descriptors, after: number): number | undefined {
+    const written = this.#trackWrites(descriptors);
+    if (!this.#wal.drain("FULL")) return after;
+    const file = new PageFile(descriptors.ledger);
+    const count = file.count();
+    written.refresh(count);
+    const last = Math.min(count, after + pagesPerStep.min);
+    // A commit that writes old bytes back from the cache of pages also marks their page again.
+    for (let number = after + 1; number <= last; number += 1)
+      if (zeroPage(file, number, count)) written.delete(number);
+    file.sync();
+    return last < count ? last : undefined;
   }
 
   *#discardLeftovers(): Steps<void> {

@@ -61,12 +61,22 @@ export class WrittenPages {
     this.#marks[page] = 1;
   }
 
+  delete(page: number): void {
+    if (this.#marks[page] !== 1) return;
+    this.#marks[page] = 0;
+    this.size -= 1;
+  }
+
+  /** Makes all pages count as written. */
+  loseTrack(): void {
+    this.#hasLostTrack = true;
+  }
+
   /** Removes and returns the first page after `after`, or else the first of all. The set must not be empty. */
   take(after: number): number {
     const next = this.#marks.indexOf(1, after + 1);
     const page = next < 0 ? this.#marks.indexOf(1) : next;
-    this.#marks[page] = 0;
-    this.size -= 1;
+    this.delete(page);
     return page;
   }
 
