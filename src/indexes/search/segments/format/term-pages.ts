@@ -51,6 +51,12 @@ export class Postings {
   }
 }
 
+/** The first ordinal of a page, and its last hash. */
+export interface PageOutline {
+  readonly first: number;
+  readonly lastHash: number;
+}
+
 export class TermPagesWriter {
   readonly #pages: Uint8Array[] = [];
   readonly #directory = new VarintWriter();
@@ -65,6 +71,19 @@ export class TermPagesWriter {
   add(hash: number, postings: Postings): void {
     for (let start = 0; start < postings.count; start += runPostings)
       this.#addRun(hash, postings, start, Math.min(postings.count, start + runPostings));
+  }
+
+  /** Adds the runs of one term as a page has them, from the end of the first one's hash. `first` is their first ordinal. */
+  copyRuns(hash: number, first: number, page: Uint8Array, from: number, to: number): void {
+    this.#beginRun(hash, first);
+    this.#page.raw(page, from, to);
+  }
+
+  /** Adds a whole page as it is. The page before must have ended. */
+  keepPage(page: Uint8Array, firstHash: number, { first, lastHash }: PageOutline): void {
+    this.#listPage(firstHash, first);
+    this.#hash = lastHash;
+    this.#pages.push(page);
   }
 
   endPage(): void {
@@ -82,14 +101,7 @@ export class TermPagesWriter {
     for (let i = start + 1; i < end; i += 1)
       writePosting(this.#body, (ordinals[i] ?? 0) - (ordinals[i - 1] ?? 0) - 1, frequencies[i] ?? 0);
     if (page.length + runHeadBytesMax + this.#body.length > this.bytesMax) this.endPage();
-    if (page.length === 0) {
-      this.#directory.varint(hash - this.#pageHash);
-      this.#directory.varint(hash === this.#hash ? first : 0);
-      this.#pageHash = hash;
-      this.#hash = hash;
-    }
-    page.varint(hash - this.#hash);
-    this.#hash = hash;
+    this.#beginRun(hash, first);
     const hasMore = end - start > 1;
     writePosting(page, 2 * first + (hasMore ? 1 : 0), frequencies[start] ?? 0);
     if (hasMore) {
@@ -97,6 +109,19 @@ export class TermPagesWriter {
       page.varint(this.#body.length);
       page.drain(this.#body);
     }
+  }
+
+  #beginRun(hash: number, first: number): void {
+    if (this.#page.length === 0) this.#listPage(hash, first);
+    this.#page.varint(hash - this.#hash);
+    this.#hash = hash;
+  }
+
+  #listPage(hash: number, first: number): void {
+    this.#directory.varint(hash - this.#pageHash);
+    this.#directory.varint(hash === this.#hash ? first : 0);
+    this.#pageHash = hash;
+    this.#hash = hash;
   }
 }
 
@@ -136,6 +161,8 @@ export class RunCursor {
   count: number = 0;
   /** The offset of the current run. */
   start: number = 0;
+  /** The offset of what follows the current run's hash. */
+  afterHash: number = 0;
   /** The offset of the run that `next` reads. */
   end: number = 0;
   #firstFrequency = 0;
@@ -152,6 +179,7 @@ export class RunCursor {
     reader.at = this.end;
     if (reader.isDone) return false;
     this.hash = (this.hash + reader.varint()) | 0;
+    this.afterHash = reader.at;
     const head = reader.varint();
     this.first = head >> 2;
     this.#firstFrequency = (head & 1) === 0 ? 1 : reader.varint();
