@@ -37,7 +37,9 @@ export interface StoredRecording<Extra = object> {
 
 const extension = ".jsonl.zst";
 
-const files: readonly RecordingFile[] = [...new Bun.Glob(`*/*${extension}`).scanSync(import.meta.dir)]
+export const everyRecordingFile: readonly RecordingFile[] = [
+  ...new Bun.Glob(`*/*${extension}`).scanSync(import.meta.dir),
+]
   .map((file) => {
     const stem = file.slice(0, -extension.length);
     const [, scenario = "", name = ""] = /\/([^.]+)\.(.+)/.exec(stem) ?? [];
@@ -47,7 +49,7 @@ const files: readonly RecordingFile[] = [...new Bun.Glob(`*/*${extension}`).scan
 
 /** Without a scenario, it returns the recordings of one conversation and source: all but those of `twins`, `layouts`, `handlers`, `endings` and `releases`. */
 export function recordingFiles(scenario?: string): RecordingFile[] {
-  return files.filter((file) =>
+  return everyRecordingFile.filter((file) =>
     scenario === undefined
       ? !["twins", "layouts", "handlers", "endings", "releases"].includes(file.scenario)
       : file.scenario === scenario,
