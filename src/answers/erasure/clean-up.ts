@@ -5,13 +5,20 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import { type ContextErasure, PendingNodeSchema } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import {
+  type ContextErasure,
+  ContextErasureSchema,
+  PendingNodeSchema,
+} from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import type { Erasure, ErasureStep } from "./request.ts";
 
 /** A larger erasure cleans up after so many, which bounds its memory and tells its progress. */
 const heldResultsMax = 4096;
 
-/** Yields each result after its clean-up, also before a failure. Returns false if one is pending. */
+/**
+ * Yields each result after its clean-up, also before a failure. Until then an event without a result marks the step, after which other
+ * erasures may take their turn. Returns false if a result is pending.
+ */
 export async function* cleanedUp(
   erasure: Erasure,
   results: AsyncIterable<ContextErasure>,
@@ -27,7 +34,7 @@ export async function* cleanedUp(
     for await (const result of results) {
       const isDue = held.push(result) >= heldResultsMax || erasure.port.series?.owesCleanUp !== true;
       if (isDue) yield* release();
-      else yield { case: "pause" };
+      else yield { case: "erasure", value: create(ContextErasureSchema, { contextId: result.contextId }) };
     }
   } catch (error) {
     yield* release();

@@ -31,8 +31,8 @@ export interface ErasureRequest {
 
 export type ErasureEvent = EraseConversationsResponse["event"];
 
-/** At a pause other erasures may take their turn. With `until`, this one has nothing to do before that. */
-export type ErasureStep = ErasureEvent | { readonly case: "pause"; readonly until?: Promise<unknown> };
+/** At a pause the erasure has nothing to do but wait. */
+export type ErasureStep = ErasureEvent | { readonly case: "pause"; readonly until: Promise<unknown> };
 
 /** One running erasure. */
 export interface Erasure {

@@ -2,6 +2,7 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { jsonBytes, type RecordCharges } from "../../record/access/record-charges.ts";
 import type { EraseWithAttachments } from "../../answers/erasure/attachments/eraser.ts";
 import type { ConversationErasures } from "../../answers/erasure/conversation-erasures.ts";
+import type { ErasureEvent } from "../../answers/erasure/request.ts";
 import type { EraseEntries } from "../../answers/erasure/server-port.ts";
 import { refused } from "../../core/reasons.ts";
 import type { Erasures, Recorded } from "../../record/erasure/erasures.ts";
@@ -55,7 +56,7 @@ export function erasureService(
     },
 
     async *eraseConversations(request, context) {
-      const events = conversations.erase(passOf(context), request, context.signal);
+      const events = withoutSteps(conversations.erase(passOf(context), request, context.signal));
       for await (const event of withHeartbeats(events, { case: undefined })) yield { event };
     },
 
@@ -69,6 +70,12 @@ export function erasureService(
       return { bytesBefore: BigInt(bytesBefore), bytesAfter: BigInt(bytesAfter) };
     },
   });
+}
+
+/** A client takes each part that it is told of for erased, so it learns of one only with its result. */
+async function* withoutSteps(events: AsyncIterable<ErasureEvent>): AsyncGenerator<ErasureEvent, void> {
+  for await (const event of events)
+    if (event.case !== "erasure" || event.value.result !== undefined) yield event;
 }
 
 export function eraseMessage(
