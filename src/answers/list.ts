@@ -33,11 +33,6 @@ interface Answer extends Pick<ListConversationsResponse, "conversations" | "exam
   readonly next: ListToken | undefined;
 }
 
-interface ListOptions {
-  /** True to bring other users' chats up to date too. An erasure or an export goes on to use their rows. */
-  readonly waitsForAll?: boolean;
-}
-
 /** The waits for the catalog: of a list that the entries can answer quickly while it is being built, and of any other. */
 const shortWaitMs = 200;
 const longWaitMs = 5000;
@@ -53,12 +48,11 @@ const keptRankings = new PageStates<Ranking>({ bytesMax: 8 * 2 ** 20 });
 export async function listConversations(
   call: ConversationCall,
   request: ListRequest,
-  { waitsForAll = false }: ListOptions = {},
 ): Promise<ListConversationsResponse> {
   const question = questionOf(request);
   using reader = new ScanReader(call);
   const listCall = listCallOf(call, reader, await call.prices.load());
-  const rows = await rowsFor(listCall, question, waitsForAll);
+  const rows = await rowsFor(listCall, question);
   const { conversations, examined, next }: Answer =
     rows.kind === "backlog"
       ? {
@@ -77,14 +71,14 @@ export async function listConversations(
   });
 }
 
-function rowsFor(call: ListCall, question: Question, waitsForAll: boolean): Promise<RowSource | Backlog> {
+function rowsFor(call: ListCall, question: Question): Promise<RowSource | Backlog> {
   const { prefix, token } = question;
   const areEntriesQuick = async (): Promise<boolean> =>
     asksForFirstFew(question) || (await isSmallPrefix(call, prefix));
   return openRows(call, call.catalog, {
     prefix,
     by: "main",
-    users: waitsForAll ? undefined : usersOf(question),
+    users: usersOf(question),
     allowsStale: question.allowStale,
     waitMs: longWaitMs,
     waitToken: token.waitToken,

@@ -2,11 +2,9 @@
 
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
-import { listConversations } from "../../src/answers/list.ts";
 import { splitValue } from "../../src/client/split-value.ts";
 import { shares } from "../../src/core/memory-shares.ts";
 import { EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { ListConversationsRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
 import { startStaleUsersJob } from "../../src/indexes/catalog/stale-users-job.ts";
 import { storedSpans, traceContext, type WrittenSpan } from "../conversations/written-traces.ts";
 import { loadRecording } from "../recordings/recordings.ts";
@@ -104,12 +102,6 @@ describe("beside other people's running chats", () => {
     await idsOf("y");
     expect(world.reads).toEqual([]);
     await job.stop();
-  });
-
-  test("an erasure's list waits for all", async () => {
-    const request = create(ListConversationsRequestSchema, { user: "a" });
-    await listConversations(world.call(), request, { waitsForAll: true });
-    expect(staleIds()).toEqual([]);
   });
 
   test("without room to remember, the chats are read", async () => {

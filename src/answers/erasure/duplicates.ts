@@ -4,40 +4,84 @@
  * @module
  */
 
-import type { CatalogView } from "../../indexes/catalog/catalog-port.ts";
+import type { CatalogView, TraceNarrowing } from "../../indexes/catalog/catalog-port.ts";
 import { LiveOverlaps } from "../../indexes/catalog/live-overlaps.ts";
-import { openRows } from "../../indexes/catalog/row-source.ts";
-import { hasTextIn, sentPrefixOf } from "../../readers/overlaps/telling.ts";
+import { openRows, type RowSource } from "../../indexes/catalog/row-source.ts";
+import { hasTextIn, sentPrefixOf, tellingOf } from "../../readers/overlaps/telling.ts";
 import type { Row } from "../../readers/rows/row.ts";
+import { idMarkOf, looksRandom } from "../../readers/twins/step-marks.ts";
 import type { ConversationCall } from "../conversation-call.ts";
 import { ScanReader } from "../scan-reader.ts";
-import type { Start } from "./plan.ts";
+import type { NewEntries } from "./new-entries/new-entries.ts";
+import type { Plan } from "./plan.ts";
 
-const catalogWaitMs = 2000;
+export interface Duplicates {
+  /** Those with text, by the id of the conversation whose calls they have. */
+  readonly byId: ReadonlyMap<string, readonly string[]>;
+  /** True if the catalog has not reached all traces that a user's erasure must look at. */
+  readonly isBehind: boolean;
+}
 
-/** Returns those with text, by the id of the conversation whose calls they have. Rejects with LedgerError. */
+interface Wait {
+  readonly waitMs: number;
+  readonly shortcut?: { readonly waitMs: number };
+}
+
+const briefWait: Wait = { waitMs: 2000 };
+const userWait: Wait = { waitMs: 30_000, shortcut: briefWait };
+
+/** For a user it also waits for the traces with other prefixes. Rejects with LedgerError. */
 export async function duplicatesOf(
   call: ConversationCall,
-  halves: readonly Start[],
-): Promise<Map<string, string[]>> {
+  newEntries: NewEntries,
+  halves: readonly Plan[],
+  isOfUser: boolean,
+): Promise<Duplicates> {
   using reader = new ScanReader(call);
   const reading = { ...reader.slot.reading, ledger: call.ledger };
-  const viewOf = async (prefix: string): Promise<CatalogView | undefined> => {
-    const request = { prefix, by: "main", waitMs: catalogWaitMs, onBacklog: "read-entries" } as const;
-    return (await openRows(reading, call.catalog, request)).view;
-  };
   const ids = halves.map(({ id }) => id);
   const traced = halves.filter(({ source }) => source === "otel");
-  let view: CatalogView | undefined;
-  for (const prefix of new Set(traced.map(({ id }) => `${sentPrefixOf(id)}traces/`)))
-    view = await viewOf(prefix);
-  // Behind a backlog of traces, the rows that are stored already tell most.
-  view ??= await viewOf(ids[0] ?? "");
-  const rows = await (view?.rowsAround(ids) ?? new LiveOverlaps(reading).around(ids));
+  let isBehind = false;
+  const rowsAround = async (traces: TraceNarrowing): Promise<Row[] | undefined> => {
+    const open = (prefix: string, wait: Wait): Promise<RowSource> =>
+      openRows(reading, call.catalog, { ...wait, prefix, by: "main", traces, onBacklog: "read-entries" });
+    const viewOf = async (prefix: string): Promise<CatalogView | undefined> =>
+      (await open(prefix, briefWait)).view;
+    const ofAll = isOfUser ? await open("", userWait) : undefined;
+    if (ofAll?.isBehind === true) isBehind = true;
+    let view = ofAll?.view;
+    if (view === undefined)
+      for (const prefix of new Set(traced.map(({ id }) => `${sentPrefixOf(id)}traces/`)))
+        view = await viewOf(prefix);
+    // Behind a backlog of traces, the rows that are stored already tell most.
+    view ??= await viewOf(ids[0] ?? "");
+    return await view?.rowsAround(ids);
+  };
+  // Two conversations with ids share a call only by its response id.
+  const responseIds = traced
+    .flatMap(({ parts }) => parts.flatMap((part) => part.responseIds ?? []))
+    .filter(looksRandom);
+  const unrelatedAmong: TraceNarrowing["unrelatedAmong"] = (traceIds) =>
+    newEntries.unrelatedAmong(traceIds, responseIds);
+  let rows = await rowsAround({ ids, unrelatedAmong });
+  if (rows?.some((row) => ids.includes(row.id) && !isFoundBy(responseIds, row)))
+    rows = (await rowsAround({ ids, unrelatedAmong: async () => new Set() })) ?? rows;
+  else if (rows?.some(({ id }) => !ids.includes(id)))
+    rows = (await rowsAround({ ids: rows.map(({ id }) => id), unrelatedAmong })) ?? rows;
+  rows ??= await new LiveOverlaps(reading).around(ids);
   const withText = new Set(rows.filter(hasTextIn).map(({ id }) => id));
   const found = new Map(ids.map((id) => [id, new Set<string>()]));
   for (const [one, other] of rows.flatMap(pairsOf)) if (withText.has(other)) found.get(one)?.add(other);
-  return new Map(Array.from(found, ([id, others]) => [id, [...others].sort()]));
+  return { byId: new Map(Array.from(found, ([id, others]) => [id, [...others].sort()])), isBehind };
+}
+
+/** Tells if a conversation with an id must have one of the response ids to share a call with the row. */
+function isFoundBy(responseIds: readonly string[], row: Row): boolean {
+  const telling = tellingOf(row);
+  if (telling === undefined || telling.side === "stored") return true;
+  const marks = new Set(responseIds.map((id) => idMarkOf("model", id)));
+  const calls = [...telling.calls.values()].flat();
+  return calls.every(({ id, layer }) => layer !== "inner" && (id === undefined || marks.has(id)));
 }
 
 /** Only the conversation whose sums change has the overlap. */

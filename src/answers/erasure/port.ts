@@ -12,8 +12,10 @@ import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { attributeNamesOf, type ConversationPort } from "../../readers/conversation.ts";
 import type { EntrySelection } from "../../readers/formats/format.ts";
+import type { ChatCount } from "../../indexes/catalog/catalog-port.ts";
+import type { Duplicates } from "./duplicates.ts";
 import type { HalfLinks } from "./halves/note.ts";
-import type { Start } from "./plan.ts";
+import type { Plan } from "./plan.ts";
 
 /** Both ends are inclusive. */
 export interface Range {
@@ -127,6 +129,8 @@ export interface ErasurePort {
   recordsOf(user: string, prefix?: string): AsyncIterable<FoundEntry>;
   /** Counts the listed chats that name no user. Returns undefined if that is not known. */
   countWithoutUser(prefix: string): Promise<number | undefined>;
+  /** Like `countWithoutUser`, but it does not wait for other people's running chats. Only a server has it. */
+  recentCountWithoutUser?(prefix: string): Promise<ChatCount | undefined>;
   /** Takes words, or a phrase in quotation marks. */
   search(text: string, limit: number, scope?: SearchScope): Promise<PhraseHits>;
   /** Returns those of the contexts that an entry of another one may quote. Only a server has it. */
@@ -134,7 +138,7 @@ export interface ErasurePort {
   /** Takes a traced conversation. Only a server has it. */
   questionsOf?(id: string): Promise<Question[]>;
   /** Returns the other conversations with text that have a record of a model call of these. Only a server has it. */
-  duplicatesOf?(halves: readonly Start[]): Promise<Map<string, string[]>>;
+  duplicatesOf?(halves: readonly Plan[], isOfUser: boolean): Promise<Duplicates>;
   /** Answers for any context, whatever the caller's scopes. Only a server has it. */
   hasFeedback?(contextId: string): Promise<boolean>;
   /** Only a server has it. */

@@ -4,13 +4,14 @@
  * @module
  */
 
-import type { CatalogView } from "../../indexes/catalog/catalog-port.ts";
+import type { CatalogView, TraceNarrowing } from "../../indexes/catalog/catalog-port.ts";
 import { openRows } from "../../indexes/catalog/row-source.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import type { Conversation } from "../../readers/conversation.ts";
 import { readLean } from "../../readers/shared-reading.ts";
 import type { ConversationCall } from "../conversation-call.ts";
 import { ScanReader } from "../scan-reader.ts";
+import type { NewEntries } from "./new-entries/new-entries.ts";
 import type { Question } from "./port.ts";
 import { LedgerPort } from "../../readers/ledger-port.ts";
 import { type ReadingTask, runTask } from "../../readers/threads/reading-task.ts";
@@ -31,11 +32,16 @@ export const questionsTask: ReadingTask<string, Promise<Question[]>> = {
 };
 
 /** Returns none if every trace with the prefix of the traced conversation `id` names a conversation: phrases cost much. */
-export async function questionsOf(call: ConversationCall, id: string): Promise<Question[]> {
+export async function questionsOf(
+  call: ConversationCall,
+  newEntries: NewEntries,
+  id: string,
+): Promise<Question[]> {
   using reader = new ScanReader(call);
   const prefix = id.replace(/[^/]+\/[^/]+$/, "traces/");
   const reading = { ...reader.slot.reading, ledger: call.ledger };
-  const request = { prefix, by: "main", waitMs: catalogWaitMs, onBacklog: "read-entries" } as const;
+  const traces: TraceNarrowing = { ids: [], unrelatedAmong: (ids) => newEntries.unrelatedAmong(ids, []) };
+  const request = { prefix, by: "main", traces, waitMs: catalogWaitMs, onBacklog: "read-entries" } as const;
   const source = await openRows(reading, call.catalog, request);
   if (source.view !== undefined && !(await hasRows(source.view))) return [];
   return await runTask(questionsTask, reader.reading, id, id);

@@ -11,9 +11,11 @@ import { parseQueryText } from "../../indexes/search/text/query-text.ts";
 import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
 import { getDefaults, type LedgerApi } from "../../record/ledger/ledger-api.ts";
 import { inLanes } from "../../system/in-lanes.ts";
+import type { NewEntries } from "./new-entries/new-entries.ts";
 
 export interface QuoteLookUp {
   readonly ledger: Pick<LedgerApi, "get">;
+  readonly newEntries: Pick<NewEntries, "isNoneOutside">;
   /** Returns the newest entries that may have a word of each group. */
   readonly candidates: (required: IndexConditions["required"], limit: number) => Promise<IndexAnswer>;
 }
@@ -32,10 +34,26 @@ export async function quotableAmong(lookUp: QuoteLookUp, erased: ReadonlySet<str
   const plain = erased.values().filter((id) => plainName.test(conversationSegmentOf(id)));
   const byFolder = Map.groupBy(plain, (id) => id.slice(0, -conversationSegmentOf(id).length));
   for (const siblings of byFolder.values())
-    while (siblings.length > 1)
-      for (const id of await unquotedAmong(lookUp, siblings.splice(0, idsPerQuestion), erased))
-        unquoted.add(id);
+    while (siblings.length > 0) {
+      const ids = siblings.splice(0, idsPerQuestion);
+      if (await isNoneQuoted(lookUp, ids, erased)) for (const id of ids) unquoted.add(id);
+      else if (ids.length > 1) for (const id of await unquotedAmong(lookUp, ids, erased)) unquoted.add(id);
+    }
   return [...erased.difference(unquoted)];
+}
+
+/** The usual answer, for which the new entries need not be indexed. */
+async function isNoneQuoted(
+  { newEntries }: QuoteLookUp,
+  ids: readonly string[],
+  erased: ReadonlySet<string>,
+): Promise<boolean> {
+  const required =
+    ids.length > 1 ? wordGroupsOf(ids) : parseQueryText(`"${ids[0]}"`).phraseWords.map((word) => [word]);
+  if (required === undefined || required.length === 0) return false;
+  // After a backslash, the first letter would read as an escape.
+  const references = ids.map((id) => `${id.replace(/^[bfnrtu][\dA-Za-z]*/, "")}@`);
+  return await newEntries.isNoneOutside(erased, required, references);
 }
 
 async function unquotedAmong(

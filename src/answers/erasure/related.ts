@@ -33,6 +33,8 @@ export interface Related {
 
 /** Each is a question to the catalog. Further traces count as staying. */
 const loneTraceLookUpsMax = 64;
+const inexactText =
+  "the number of conversations that name no user may lack the newest changes of other chats";
 
 export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Promise<Related> {
   const { user } = erasure.request;
@@ -66,10 +68,11 @@ export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Pro
 }
 
 async function countStayingWithoutUser(
-  { port, request: { prefix = "" } }: Erasure,
+  { port, notices, request: { prefix = "" } }: Erasure,
   chats: readonly Chat[],
 ): Promise<number | undefined> {
-  const listed = await port.countWithoutUser(prefix);
+  const { count: listed, isExact } = (await port.recentCountWithoutUser?.(prefix)) ?? {};
+  if (isExact === false) notices.add(inexactText);
   const erased = new Set(chats.flatMap((chat) => chat.idsWithoutUser).filter((id) => id.startsWith(prefix)));
   if (listed === undefined || listed === 0) return listed;
   const traces = await countErasedLoneTraces(

@@ -65,14 +65,16 @@ export class SameIds {
   /** A trace whose pointers have expired leads to no stored chat. The list has it as a conversation of its own. */
   async noteLoneTraces(): Promise<void> {
     const { port, request, notices } = this.#erasure;
-    if (this.#plans.size === 0) return;
+    if ([...this.#plans.values()].flat().every(({ source }) => source === "otel")) return;
     for (const prefix of foldersOf(request.prefix ?? "").map((folder) => `${folder}otel/traces/`)) {
-      if (!port.mayReadWithin(prefix) || !(await port.countWithoutUser(prefix))) continue;
+      const listed = port.mayReadWithin(prefix) ? await port.recentCountWithoutUser?.(prefix) : undefined;
+      if (listed === undefined || (listed.isExact && listed.count === 0)) continue;
       const owners: string[] = [];
       for (const traceId of await this.#loneTracesIn(prefix)) {
         const owner = await this.#ownerOf(traceId);
         if (owner !== undefined) owners.push(owner);
       }
+      if (!listed.isExact && owners.length > 0 && (await port.countWithoutUser(prefix)) === 0) continue;
       for (const [id, { length }] of Map.groupBy(owners, (owner) => owner))
         notices.add(
           `traces in ${prefix} that have the id of an erased chat and name no user stay: ${length}; if they are that chat's, erase the conversation ${id}`,

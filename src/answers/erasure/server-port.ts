@@ -10,6 +10,7 @@ import type { NameRecords } from "../../readers/attribute-names/name-records.ts"
 import type { Pass } from "../../record/access/pass.ts";
 import { onContext, type Scope } from "../../record/access/scopes.ts";
 import type { Catalog } from "../../indexes/catalog/catalog.ts";
+import type { ChatCount } from "../../indexes/catalog/catalog-port.ts";
 import { readFailure } from "../../client/failure.ts";
 import { limits } from "../../core/limits.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
@@ -35,10 +36,12 @@ import { type ConversationCall, conversationCall } from "../conversation-call.ts
 import { ScanReader } from "../scan-reader.ts";
 import { listHalves } from "../list-halves.ts";
 import { stateIn } from "./context-states.ts";
-import { duplicatesOf } from "./duplicates.ts";
+import { type Duplicates, duplicatesOf } from "./duplicates.ts";
 import type { NoteParts } from "./halves/note-taker.ts";
 import { ServerHalfLinks } from "./halves/server-links.ts";
-import type { Start } from "./plan.ts";
+import { NewEntries } from "./new-entries/new-entries.ts";
+import { testOfFilters, testOfValues } from "./new-entries/raw-words.ts";
+import type { Plan } from "./plan.ts";
 import {
   allRecords,
   announcing,
@@ -92,6 +95,7 @@ export class ServerErasurePort implements ErasurePort {
   protected readonly keptReaders: ConversationCall["readers"];
   readonly #parts: ServerPortParts;
   readonly #pass: Pass;
+  readonly #newEntries: NewEntries;
 
   constructor(parts: ServerPortParts, pass: Pass, signal: AbortSignal) {
     this.signal = signal;
@@ -103,6 +107,13 @@ export class ServerErasurePort implements ErasurePort {
     const call = conversationCall({ ...parts, prices: noPrices }, pass, signal);
     this.call = { ...call, catalog: parts.catalog?.of(pass) };
     this.keptReaders = call.readers;
+    this.#newEntries = new NewEntries(parts.searcher.indexOf(pass), {
+      ledger: pass.ledger,
+      holder: pass.caller,
+      signal,
+      pause: parts.searcher.timeSlicesOf(pass),
+      attributeNames: async () => (await parts.attributeNames?.load()) ?? noNames,
+    });
   }
 
   may(scope: Scope): boolean {
@@ -163,7 +174,7 @@ export class ServerErasurePort implements ErasurePort {
 
   async *recordsOf(user: string, prefix = ""): AsyncGenerator<FoundEntry, void> {
     const index = indexOfUserRecords(
-      this.#parts.searcher.indexOf(this.#pass),
+      this.#newEntries.indexFor(testOfValues([user])),
       user,
       await this.attributeNames(),
     );
@@ -200,10 +211,15 @@ export class ServerErasurePort implements ErasurePort {
     return await this.call.catalog?.countWithoutUser(reader.reading, prefix);
   }
 
-  /** Few entries below a prefix are one person's, so the index is asked before any is read. */
-  #callFor({ context }: EntrySelection): ScanCall {
+  async recentCountWithoutUser(prefix: string): Promise<ChatCount | undefined> {
+    using reader = new ScanReader(this.call);
+    return await this.call.catalog?.recentCountWithoutUser(reader.reading, prefix);
+  }
+
+  #callFor(selected: EntrySelection): ScanCall {
+    const { context } = selected;
     if (context !== undefined) return { ...this.call, ledger: this.contextsToRead(context) };
-    return { ...this.call, index: { ...this.#parts.searcher.indexOf(this.#pass), costEntries: 0 } };
+    return { ...this.call, index: this.#newEntries.indexFor(testOfFilters(selectionOf(selected).filters)) };
   }
 
   async *#scan(call: ScanCall, selected: EntrySelection): AsyncGenerator<FoundEntry, void> {
@@ -270,17 +286,21 @@ export class ServerErasurePort implements ErasurePort {
     const { ledger, signal } = this.call;
     const { searcher } = this.#parts;
     return quotableAmong(
-      { ledger, candidates: (required, limit) => searcher.candidates(this.#pass, required, limit, signal) },
+      {
+        ledger,
+        newEntries: this.#newEntries,
+        candidates: (required, limit) => searcher.candidates(this.#pass, required, limit, signal),
+      },
       contextIds,
     );
   }
 
   questionsOf(id: string): Promise<Question[]> {
-    return questionsOf(this.call, id);
+    return questionsOf(this.call, this.#newEntries, id);
   }
 
-  duplicatesOf(halves: readonly Start[]): Promise<Map<string, string[]>> {
-    return duplicatesOf(this.call, halves);
+  duplicatesOf(halves: readonly Plan[], isOfUser: boolean): Promise<Duplicates> {
+    return duplicatesOf(this.call, this.#newEntries, halves, isOfUser);
   }
 
   async hasFeedback(contextId: string): Promise<boolean> {
@@ -302,9 +322,7 @@ export class ServerErasurePort implements ErasurePort {
 
   async chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage> {
     const request = { ...query, byId: true, joinTwins: true, limit: limits.conversationsMax };
-    const page = await listConversations(this.call, create(ListConversationsRequestSchema, request), {
-      waitsForAll: true,
-    });
+    const page = await listConversations(this.call, create(ListConversationsRequestSchema, request));
     this.#addGaps(page.gaps);
     return { chats: page.conversations, examined: page.examined, nextPageToken: page.nextPageToken };
   }

@@ -17,10 +17,13 @@ const probesMax = 6;
 const hitsMax = 100;
 const why = "names no conversation, and repeats a question of the chat at its time";
 const duplicateWhy = "has a second record of a model call of the chat, with its text";
+const unsearchedText =
+  'other records of the chat\'s model calls were not searched; "dump --text WORDS" finds them';
 
-export async function withStrayTraces({ port, notices }: Erasure, chats: readonly Chat[]): Promise<Chat[]> {
+export async function withStrayTraces(erasure: Erasure, chats: readonly Chat[]): Promise<Chat[]> {
+  const { port, notices } = erasure;
   const search = new StraySearch(port, chats);
-  const duplicates = await duplicatesAmong({ port, notices }, chats);
+  const duplicates = await duplicatesAmong(erasure, chats);
   return await Array.fromAsync(chats, async (chat) => {
     const named = chat.plans.flatMap(({ id }) => duplicates.get(id) ?? []).filter((id) => search.isNew(id));
     const stays: Stay[] = [...chat.stays, ...named.map((contextId) => ({ contextId, why: duplicateWhy }))];
@@ -37,17 +40,20 @@ export async function withStrayTraces({ port, notices }: Erasure, chats: readonl
 }
 
 async function duplicatesAmong(
-  { port, notices }: Pick<Erasure, "port" | "notices">,
+  { port, notices, request }: Erasure,
   chats: readonly Chat[],
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const halves = chats
     .flatMap(({ plans }) => plans)
     .filter(({ source, keepsTraces }) => source !== undefined && keepsTraces !== true);
   try {
-    return (halves.length === 0 ? undefined : await port.duplicatesOf?.(halves)) ?? new Map();
+    const isOfUser = request.user !== undefined;
+    const found = halves.length === 0 ? undefined : await port.duplicatesOf?.(halves, isOfUser);
+    if (found?.isBehind === true) notices.add(unsearchedText);
+    return found?.byId ?? new Map();
   } catch {
     port.signal.throwIfAborted();
-    notices.add('other records of the chat\'s model calls were not searched; "dump --text WORDS" finds them');
+    notices.add(unsearchedText);
     return new Map();
   }
 }

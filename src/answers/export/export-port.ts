@@ -6,6 +6,7 @@
 
 import type { Pass } from "../../record/access/pass.ts";
 import type { Scope } from "../../record/access/scopes.ts";
+import type { ChatCount } from "../../indexes/catalog/catalog-port.ts";
 import type { Row } from "../../readers/rows/row.ts";
 import type { ConversationPort } from "../../readers/conversation.ts";
 import { ServerHalfLinks } from "../erasure/halves/server-links.ts";
@@ -65,6 +66,10 @@ export class ExportPort extends ServerErasurePort {
 
   override countWithoutUser(prefix: string): Promise<number | undefined> {
     return patiently(this.signal, () => super.countWithoutUser(prefix));
+  }
+
+  override recentCountWithoutUser(prefix: string): Promise<ChatCount | undefined> {
+    return patiently(this.signal, () => super.recentCountWithoutUser(prefix));
   }
 
   override search(text: string, limit: number, scope?: SearchScope): Promise<PhraseHits> {

@@ -142,20 +142,26 @@ export class SelectionReader {
       yield changed.filter((each) => isSelected(each) && compareCodePoints(each.contextId, startAfter) > 0);
       return this.slot.reading.hold(-changed.length * contextInfoBytes);
     }
+    let needsList = false;
     for (let last: string | undefined = startAfter; last !== undefined;) {
       if (this.slot.mustPause) await this.slot.pause();
-      const page = await this.#ledger.list({ prefix: id, startAfter: last, limit: listedContexts });
+      const known = await this.#narrowing?.before(0);
+      const isSparse =
+        known?.namesAllBelow(id) && known.contextsAfter(last, listCostContexts).length < listCostContexts;
+      // Few candidates are described one by one, so the list need only tell of nodes that do not answer.
+      const limit: number = isSparse && !needsList ? 1 : listedContexts;
+      const page = await this.#ledger.list({ prefix: id, startAfter: last, limit });
       for (const node of page.unanswered ?? []) {
         const text = silentNodesGap([node], "contexts stored only there are missing");
         this.gaps.add(text, refused("SCAN_INCOMPLETE", text, { remedy: `retry later, or ${gapsRemedy}` }));
       }
-      const known = await this.#narrowing?.before(0);
       yield page.contexts.filter((each) => isSelected(each) && known?.hasAnyIn(each.contextId) !== false);
       last = page.more ? page.contexts.at(-1)?.contextId : undefined;
       if (last === undefined) return;
       const candidates = await this.#narrowing?.before(listedContexts * readCostEntries);
       // Only the list tells which contexts are missing with a silent node.
-      if (candidates?.namesAllBelow(id) !== true || page.unanswered?.length) continue;
+      needsList = Boolean(page.unanswered?.length);
+      if (candidates?.namesAllBelow(id) !== true || needsList) continue;
       if (page.contexts.filter(({ contextId }) => candidates.hasAnyIn(contextId)).length >= listCostContexts)
         continue;
       const ids = candidates.contextsAfter(last, describedContexts);

@@ -15,6 +15,7 @@ import { checkText } from "../../core/validate.ts";
 import { vectorProblem } from "../../core/vector.ts";
 import type { PriceSource } from "../../readers/prices/pricer.ts";
 import type { NameSource } from "../../record/own-contexts/name-source.ts";
+import { timeSlices } from "../../indexes/derived/time-slices.ts";
 import { Turns } from "../../system/tasks/turns.ts";
 import { checkSelection, filterLimits } from "../../indexes/search/documents/check-selection.ts";
 import { isAboutSteps } from "../../indexes/search/documents/step-fields.ts";
@@ -84,7 +85,17 @@ export class Searcher {
           { ...conditions, contexts: readableParts(pass, part), holder: pass.caller },
           signal,
         ),
+      locateApart: async (part, conditions, known, signal) => {
+        const scope = { contexts: readableParts(pass, part), holder: pass.caller };
+        const followed = readableParts(pass, { id: "", isPrefix: true });
+        return await this.#parts.index.locateApart?.({ ...conditions, ...scope, followed, known }, signal);
+      },
     };
+  }
+
+  /** Returns the pause for other work of the caller on the entries that the index lacks. It takes turns with the searches. */
+  timeSlicesOf(pass: Pass): () => Promise<void> | undefined {
+    return timeSlices(this.#turns.clockOf(pass.caller));
   }
 
   /** Returns the newest entries that the caller may read, and that may have a term of each group. Rejects with LedgerError. */

@@ -9,11 +9,14 @@ import type { CatalogParts } from "./catalog-parts.ts";
 import type { Snapshot } from "./catalog-writer.ts";
 import type { Catalog } from "./catalog.ts";
 import type { StaleScope } from "./catch-up.ts";
+import { findIds } from "./stored-rows.ts";
 
 /** More stale contexts, or entries that are not marked yet, are more than a few seconds of work. */
 const largeBacklog = 1000;
 /** Each turn of a running chat leaves a stale trace. */
 const traceWeight = 0.2;
+/** In the same measure, and in the bytes of stored rows: about a tenth of a second. */
+const littleWork = { size: 64, rowBytes: 16 * 1024 } as const;
 
 /** Returns the stale contexts of a scope; of a large backlog only some. Rejects with StoreError or LedgerError. */
 export async function backlogOf(
@@ -27,12 +30,27 @@ export async function backlogOf(
   for await (const marks of scope?.(keys, AbortSignal.abort(), version) ?? []) {
     for (const { id } of marks.filter((mark) => !stale.has(mark.id))) {
       stale.add(id);
-      size += tracePrefixOf(id) === undefined ? 1 : traceWeight;
+      size += weightOf(id);
     }
     if (size >= largeBacklog) break;
   }
   const isLarge = size >= largeBacklog || (await feed.behind(manifest.position)) >= largeBacklog;
   return { stale: [...stale], isLarge };
+}
+
+/** Tells if the stale contexts of a scope are few, and were short at their last reading. Rejects with StoreError or LedgerError. */
+export async function isLittleWork(
+  parts: Pick<CatalogParts, "feed" | "store">,
+  snapshot: Snapshot,
+  scope: StaleScope,
+): Promise<boolean> {
+  const { stale } = await backlogOf(parts, snapshot, scope);
+  if (stale.reduce((size, id) => size + weightOf(id), 0) > littleWork.size) return false;
+  return (await findIds(parts.store, { ids: stale }, littleWork.rowBytes)) !== undefined;
+}
+
+function weightOf(id: string): number {
+  return tracePrefixOf(id) === undefined ? 1 : traceWeight;
 }
 
 /** A catalog that cannot tell counts as far behind. */

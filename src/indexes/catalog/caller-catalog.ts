@@ -7,7 +7,8 @@
 import { shares } from "../../core/memory-shares.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { rethrowForClient } from "../../record/ledger/store-failure.ts";
-import type { Backlog, CallerCatalog, CatalogView, ViewRequest } from "./catalog-port.ts";
+import { isLittleWork } from "./backlog-size.ts";
+import type { Backlog, CallerCatalog, CatalogView, ChatCount, ViewRequest } from "./catalog-port.ts";
 import type { IdRange } from "../../record/store/catalog-store.ts";
 import type { Snapshot } from "./catalog-writer.ts";
 import type { Catalog } from "./catalog.ts";
@@ -19,6 +20,7 @@ import { type ListedRow, relativeIdsOf, type Row } from "../../readers/rows/row.
 import { noneBehind } from "./rows-behind.ts";
 import { scopeOfView } from "./stale-scopes.ts";
 import { findIds, findRows, findStored } from "./stored-rows.ts";
+import { scopeOfTraces } from "./trace-scope.ts";
 import { withoutUpgradeMarks } from "./upgrade.ts";
 import { scopeOfUsers } from "./user-scope.ts";
 import { View } from "./view.ts";
@@ -78,6 +80,18 @@ export class GuardedCatalog implements CallerCatalog {
     return await this.#countWithoutUser(call, snapshot, prefix).catch(() => undefined);
   }
 
+  async recentCountWithoutUser(call: ReadingCall, prefix: string): Promise<ChatCount | undefined> {
+    const { parts } = this.#catalog;
+    const snapshot = await this.#waits.freshSnapshot(call, undefined, erasureWait);
+    if (snapshot === undefined) return undefined;
+    const scope = scopeOfView(parts, this.#rights, { ...erasureWait, prefix, by: "main" });
+    const isExact = await isLittleWork(parts, snapshot, scope).catch(() => true);
+    const count = await (isExact
+      ? this.countWithoutUser(call, prefix)
+      : this.#countWithoutUser(call, snapshot, prefix).catch(() => undefined));
+    return count === undefined ? undefined : { count, isExact };
+  }
+
   async #countWithoutUser(
     call: ReadingCall,
     snapshot: Snapshot,
@@ -103,7 +117,9 @@ export class GuardedCatalog implements CallerCatalog {
     const rights = this.#rights;
     const { parts, staleUsers } = this.#catalog;
     const acceptsOutdated = request.acceptsOutdated === true && !this.#isExact;
-    const marked = scopeOfView(parts, rights, request);
+    const marked = request.traces
+      ? scopeOfTraces(this.#catalog, rights, request.prefix, request.traces)
+      : scopeOfView(parts, rights, request);
     const whole = acceptsOutdated ? withoutUpgradeMarks(marked) : marked;
     const scope = request.users
       ? scopeOfUsers({ store: parts.store, staleUsers }, whole, request.users)

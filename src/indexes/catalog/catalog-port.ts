@@ -9,12 +9,27 @@ import type { RowGroup, RowPosition, RowQuery, TallyQuery } from "../../record/s
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
 import type { Behind } from "./rows-behind.ts";
 
+export interface TraceNarrowing {
+  /** The conversations that are brought up to date in any case. */
+  readonly ids: readonly string[];
+  /** Returns the traces that cannot change the answer. Each must be a part of a conversation with an id. */
+  readonly unrelatedAmong: (traceIds: readonly string[]) => Promise<ReadonlySet<string>>;
+}
+
+export interface ChatCount {
+  readonly count: number;
+  /** False if it comes from the stored rows of chats that have changed since. */
+  readonly isExact: boolean;
+}
+
 export interface ViewRequest {
   readonly prefix: string;
   /** `main`: the conversations whose ids have the prefix, with their twins. `member`: those of which any context has it. */
   readonly by: "main" | "member";
   /** Only the chats of these users are brought up to date, so the question must use no others. */
   readonly users?: readonly string[] | undefined;
+  /** Only the other traces with the prefix, and their conversations, are brought up to date. */
+  readonly traces?: TraceNarrowing | undefined;
   /** The longest wait for stale rows. */
   readonly waitMs: number;
   /** True to use the stored rows after a brief wait, unless the backlog is large or there are none. Only with `acceptsOutdated`. */
@@ -109,4 +124,6 @@ export interface CallerCatalog {
   ): Promise<AsyncIterable<readonly string[]> | undefined>;
   /** Counts the chats of the list with this prefix that name no user. */
   countWithoutUser(call: ReadingCall, prefix: string): Promise<number | undefined>;
+  /** Like `countWithoutUser`, but it waits only for a few short chats. */
+  recentCountWithoutUser(call: ReadingCall, prefix: string): Promise<ChatCount | undefined>;
 }

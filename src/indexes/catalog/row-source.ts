@@ -55,13 +55,14 @@ export async function openRows(
   catalog: CallerCatalog | undefined,
   request: RowsRequest,
 ): Promise<RowSource | Backlog> {
-  const { prefix, by, users, allowsStale, acceptsOutdated, waitMs } = request;
+  const { prefix, by, users, traces, allowsStale, acceptsOutdated, waitMs } = request;
   const open = async (ms: number, earlier?: Backlog): Promise<Opened> => {
     const { waitToken } = earlier ?? request;
     const opened = await catalog?.view(call, {
       prefix,
       by,
       users,
+      traces,
       allowsStale,
       acceptsOutdated,
       waitMs: ms,

@@ -85,6 +85,28 @@ export interface Located {
   readonly patterns: readonly string[];
 }
 
+/** A stretch of one store's commit order. */
+export interface OrderSpan {
+  readonly order: string;
+  /** Exclusive. */
+  readonly start: number;
+  readonly end: number;
+}
+
+/** `ranges` has only the matches of the stored segments. Any entry of `span` may pass too. */
+export interface LocatedApart extends Located {
+  readonly span: OrderSpan;
+  /** True if `span` begins with the one that the caller knows, whose entries are then left out of `appended`. */
+  readonly continues: boolean;
+  readonly appended: readonly SequenceRange[];
+}
+
+export interface ApartQuery extends FilterQuery {
+  /** The contexts that `appended` is about. They include `contexts`, and are the same as for `known`. */
+  readonly followed: readonly ContextPart[];
+  readonly known: OrderSpan | undefined;
+}
+
 export interface IndexQuery extends FilterQuery {
   readonly ranking: Ranking;
   /** True to ask the index of the operator's embeddings, which has field terms but no words. */
@@ -122,6 +144,8 @@ export interface EntryIndex {
   histogram(query: HistogramQuery, signal: AbortSignal): Promise<Histogram>;
   /** Returns undefined if too many entries pass, or if the index might miss one. */
   locate(query: FilterQuery, signal: AbortSignal): Promise<Located | undefined>;
+  /** Like `locate`, for a caller with many questions. A cluster has no common order, and so lacks it. */
+  locateApart?(query: ApartQuery, signal: AbortSignal): Promise<LocatedApart | undefined>;
 }
 
 /** The index as the scans of one caller use it. */
@@ -134,6 +158,13 @@ export interface CallerIndex {
     conditions: IndexConditions,
     signal: AbortSignal,
   ): Promise<Located | undefined>;
+  /** As in `EntryIndex`. It follows all contexts that the caller may read. */
+  locateApart?(
+    contexts: ContextPart,
+    conditions: IndexConditions,
+    known: OrderSpan | undefined,
+    signal: AbortSignal,
+  ): Promise<LocatedApart | undefined>;
 }
 
 /** Puts the best first, and of equal ones the newest. */

@@ -91,14 +91,21 @@ export class ServerHalfLinks implements HalfLinks {
     const pass = this.#pass;
     const mayRead = (id: string): boolean => pass.may(onContext("read", id));
     using slot = this.#parts.scans.open(pass.caller, this.#signal);
-    const request = { prefix: "", by: "main", waitMs: catalogWaitMs, onBacklog: "read-entries" } as const;
+    const users = [user];
+    const request = {
+      prefix: "",
+      by: "main",
+      users,
+      waitMs: catalogWaitMs,
+      onBacklog: "read-entries",
+    } as const;
     const openAs = (reader: Pass): Promise<RowSource> =>
       openRows({ ...slot.reading, ledger: reader.ledger }, this.#parts.catalog?.of(reader), request);
     let source = await openAs(pass);
     if (source.view === undefined && !source.isBehind) source = await openAs(pass.readingAll());
     if (source.view === undefined) return undefined;
     const ids: string[] = [];
-    for await (const page of source.view.pages({ users: [user], order: "id", limit: pageRows }))
+    for await (const page of source.view.pages({ users, order: "id", limit: pageRows }))
       for (const row of page)
         if (
           isTraced(row) &&

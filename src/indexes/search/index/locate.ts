@@ -5,6 +5,7 @@
  * @module
  */
 
+import { hex } from "../../../core/hex.ts";
 import { coversContext, overlapsPrefix } from "../../../core/index-patterns.ts";
 import { limits } from "../../../core/limits.ts";
 import { isRemoval } from "../../derived/change-ranges.ts";
@@ -13,7 +14,7 @@ import type { IndexParts, IndexSource } from "../../derived/index-parts.ts";
 import type { Manifest } from "../../derived/manifest.ts";
 import type { SequenceRange } from "../../derived/segments.ts";
 import { timeSlices } from "../../derived/time-slices.ts";
-import type { FilterQuery, Located } from "../index-port.ts";
+import type { ApartQuery, FilterQuery, Located, LocatedApart } from "../index-port.ts";
 import { type ContextPart, isInPart } from "../selection.ts";
 import { wordsRevision } from "../text/words.ts";
 import { commonPrefix, type FreshParts } from "./fresh-plan.ts";
@@ -22,15 +23,47 @@ import { commonPrefix, type FreshParts } from "./fresh-plan.ts";
 const lagMax = 100_000;
 const pageChanges = 512;
 
+type LocateParts = FreshParts & Pick<IndexParts, "name" | "definition">;
+
 /** Rejects with StoreError, with the errors of the engine, or with the reason of `signal`. */
 export async function locateInStore(
-  parts: FreshParts & Pick<IndexParts, "name" | "definition">,
-  { usable: manifest, order }: IndexSnapshot,
+  parts: LocateParts,
+  snapshot: IndexSnapshot,
   query: FilterQuery,
   signal: AbortSignal,
 ): Promise<Located | undefined> {
+  const { end } = snapshot.order;
   // A node without entries has no manifest.
-  if (order.end === 0) return { ranges: [], patterns: parts.definition.patterns };
+  if (end === 0) return { ranges: [], patterns: parts.definition.patterns };
+  const indexed = await locateInSegments(parts, snapshot, query);
+  if (indexed === undefined) return undefined;
+  const appended = await appendedBetween(parts, query.contexts, indexed.position, end, signal);
+  return appended && { ranges: [...indexed.ranges, ...appended], patterns: indexed.patterns };
+}
+
+/** Like `locateInStore`, but it reads no part of the commit order that the caller knows. */
+export async function locateApartInStore(
+  parts: LocateParts,
+  snapshot: IndexSnapshot,
+  { followed, known, ...query }: ApartQuery,
+  signal: AbortSignal,
+): Promise<LocatedApart | undefined> {
+  const indexed = await locateInSegments(parts, snapshot, query);
+  if (indexed === undefined) return undefined;
+  const { ranges, patterns, position } = indexed;
+  const [order, end] = [hex(snapshot.order.id), snapshot.order.end];
+  const continues =
+    known?.order === order && known.start <= position && position < known.end && known.end <= end;
+  const appended = await appendedBetween(parts, followed, continues ? known.end : position, end, signal);
+  const span = { order, start: continues ? known.start : position, end };
+  return appended && { ranges, patterns, span, continues, appended };
+}
+
+async function locateInSegments(
+  parts: LocateParts,
+  { usable: manifest, order }: IndexSnapshot,
+  query: FilterQuery,
+): Promise<(Located & { readonly position: number }) | undefined> {
   if (manifest === undefined || order.end - manifest.position > lagMax) return undefined;
   const { seed, segments, position, definition } = manifest;
   const { patterns } = definition;
@@ -40,10 +73,8 @@ export async function locateInStore(
   // A scan reports a damaged entry, whether it would match or not.
   if ((await parts.store.damaged(1)).length > 0) return undefined;
   const set = { index: parts.name, seed, segments };
-  const indexed = await parts.engine.ranges(set, { ...query, holder: undefined });
-  if (indexed === undefined) return undefined;
-  const appended = await appendedBetween(parts, query.contexts, position, order.end, signal);
-  return appended && { ranges: [...indexed, ...appended], patterns };
+  const ranges = await parts.engine.ranges(set, { ...query, holder: undefined });
+  return ranges && { ranges, patterns, position };
 }
 
 /** An earlier revision may have read other words or fields from the same entry. */

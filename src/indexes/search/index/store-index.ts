@@ -15,6 +15,7 @@ import { fromStoreError } from "../../../record/ledger/store-failure.ts";
 import { StoreError } from "../../../record/ledger/store-port.ts";
 import { FairQueue } from "../../../system/tasks/fair-queue.ts";
 import type {
+  ApartQuery,
   Candidate,
   EntryIndex,
   FilterQuery,
@@ -24,13 +25,14 @@ import type {
   IndexQuery,
   IndexScope,
   Located,
+  LocatedApart,
   WordStatistics,
 } from "../index-port.ts";
 import { outOfTime } from "../segments/pace.ts";
 import type { IndexEngine } from "./engine-port.ts";
 import { type FreshParts, type FreshPlan, planFresh, type StoredView } from "./fresh-plan.ts";
 import { FreshSegments } from "./fresh-segments.ts";
-import { locateInStore } from "./locate.ts";
+import { locateApartInStore, locateInStore } from "./locate.ts";
 
 /** Each merge or erasure that drops a segment during a search costs one attempt. */
 const attemptsMax = 12;
@@ -105,6 +107,14 @@ export class StoreIndex implements EntryIndex {
     const parts = { ...this.#index.parts, engine: this.#parts.engine };
     const { located } = await this.#withRetries(query, signal, async () => ({
       located: await locateInStore(parts, await this.#index.snapshot(), query, signal),
+    }));
+    return located;
+  }
+
+  async locateApart(query: ApartQuery, signal: AbortSignal): Promise<LocatedApart | undefined> {
+    const parts = { ...this.#index.parts, engine: this.#parts.engine };
+    const { located } = await this.#withRetries(query, signal, async () => ({
+      located: await locateApartInStore(parts, await this.#index.snapshot(), query, signal),
     }));
     return located;
   }

@@ -79,6 +79,7 @@ export function withEmbeddings(
     statistics: (scope, terms, signal) => words.statistics(scope, terms, signal),
     histogram: (query, signal) => words.histogram(query, signal),
     locate: (query, signal) => words.locate(query, signal),
+    locateApart: async (query, signal) => await words.locateApart?.(query, signal),
     async find(query, signal) {
       if (query.inEmbeddings !== true) return await words.find(query, signal);
       if (query.ranking.kind !== "vector" || query.ranking.vector.model !== embedders?.model)

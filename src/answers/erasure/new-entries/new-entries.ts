@@ -1,0 +1,107 @@
+/**
+ * The look-ups of one erasure. The search index answers as far as it has come, and one pass answers for the entries behind it. A later
+ * look-up reads only what is newer. In a cluster an entry may be replaced, so there nothing is kept between look-ups.
+ *
+ * @module
+ */
+
+import { coversContext, coversPrefix } from "../../../core/index-patterns.ts";
+import { LedgerError } from "../../../core/errors.ts";
+import { isOwnContext } from "../../../core/own-contexts.ts";
+import type { SequenceRange } from "../../../indexes/derived/segments.ts";
+import type { CallerIndex, IndexConditions, Located, OrderSpan } from "../../../indexes/search/index-port.ts";
+import { type ContextPart, isInPart } from "../../../indexes/search/selection.ts";
+import { EntryPass, type PassParts } from "./pass.ts";
+import { type RawTest, testOfValues } from "./raw-words.ts";
+
+/** The entries that the index lacks, as of the last look-up. */
+interface Tail {
+  readonly span: OrderSpan;
+  readonly ranges: ReadonlyMap<string, SequenceRange>;
+}
+
+const everywhere: ContextPart = { id: "", isPrefix: true };
+const checkedRangesMax = 1000;
+
+export class NewEntries {
+  readonly #index: CallerIndex;
+  readonly #parts: PassParts;
+  #pass: EntryPass;
+  #tail: Tail | undefined;
+
+  constructor(index: CallerIndex, parts: PassParts) {
+    this.#index = index;
+    this.#parts = parts;
+    this.#pass = new EntryPass(parts);
+  }
+
+  /** Returns the index for a scan whose matches pass the test. Few entries are one person's, so it is asked before any is read. */
+  indexFor(test: RawTest | undefined): CallerIndex {
+    return {
+      costEntries: 0,
+      locate: async (contexts, conditions, signal) =>
+        (test && (await this.#locate(contexts, conditions, test, signal))) ??
+        (await this.#index.locate(contexts, conditions, signal)),
+    };
+  }
+
+  /** Returns true only if no entry outside the contexts has a term of each group and one of the texts. */
+  async isNoneOutside(
+    contextIds: ReadonlySet<string>,
+    required: IndexConditions["required"],
+    texts: readonly string[],
+  ): Promise<boolean> {
+    const { signal } = this.#parts;
+    const test = testOfValues(texts) ?? (() => true);
+    const conditions = { required, fromMs: undefined, throughMs: undefined };
+    try {
+      const located = await this.#locate(everywhere, conditions, test, signal);
+      if (located === undefined || !coversPrefix(located.patterns, "")) return false;
+      const outside = located.ranges.filter(({ contextId }) => !contextIds.has(contextId));
+      return outside.length <= checkedRangesMax && (await this.#pass.narrowed(outside, test)).length === 0;
+    } catch (error) {
+      if (signal.aborted || !(error instanceof LedgerError)) throw error;
+      return false;
+    }
+  }
+
+  /** Returns the traces that are parts of a conversation with an id, and have none of the values. */
+  async unrelatedAmong(traceIds: readonly string[], values: readonly string[]): Promise<Set<string>> {
+    const test = testOfValues(values);
+    if (test === undefined) return new Set();
+    return await this.#pass.unrelatedAmong(traceIds, (words) => values.length > 0 && test(words));
+  }
+
+  async #locate(
+    contexts: ContextPart,
+    conditions: IndexConditions,
+    test: RawTest,
+    signal: AbortSignal,
+  ): Promise<Located | undefined> {
+    const known = this.#tail;
+    const found = await this.#index.locateApart?.(contexts, conditions, known?.span, signal);
+    if (found === undefined) return undefined;
+    const { ranges, patterns, appended, span, continues } = found;
+    const isReplaced = known !== undefined && (known.span.order !== span.order || known.span.end > span.end);
+    if (isReplaced || (!continues && this.#pass.isFull)) this.#pass = new EntryPass(this.#parts);
+    const tail = { span, ranges: joined(continues ? known?.ranges : undefined, appended) };
+    this.#tail = tail;
+    const isSelected = ({ contextId }: SequenceRange): boolean =>
+      isInPart(contexts, contextId) && coversContext(patterns, contextId) && !isOwnContext(contextId);
+    const fresh = await this.#pass.narrowed([...tail.ranges.values().filter(isSelected)], test);
+    return { ranges: [...ranges, ...fresh], patterns };
+  }
+}
+
+function joined(earlier: Tail["ranges"] | undefined, later: readonly SequenceRange[]): Tail["ranges"] {
+  const ranges = new Map(earlier);
+  for (const range of later) {
+    const { from, through } = ranges.get(range.contextId) ?? range;
+    ranges.set(range.contextId, {
+      contextId: range.contextId,
+      from: Math.min(from, range.from),
+      through: Math.max(through, range.through),
+    });
+  }
+  return ranges;
+}
