@@ -16,9 +16,9 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { type Line, verdictOf } from "./line.ts";
-import { recordClusterLines } from "./report/cluster-lines.ts";
 import { dataFile, docsFolder, readReport, renderReport } from "./report/files.ts";
 import { refusalOfReportOptions } from "./report/options.ts";
+import { type RecordedTable, recordLines } from "./report/recorded-lines.ts";
 import type { Part } from "./report/repeat.ts";
 import { runReport } from "./report/run.ts";
 import { scoreLines } from "./report/scores.ts";
@@ -30,6 +30,7 @@ import { appendCosts } from "./rows/append-costs.ts";
 import { dayOne } from "./rows/day-one.ts";
 import { disk } from "./rows/disk.ts";
 import { everydayRows } from "./rows/everyday.ts";
+import { forgetFillRows, forgetRows } from "./rows/forget.ts";
 import { otel } from "./rows/otel.ts";
 import { appendHttp } from "./rows/append-http.ts";
 import { appendWithProof } from "./rows/append-with-proof.ts";
@@ -103,6 +104,8 @@ const rows: readonly Row[] = [
   postgresCeiling,
   hook,
   erasureCosts,
+  ...forgetFillRows,
+  ...forgetRows,
   dayOne,
   appendConnect,
   appendGrpc,
@@ -137,6 +140,11 @@ const rows: readonly Row[] = [
   ...postgresRows,
 ];
 
+const recordedRows: ReadonlyMap<RecordedTable, readonly Row[]> = new Map([
+  ["clusterLines", clusterCostRows],
+  ["erasureLines", forgetRows],
+]);
+
 const rowNames: ReadonlySet<string> = new Set(rows.flatMap(({ name, group = name }) => [group, name]));
 
 const help = `bun scripts/bench/main.ts [options] [row...]
@@ -146,11 +154,11 @@ rows: ${[...rowNames].join(" ")}
   --report           in place of rows: makes one run, and writes benchmarks.json, benchmarks.md, benchmarks-entries.md and images/benchmarks.svg
   --part NAME        --report: measures only this part, and keeps the other figures; may be repeated
   --render           writes the pages and the chart again from benchmarks.json, without measuring
-  --record           rows cluster-costs: puts their lines into benchmarks.json, and renders the pages
+  --record           rows cluster-costs or forget: puts their lines into benchmarks.json, and renders the pages
   --out FOLDER       --report, --render and --record: the folder of these files; default docs
   --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/internals/benchmarking.md
   --server COMMAND   starts the server; default dist/converge-ledger, from source: "bun src/main.ts"
-  --older-server FILE  rows live, chats, append-against-older, import-against-older, span-costs, span-rate, postgres-span-disk, expired-span-disk, conversations-cpu, catalog, cluster-costs and everyday: the executable of an earlier release
+  --older-server FILE  rows live, chats, append-against-older, import-against-older, span-costs, span-rate, postgres-span-disk, expired-span-disk, conversations-cpu, catalog, forget, cluster-costs and everyday: the executable of an earlier release
   --dir PATH         where data is written; default the system's directory for temporary files
   --rounds N         repetitions of each pair of measurements; default 3
   --seconds N        length of one measurement; default 2
@@ -158,17 +166,17 @@ rows: ${[...rowNames].join(" ")}
   --cluster-entries N  rows cluster-join and -mend: entries of the context, row cluster-idle: contexts; default 100000
   --cluster-contexts A,B  row cluster-healing: the numbers of contexts at which a node is replaced; default 10000,100000
   --postgres-contexts N  row postgres-growth: contexts of the large ledger, 100 entries each; default 100000
-  --agent-contexts N  rows of agents' load: contexts; agents-stored has 100 N entries, agents-idle 10 N contexts, search, why and console 10 N entries, conversations-list N conversations, import-against-older N records; default 100000
+  --agent-contexts N  rows of agents' load: contexts; agents-stored has 100 N entries, agents-idle 10 N contexts, search, why and console 10 N entries, conversations-list and forget-growth N conversations, import-against-older N records; default 100000
   --agent-seconds N  rows of agents' load: length of one turn; rows phoenix-spans, span-rate and postgres-span-disk: long chats of a round; default 10
   --turns N          rows conversations-read and conversations-cpu: turns of the thread; default 1000
   --messages FILE    row agents-disk: recorded messages, one a line, in place of generated ones
-  --conversations N  rows live, catalog and phoenix: conversations of the month; default 10000, with --report 100000
+  --conversations N  rows live, catalog, forget and phoenix: conversations of the month; default 10000, with --report 100000
   --catalog-parts A,B  row catalog: some of ${catalogParts.join(",")}; default all that can run
-  --catalog-data FOLDER  --report, rows live, catalog and phoenix: keeps the filled ledgers there, and uses those that it has
+  --catalog-data FOLDER  --report, rows live, catalog, forget and phoenix: keeps the filled ledgers there, and uses those that it has
   --catalog-without-index  row catalog: fills and serves the month with --index none, which is quicker
-  --live-chats N     rows live and chats: running chats; default 100, in live-endurance 300, in chats 12
-  --live-seconds N   rows live: how long they talk in a round; default 20, in live-endurance 600; rows chats: of one answer, default 10
-  --live-turns N     rows live and chats: turns of the longest chat; default 200
+  --live-chats N     rows live, forget and chats: running chats; default 100, in live-endurance 300, in chats 12
+  --live-seconds N   rows live and forget: how long they talk in a round; default 20, in live-endurance 600; rows chats: of one answer, default 10
+  --live-turns N     rows live, forget and chats: turns of the longest chat; default 200
   --live-tenant      row live-endurance: all calls have the token of one tenant
   --live-postgres    row live-endurance: the ledger is stored in PostgreSQL
   --markdown         prints the table as Markdown
@@ -259,11 +267,11 @@ export async function main(): Promise<number> {
     );
     return 2;
   }
-  if (
-    values.record &&
-    !(chosen.every((row) => clusterCostRows.includes(row)) && existsSync(dataFile(folder)))
-  ) {
-    console.error(`--record takes only the rows of cluster-costs, and needs ${dataFile(folder)}`);
+  const recorded = recordedRows.entries().find(([, own]) => chosen.every((row) => own.includes(row)))?.[0];
+  if (values.record && (recorded === undefined || !existsSync(dataFile(folder)))) {
+    console.error(
+      `--record takes only the rows of cluster-costs, or those of forget, and needs ${dataFile(folder)}`,
+    );
     return 2;
   }
   const needsLoad = values.report || chosen.some(({ needs }) => needs.includes("gcc"));
@@ -301,7 +309,7 @@ export async function main(): Promise<number> {
   const { lines, failed } = await runRows(bench, chosen);
   console.log(table(lines, format));
   if (values.json !== undefined) await Bun.write(values.json, JSON.stringify({ facts, lines }, null, 2));
-  if (values.record) await recordClusterLines(folder, lines);
+  if (values.record && recorded !== undefined) await recordLines(folder, recorded, lines);
   return failed || lines.some((line) => verdictOf(line) === "MISSED") ? 1 : 0;
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import type { Line } from "../../scripts/bench/line.ts";
-import { recordClusterLines } from "../../scripts/bench/report/cluster-lines.ts";
 import { dataFile, readReport } from "../../scripts/bench/report/files.ts";
+import { recordLines } from "../../scripts/bench/report/recorded-lines.ts";
 import { bun } from "../../scripts/steps/project.ts";
 import { capture } from "../../scripts/steps/run.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
@@ -18,8 +18,8 @@ test("a recorded line replaces its earlier figure on the page, and leaves the ot
   await copyReport(folder.path);
   const against = { name: "etcd", value: 2, unit: "ms" } as const;
   const line = (what: string, value: number): Line => ({ what, ours: { value, unit: "ms" }, against });
-  await recordClusterLines(folder.path, [line("first", 1), line("second", 4)]);
-  await recordClusterLines(folder.path, [line("first", 6)]);
+  await recordLines(folder.path, "clusterLines", [line("first", 1), line("second", 4)]);
+  await recordLines(folder.path, "clusterLines", [line("first", 6)]);
   const page = await Bun.file(`${folder.path}/benchmarks-entries.md`).text();
   expect(page.replaceAll(/ +/g, " ")).toContain(
     "- |\n| first | 6 ms | etcd: 2 ms | 3x |\n| second | 4 ms | etcd: 2 ms | 2x |\n\n",

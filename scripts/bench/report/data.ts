@@ -161,9 +161,13 @@ export interface Report {
   /** The parts that were measured again with `--part`. */
   readonly repeatedParts?: readonly string[];
   /** From separate runs of the rows `cluster-costs`, each with its day. */
-  readonly clusterLines?: readonly (Line & { readonly date: string })[];
+  readonly clusterLines?: readonly DatedLine[];
+  /** Likewise, of the rows `forget`. */
+  readonly erasureLines?: readonly DatedLine[];
   isFinished: boolean;
 }
+
+export type DatedLine = Line & { readonly date: string };
 
 /** The loads that do not depend on the command line. */
 export const loads = {

@@ -5,7 +5,7 @@
  */
 
 import { formatQuantity } from "../../table.ts";
-import { loads, type Report, type System, systemNames } from "../data.ts";
+import { type DatedLine, loads, type Report, type System, systemNames } from "../data.ts";
 import {
   type Blocks,
   count,
@@ -29,6 +29,7 @@ export function renderEntriesPage(report: Report): string {
     python,
     setups,
     clusterCosts,
+    erasureCosts,
     method,
   ];
   return joinBlocks(sections.flatMap((section) => section(report)));
@@ -220,18 +221,34 @@ function setups(report: Report): Blocks {
 
 function clusterCosts({ clusterLines = [] }: Report): Blocks {
   if (clusterLines.length === 0) return [];
-  const days = [...new Set(clusterLines.map(({ date }) => date))].sort().join(" and ");
-  const rows = clusterLines.map(({ what, note, ours, against }) => [
+  return [
+    "## What a cluster costs",
+    `Each of these was measured once, on ${daysOf(clusterLines)}, with [\`npm run bench -- cluster-costs\`](internals/benchmarking.md#what-a-cluster-costs). CPU time counts until the nodes are at rest. Less is better.`,
+    lineTable(clusterLines),
+  ];
+}
+
+function erasureCosts({ erasureLines = [] }: Report): Blocks {
+  if (erasureLines.length === 0) return [];
+  return [
+    "## What an erasure costs",
+    `These were measured on ${daysOf(erasureLines)}, with [\`npm run bench -- forget\`](internals/benchmarking.md#what-an-erasure-costs). Each is the median CPU time of the server and its database until the answer. Less is better.`,
+    lineTable(erasureLines),
+  ];
+}
+
+function daysOf(lines: readonly DatedLine[]): string {
+  return [...new Set(lines.map(({ date }) => date))].sort().join(" and ");
+}
+
+function lineTable(lines: readonly DatedLine[]): string {
+  const rows = lines.map(({ what, note, ours, against }) => [
     note === undefined ? what : `${what} (${note})`,
     formatQuantity(ours),
     against === undefined ? "" : `${against.name}: ${formatQuantity(against)}`,
     against === undefined ? "" : formatQuantity({ value: ours.value / against.value, unit: "x" }),
   ]);
-  return [
-    "## What a cluster costs",
-    `Each of these was measured once, on ${days}, with [\`npm run bench -- cluster-costs\`](internals/benchmarking.md#what-a-cluster-costs). CPU time counts until the nodes are at rest. Less is better.`,
-    markdownTable(["what", "the ledger", "in the same run", "ratio"], rows),
-  ];
+  return markdownTable(["what", "the ledger", "in the same run", "ratio"], rows);
 }
 
 function method({ sizes, versions, settings }: Report): Blocks {

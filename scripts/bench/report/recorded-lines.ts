@@ -1,0 +1,19 @@
+import type { Line } from "../line.ts";
+import { dataFile, readReport, renderReport } from "./files.ts";
+
+/** The report's tables that separate runs fill. */
+export type RecordedTable = "clusterLines" | "erasureLines";
+
+/** Puts lines into a table of the report, in place of those that measure the same, and renders the pages. */
+export async function recordLines(
+  folder: string,
+  table: RecordedTable,
+  lines: readonly Line[],
+): Promise<void> {
+  const report = await readReport(folder);
+  const date = new Date().toISOString().slice(0, 10);
+  const all = [...(report[table] ?? []), ...lines.map((line) => ({ ...line, date }))];
+  const newest = [...new Map(all.map((line) => [line.what, line])).values()];
+  await Bun.write(dataFile(folder), `${JSON.stringify({ ...report, [table]: newest }, null, 2)}\n`);
+  await renderReport(folder);
+}
