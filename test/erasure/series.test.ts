@@ -30,17 +30,20 @@ test("a series overwrites at each step, and its records stay pending until one c
     await background();
   }
   expect([cleaned, wipe.mock.calls.length, await pending(), series.owesCleanUp]).toEqual([[], 0, 4, true]);
-  expect(await series.cleanUp(never)).toEqual(new Map());
+  expect(await series.cleanUp(never)).toEqual({ unfinished: new Map(), earlierFailure: undefined });
   expect([cleaned, wipe.mock.calls.length, await pending()]).toEqual([[contextIds], 1, 0]);
 });
 
 test.each(["has left", "does not go on", "has crashed"])(
-  "the background job cleans up if the caller %s",
+  "the clean-up happens although the caller %s",
   async (how) => {
     const { ledger, store, clock, pending, background, wipe } = await watchedWorld();
     const series = ledger.erasures.series();
     await series.erase(request("a"), never);
-    if (how === "has left") series[Symbol.dispose]();
+    if (how === "has left") {
+      series[Symbol.dispose]();
+      await until("the clean-up", async () => (await pending()) === 0);
+    }
     if (how === "does not go on") await clock.advance(15_001);
     if (how === "has crashed")
       await ledgerWorld({ store, clock }).ledger.erasures.finishPending(never, wholeShare);
@@ -54,7 +57,7 @@ test("a failed wipe leaves every record of the series pending, and says why", as
   using series = ledger.erasures.series();
   for (const id of ["a", "b"]) await series.erase(request(id), never);
   wipe.mockImplementation(() => Promise.reject(new Error("no wipe")));
-  expect([...(await series.cleanUp(never)).keys()]).toEqual(["a", "b"]);
+  expect([...(await series.cleanUp(never)).unfinished.keys()].toSorted()).toEqual(["a", "b"]);
   expect(await pending()).toBe(2);
   wipe.mockRestore();
   await background();
@@ -75,4 +78,24 @@ test("erasures that come during a clean-up share the next", async () => {
   first.resolve();
   await Promise.all(erasures);
   expect([cleaned, await pending()]).toEqual([[["a"], ["b", "c", "d"]], 0]);
+});
+
+test("a series also cleans up the records that an earlier attempt has left", async () => {
+  const { ledger, cleaned, pending } = await watchedWorld();
+  await ledger.erasures.record(request("a"));
+  using series = ledger.erasures.series();
+  await series.erase(request("b"), never);
+  await series.cleanUp(never);
+  expect([cleaned.map((ids) => ids.toSorted()), await pending()]).toEqual([[["a", "b"]], 0]);
+});
+
+test("a long series is due for a clean-up after ten seconds", async () => {
+  const { ledger, clock } = await watchedWorld();
+  using series = ledger.erasures.series();
+  await series.erase(request("a"), never);
+  expect(series.isCleanUpDue).toBeFalse();
+  await clock.advance(10_000);
+  expect(series.isCleanUpDue).toBeTrue();
+  await series.cleanUp(never);
+  expect(series.isCleanUpDue).toBeFalse();
 });

@@ -10,9 +10,10 @@ import {
   ContextErasureSchema,
   PendingNodeSchema,
 } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import { feedbackOwnerOf } from "../../readers/feedback/contexts.ts";
 import type { Erasure, ErasureStep } from "./request.ts";
 
-/** A larger erasure cleans up after so many, which bounds its memory and tells its progress. */
+/** Bounds the memory of a large erasure. */
 const heldResultsMax = 4096;
 
 /**
@@ -32,7 +33,8 @@ export async function* cleanedUp(
   }
   try {
     for await (const result of results) {
-      const isDue = held.push(result) >= heldResultsMax || erasure.port.series?.owesCleanUp !== true;
+      const { series } = erasure.port;
+      const isDue = held.push(result) >= heldResultsMax || series === undefined || series.isCleanUpDue;
       if (isDue) yield* release();
       else yield { case: "erasure", value: create(ContextErasureSchema, { contextId: result.contextId }) };
     }
@@ -49,20 +51,26 @@ async function* cleanUp(
   { port, notePending }: Erasure,
   results: readonly ContextErasure[],
 ): AsyncGenerator<ErasureStep, void> {
-  if (port.series?.owesCleanUp !== true) return;
+  if (port.series === undefined) return;
   const cleaning = port.series.cleanUp(port.signal);
   yield { case: "pause", until: cleaning };
-  const unfinished = await cleaning;
-  for (const { contextId, result } of results) {
-    const pending = unfinished.get(contextId);
-    if (pending === undefined || result === undefined || result.pending.length > 0) continue;
-    result.pending = pending.map((node) => create(PendingNodeSchema, node));
-    await notePending?.({ contextId, sequence: Number(result.recordSequence) });
+  const { unfinished, earlierFailure } = await cleaning;
+  port.signal.throwIfAborted();
+  const byContext = Map.groupBy(results, ({ contextId }) => contextId);
+  for (const [contextId, { sequence, pending }] of unfinished) {
+    // Feedback that has gone with its context has no result of its own, and neither have notes.
+    const told = byContext.get(contextId) ?? byContext.get(feedbackOwnerOf(contextId) ?? contextId);
+    if (told?.every(isPending) === true) continue;
+    for (const { result } of told ?? [])
+      if (result?.pending.length === 0)
+        result.pending = pending.map((node) => create(PendingNodeSchema, node));
+    if (told !== undefined) await notePending?.({ contextId, sequence });
+    else
+      for (const { why } of pending)
+        port.gaps.add(`the server has not finished (${why}); repeat the erasure`);
   }
-  // Notes and feedback have no results of their own.
-  if (!results.some(isPending))
-    for (const { why } of [...unfinished.values()].flat())
-      port.gaps.add(`the server has not finished the erasure (${why}); repeat it`);
+  if (earlierFailure !== undefined && unfinished.size === 0)
+    port.gaps.add(`earlier attempts could not be checked (${earlierFailure}); repeat the erasure`);
 }
 
 function isPending({ result }: ContextErasure): boolean {

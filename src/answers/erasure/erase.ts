@@ -56,7 +56,7 @@ export async function* eraseConversations(
   let isFinished = false;
   if (erasure.request.dryRun !== true) {
     isFinished = yield* cleanedUp(erasure, record(erasure, found));
-    yield* checkRest(erasure, found, isFinished);
+    yield* checkRest(erasure, isFinished);
   }
   const outcome = create(ErasureOutcomeSchema, {
     complete: isFinished && port.gaps.size === 0,
@@ -113,23 +113,16 @@ async function* decide(erasure: Erasure, found: Found): AsyncGenerator<ErasureEv
 }
 
 /** Adds gaps for what has come meanwhile, and for what an earlier attempt has left unfinished. */
-async function* checkRest(
-  erasure: Erasure,
-  found: Found,
-  isFinished: boolean,
-): AsyncGenerator<ErasureEvent, void> {
+async function* checkRest(erasure: Erasure, isFinished: boolean): AsyncGenerator<ErasureEvent, void> {
   const { port, request } = erasure;
   const { user, prefix = "" } = request;
   if (user !== undefined)
     for (const id of yield* leftChats(erasure, user))
       port.gaps.add(`${id} still names this user; repeat the erasure`);
   if (!isFinished) return;
-  // No list has the chats of an earlier attempt, nor a chat its traces. An index, a file or a node may still have their contents.
-  const mayBeRepeated = plansOf(found).some(({ parts }) => parts.some(({ isErased }) => isErased === true));
-  await port.unconfirmed?.confirm(subjectOf(request), {
-    prefix,
-    awaitsOthers: user !== undefined || mayBeRepeated,
-  });
+  // No list has the chats of an earlier attempt, nor a chat its traces. A node that has missed it still has their contents.
+  const awaitsOthers = user !== undefined && port.series === undefined;
+  await port.unconfirmed?.confirm(subjectOf(request), { prefix, awaitsOthers });
   if (user !== undefined)
     for (const node of (await port.silentNodes?.()) ?? []) port.gaps.add(unansweredGap(node));
 }

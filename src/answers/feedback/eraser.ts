@@ -29,9 +29,12 @@ export function withFeedbackErasure(eraseEntries: EraseEntries, ledger: Reader):
       if (presence === "unknown") noteUnreachableFeedback(result.pending);
       if (presence !== "present") continue;
       const untilNs = await timeIfReused(ledger, input.contextId, result.recordSequence);
-      for (const { from, to } of await rangesToErase(ledger, contextId, untilNs)) {
+      const ranges = await rangesToErase(ledger, contextId, untilNs);
+      for (const [at, { from, to }] of ranges.entries()) {
         const own = { contextId, from, to, reason: input.reason, idempotencyKey: crypto.randomUUID() };
-        for (const pending of (await eraseEntries(pass, own, signal, { series: how?.series })).pending)
+        for (const pending of (
+          await eraseEntries(pass, own, signal, { series: how?.series, onlyRecords: at < ranges.length - 1 })
+        ).pending)
           if (!result.pending.some(({ node }) => node === pending.node)) result.pending.push(pending);
       }
     }

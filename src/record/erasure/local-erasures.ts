@@ -20,9 +20,6 @@ import { Recorder } from "./recorder.ts";
 import { type OnDelayed, Retention, type RetentionParts, type RetentionPeers } from "./retention.ts";
 import { ErasureSeries } from "./series.ts";
 
-/** A long series, or one whose caller does not go on, is cleaned up at this interval. */
-const holdMsMax = 15_000;
-
 interface ErasureParts extends LedgerInside {
   readonly others: OtherWriters | undefined;
   readonly ledger: Pick<LedgerApi, "list" | "get">;
@@ -96,7 +93,10 @@ export class LocalErasures implements Erasures {
       record: (input) => this.record(input),
       confirm: (record, signal) => this.confirm(record, signal),
       overwrite: (record, signal) => this.#overwrite(record, signal).catch(rethrowForClient),
-      hold: (contextId) => this.#hold(contextId),
+      finishEarlier: (signal) => this.finishEarlier(signal),
+      isDone: (record) => this.#isDone(record),
+      hold: (contextId, untilMs) => this.#hold(contextId, untilMs),
+      clock: this.#parts.clock,
     });
   }
 
@@ -203,8 +203,16 @@ export class LocalErasures implements Erasures {
     await contexts.refresh(state);
   }
 
-  #hold(contextId: string): Disposable {
-    const hold = { untilMs: this.#parts.clock.monotonicMs() + holdMsMax };
+  async #isDone({ contextId, sequence }: EntryReference): Promise<boolean> {
+    const { contexts, store } = this.#parts;
+    const { head } = await contexts.load(contextId);
+    if (head === undefined || head.latest < sequence) return false;
+    const [left] = await store.pendingErasures({ log: head.log, sequence: 0 }, 1);
+    return left?.log !== head.log || left.sequence > sequence;
+  }
+
+  #hold(contextId: string, untilMs: number): Disposable {
+    const hold = { untilMs };
     this.#held.set(contextId, hold);
     return {
       [Symbol.dispose]: () => void (this.#held.get(contextId) === hold && this.#held.delete(contextId)),

@@ -104,8 +104,10 @@ export class NoteStore {
     series?: ErasureSeries,
   ): Promise<void> {
     const record = { contextId, by: "converge-ledger", reason, idempotencyKey: "" };
-    for (const range of rangesOf(new Set(sequences)))
-      await (series ?? this.#erasures).erase({ ...record, ...range }, signal);
+    const [erasures, ranges] = [series ?? this.#erasures, rangesOf(new Set(sequences))];
+    // The last erasure in a context carries out the records before it.
+    for (const range of ranges)
+      await erasures[range === ranges.at(-1) ? "erase" : "record"]({ ...record, ...range }, signal);
   }
 
   #withKey(key: string): Promise<StoredNote[]> {
