@@ -96,6 +96,8 @@ export class ServerErasurePort implements ErasurePort {
   readonly #parts: ServerPortParts;
   readonly #pass: Pass;
   readonly #newEntries: NewEntries;
+  /** By prefix. Only the first plan tells the number, and later ones would count the erasure's own changes. */
+  readonly #recentCounts = new Map<string, ChatCount | undefined>();
 
   constructor(parts: ServerPortParts, pass: Pass, signal: AbortSignal) {
     this.signal = signal;
@@ -212,8 +214,11 @@ export class ServerErasurePort implements ErasurePort {
   }
 
   async recentCountWithoutUser(prefix: string): Promise<ChatCount | undefined> {
+    if (this.#recentCounts.has(prefix)) return this.#recentCounts.get(prefix);
     using reader = new ScanReader(this.call);
-    return await this.call.catalog?.recentCountWithoutUser(reader.reading, prefix);
+    const count = await this.call.catalog?.recentCountWithoutUser(reader.reading, prefix);
+    this.#recentCounts.set(prefix, count);
+    return count;
   }
 
   #callFor(selected: EntrySelection): ScanCall {

@@ -233,7 +233,7 @@ test(
   sizedLimitMs(30_000),
 );
 
-test("among many contexts, a rare value costs one page of the list and its own contexts", async () => {
+test("among many contexts, a rare value costs little more than its own contexts", async () => {
   const server = new IndexWorld().start();
   const ids = Array.from({ length: 1300 }, (_, at) => `c/${1000 + at}`);
   await Promise.all(ids.map((id, at) => append(server.ledger, id, { payload: `{"late":${at >= 1000}}` })));
@@ -245,10 +245,10 @@ test("among many contexts, a rare value costs one page of the list and its own c
   expect(await withReads(call, (each) => counted([each], rare))).toEqual({
     answer: 3,
     entries: 3,
-    contexts: 502,
+    contexts: 4,
   });
-  expect(await withReads(call, (each) => dumped(each, rare))).toEqual({ answer, entries: 6, contexts: 1004 });
-  expect(await withReads(call, (each) => latest(each, rare))).toEqual({ answer, entries: 9, contexts: 502 });
+  expect(await withReads(call, (each) => dumped(each, rare))).toEqual({ answer, entries: 6, contexts: 8 });
+  expect(await withReads(call, (each) => latest(each, rare))).toEqual({ answer, entries: 9, contexts: 4 });
   expect(await counted([call], selection({ filters: [{ field: "json.late", values: ["true"] }] }))).toBe(300);
   expect(await dumped({ ...call, ledger: withSilentNode(server.ledger) }, rare)).toEqual([
     ...answer,
