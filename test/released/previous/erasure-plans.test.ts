@@ -15,7 +15,7 @@ import { testSeed } from "../../support/test-seed.ts";
 import { isBehind, type Plans, plansOf, type Subjects, untilAtRest } from "./plans.ts";
 import { lacksPrevious, needsPrevious, previous } from "./releases.ts";
 
-const recordingStride = sized(12, 1);
+const recordingStride = sized(24, 1);
 const rounds = sized(2, 12);
 const stepsInRound = 25;
 const chatsInRound = 4;
