@@ -207,6 +207,14 @@ test("the other half of a user's chat is waited for, although it names nobody", 
   expect(staleIds()).toContain("otel/shop/d");
 });
 
+test("a new half with the prefix is waited for, although only the new half outside names the user", async () => {
+  await say(world.ledger, "chats/c", "hi", "me");
+  await trace([span(1, 1, "c"), span(2, 2, "d")]);
+  await listOf(world.call(), { user: "me", prefix: "otel/shop/" });
+  expect(staleIds()).not.toContain("otel/shop/c");
+  expect(staleIds()).toContain("otel/shop/d");
+});
+
 test("a user with many chats waits for their other halves, and for no others", async () => {
   for (let n = 0; n < 70; n += 1) await say(world.ledger, `chats/c${n}`, "hi", "me");
   await viewOf(world.call());

@@ -31,11 +31,13 @@ export function scopeOfView(
   rights: Rights,
   request: ViewRequest,
 ): StaleScope {
-  const { prefix, by } = request;
+  const { prefix, by, users } = request;
   const selected = rights.rangesIn(prefix);
   return async function* (keys) {
     if ((await store.marks(allIds, 1)).length === 0) return;
+    const staleNames = new Set<string>();
     for await (const marks of marksIn(store, selected)) {
+      if (prefix !== "" && users !== undefined) for (const { id } of marks) staleNames.add(chatNameOf(id));
       yield marks;
       await clock.yield();
     }
@@ -53,7 +55,11 @@ export function scopeOfView(
     if (prefix === "") return;
     for await (const marks of marksIn(store, rights.rangesIn(""))) {
       const outside = marks.filter(({ id }) => !id.startsWith(prefix));
-      yield await withNamesakeIn(store, keys, selected, outside);
+      // A new half that names no user gets a row only once its other half has named one.
+      const { namesakes = [], others = [] } = Object.groupBy(outside, ({ id }) =>
+        staleNames.has(chatNameOf(id)) ? "namesakes" : "others",
+      );
+      yield [...namesakes, ...(await withNamesakeIn(store, keys, selected, others))];
       await clock.yield();
     }
   };
