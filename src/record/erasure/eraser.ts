@@ -138,9 +138,7 @@ export class Eraser {
         this.#parts.derived?.forgetInMemory?.(passes.flatMap(({ erased }) => erased ?? []));
       } else if (passes.length + failures.length + damage.length > 0 || logs !== undefined) {
         // A wipe can take minutes; closing the store ends it.
-        const cleaning = this.#cleanUps
-          .finish(passes)
-          .catch((error: unknown) => void failures.unshift(error));
+        const cleaning = this.#cleanUps.finish(passes).catch((error: unknown) => failures.unshift(error));
         await orAborted(cleaning, signal);
       }
     }

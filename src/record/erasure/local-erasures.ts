@@ -214,9 +214,10 @@ export class LocalErasures implements Erasures {
   #hold(contextId: string, untilMs: number): Disposable {
     const hold = { untilMs };
     this.#held.set(contextId, hold);
-    return {
-      [Symbol.dispose]: () => void (this.#held.get(contextId) === hold && this.#held.delete(contextId)),
+    const release = (): void => {
+      if (this.#held.get(contextId) === hold) this.#held.delete(contextId);
     };
+    return { [Symbol.dispose]: release };
   }
 
   #withoutHeld(share: Share): Share {

@@ -102,7 +102,7 @@ export class ErasureSeries implements Pick<Erasures, "erase" | "record">, Dispos
 
   /** Begins the clean-up that a caller who has left still owes. */
   [Symbol.dispose](): void {
-    if (this.owesCleanUp) void this.cleanUp(new AbortController().signal);
+    if (this.owesCleanUp) this.cleanUp(new AbortController().signal).catch(() => {});
     else this.#holds.dispose();
   }
 }

@@ -6,15 +6,15 @@ export class StandingMessages {
     #seen = [];
     #hiddenEnd;
     watch(chat) {
-        const { get, set } = accessorOf(chat, "messages") ?? {};
-        if (get === undefined || set === undefined)
+        const accessor = accessorOf(chat, "messages");
+        if (accessor === undefined || "value" in accessor)
             return;
         Object.defineProperty(chat, "messages", {
             configurable: true,
-            get,
+            get: () => accessor.get?.call(chat),
             set: (messages) => {
                 this.see(chat.messages);
-                set.call(chat, messages);
+                accessor.set?.call(chat, messages);
                 this.see(messages);
             },
         });

@@ -23,14 +23,14 @@ export class StandingMessages {
 
   /** Looks at the list before and after each assignment, which is how `setMessages` changes it. */
   watch(chat: SdkChat): void {
-    const { get, set } = accessorOf(chat, "messages") ?? {};
-    if (get === undefined || set === undefined) return;
+    const accessor = accessorOf(chat, "messages");
+    if (accessor === undefined || "value" in accessor) return;
     Object.defineProperty(chat, "messages", {
       configurable: true,
-      get,
+      get: (): unknown => accessor.get?.call(chat),
       set: (messages: PageMessage[]) => {
         this.see(chat.messages);
-        set.call(chat, messages);
+        accessor.set?.call(chat, messages);
         this.see(messages);
       },
     });
