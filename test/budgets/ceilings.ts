@@ -17,8 +17,8 @@ export const ceilings: Readonly<Record<Engine, Record<Row, readonly number[]>>> 
     "ten turns, with a sidebar": [    235,      6823,      927,     1254,       42,       85,        0],
     "a list":                    [      0,        17,       16,        0,        0,        0,        0],
     "a user's list":             [      0,         8,        7,        0,        0,        0,        0],
-    "deleting a chat":           [     66,      2408,      215,      274,       11,        0,        9],
-    "deleting a user":           [     73,      4585,      418,      370,       30,        0,        9],
+    "deleting a chat":           [     36,      1966,       171,      178,       13,        0,        2],
+    "deleting a user":           [     44,      4330,       394,      294,       37,        0,        2],
     "40 idle seconds":           [      0,       425,       88,        0,        0,        0,        0],
   },
   postgres: {
@@ -27,8 +27,8 @@ export const ceilings: Readonly<Record<Engine, Record<Row, readonly number[]>>> 
     "ten turns, with a sidebar": [    309,      1970,      586,      821,       42,       85,        0],
     "a list":                    [      0,        14,       12,        0,        0,        0,        0],
     "a user's list":             [      0,         7,        5,        0,        0,        0,        0],
-    "deleting a chat":           [     81,       607,      155,      171,       11,        0,        4],
-    "deleting a user":           [     92,       947,      273,      265,       30,        0,        4],
+    "deleting a chat":           [     48,       536,       128,      122,       13,        0,        1],
+    "deleting a user":           [     59,       950,       282,      234,       37,        0,        1],
     "40 idle seconds":           [     88,       604,      118,        0,        0,        0,        0],
   },
 };

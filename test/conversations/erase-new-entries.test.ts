@@ -149,3 +149,21 @@ test("leftovers of each kind are found as they are at rest", async () => {
   await holdJobsAtRest();
   expect(await client.eraseUser("leaver", ofAll)).toEqual(fresh);
 });
+
+test("a new stored chat with a call of the user's lone trace is reported", async () => {
+  const id = "chatcmpl-4Hq8Zr2Tn6Bv9Lc3Xd7Mk1Sw";
+  const nowNs = String(BigInt(Date.now()) * 1_000_000n);
+  const times = { startTimeUnixNano: nowNs, endTimeUnixNano: nowNs };
+  await send(server.url, [{ ...callOf("alone", { user: "loner", question, responseId: id }), ...times }]);
+  await holdJobsAtRest();
+  const answer = {
+    id,
+    type: "message",
+    role: "assistant",
+    content: [{ type: "text", text: "Here is the answer." }],
+  };
+  for (const message of [{ role: "user", content: question }, answer])
+    await client.append("chats/copy", { key: "message", payload: JSON.stringify(message) });
+  const { stays } = await client.eraseUser("loner", ofAll);
+  expect(stays.map(({ context }) => context)).toContain("chats/copy");
+});

@@ -10,6 +10,7 @@ import {
   ContextErasureSchema,
   PendingNodeSchema,
 } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import { halvesContextId } from "../../core/own-contexts.ts";
 import { feedbackOwnerOf } from "../../readers/feedback/contexts.ts";
 import type { Erasure, ErasureStep } from "./request.ts";
 
@@ -58,14 +59,14 @@ async function* cleanUp(
   port.signal.throwIfAborted();
   const byContext = Map.groupBy(results, ({ contextId }) => contextId);
   for (const [contextId, { sequence, pending }] of unfinished) {
-    // Feedback that has gone with its context has no result of its own, and neither have notes.
+    // Feedback that has gone with its context has no result of its own. Neither have notes, or the parts beside a failure.
     const told = byContext.get(contextId) ?? byContext.get(feedbackOwnerOf(contextId) ?? contextId);
     if (told?.every(isPending) === true) continue;
     for (const { result } of told ?? [])
       if (result?.pending.length === 0)
         result.pending = pending.map((node) => create(PendingNodeSchema, node));
-    if (told !== undefined) await notePending?.({ contextId, sequence });
-    else
+    if (contextId !== halvesContextId) await notePending?.({ contextId, sequence });
+    if (told === undefined)
       for (const { why } of pending)
         port.gaps.add(`the server has not finished (${why}); repeat the erasure`);
   }

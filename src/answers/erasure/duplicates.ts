@@ -6,7 +6,7 @@
 
 import type { CatalogView, TraceNarrowing } from "../../indexes/catalog/catalog-port.ts";
 import { LiveOverlaps } from "../../indexes/catalog/live-overlaps.ts";
-import { openRows, type RowSource } from "../../indexes/catalog/row-source.ts";
+import { openRows } from "../../indexes/catalog/row-source.ts";
 import { hasTextIn, sentPrefixOf, tellingOf } from "../../readers/overlaps/telling.ts";
 import type { Row } from "../../readers/rows/row.ts";
 import { idMarkOf, looksRandom } from "../../readers/twins/step-marks.ts";
@@ -15,41 +15,30 @@ import { ScanReader } from "../scan-reader.ts";
 import type { NewEntries } from "./new-entries/new-entries.ts";
 import type { Plan } from "./plan.ts";
 
-export interface Duplicates {
-  /** Those with text, by the id of the conversation whose calls they have. */
-  readonly byId: ReadonlyMap<string, readonly string[]>;
-  /** True if the catalog has not reached all traces that a user's erasure must look at. */
-  readonly isBehind: boolean;
-}
+const waitMs = 2000;
 
-interface Wait {
-  readonly waitMs: number;
-  readonly shortcut?: { readonly waitMs: number };
-}
-
-const briefWait: Wait = { waitMs: 2000 };
-const userWait: Wait = { waitMs: 30_000, shortcut: briefWait };
-
-/** For a user it also waits for the traces with other prefixes. Rejects with LedgerError. */
+/**
+ * Returns those with text, by the id of the conversation whose calls they have. For a user it waits for every row that may be one,
+ * whatever its prefix. Rejects with LedgerError.
+ */
 export async function duplicatesOf(
   call: ConversationCall,
   newEntries: NewEntries,
   halves: readonly Plan[],
   isOfUser: boolean,
-): Promise<Duplicates> {
+): Promise<Map<string, string[]>> {
   using reader = new ScanReader(call);
   const reading = { ...reader.slot.reading, ledger: call.ledger };
   const ids = halves.map(({ id }) => id);
   const traced = halves.filter(({ source }) => source === "otel");
-  let isBehind = false;
-  const rowsAround = async (traces: TraceNarrowing): Promise<Row[] | undefined> => {
-    const open = (prefix: string, wait: Wait): Promise<RowSource> =>
-      openRows(reading, call.catalog, { ...wait, prefix, by: "main", traces, onBacklog: "read-entries" });
+  const giveWay = async (): Promise<void> => await reading.pause();
+  const rowsAround = async (traces: TraceNarrowing | undefined): Promise<Row[] | undefined> => {
+    const request = { by: "main", traces, waitMs } as const;
     const viewOf = async (prefix: string): Promise<CatalogView | undefined> =>
-      (await open(prefix, briefWait)).view;
-    const ofAll = isOfUser ? await open("", userWait) : undefined;
-    if (ofAll?.isBehind === true) isBehind = true;
-    let view = ofAll?.view;
+      (await openRows(reading, call.catalog, { ...request, prefix, onBacklog: "read-entries" })).view;
+    let view = isOfUser
+      ? (await openRows(reading, call.catalog, { ...request, prefix: "", onBacklog: "wait", giveWay })).view
+      : undefined;
     if (view === undefined)
       for (const prefix of new Set(traced.map(({ id }) => `${sentPrefixOf(id)}traces/`)))
         view = await viewOf(prefix);
@@ -64,7 +53,9 @@ export async function duplicatesOf(
   const unrelatedAmong: TraceNarrowing["unrelatedAmong"] = (traceIds) =>
     newEntries.unrelatedAmong(traceIds, responseIds);
   let rows = await rowsAround({ ids, unrelatedAmong });
-  if (rows?.some((row) => ids.includes(row.id) && !isFoundBy(responseIds, row)))
+  if (isOfUser && rows?.some((row) => ids.includes(row.id) && mayBeInStoredChat(row)))
+    rows = (await rowsAround(undefined)) ?? rows;
+  else if (rows?.some((row) => ids.includes(row.id) && !isFoundBy(responseIds, row)))
     rows = (await rowsAround({ ids, unrelatedAmong: async () => new Set() })) ?? rows;
   else if (rows?.some(({ id }) => !ids.includes(id)))
     rows = (await rowsAround({ ids: rows.map(({ id }) => id), unrelatedAmong })) ?? rows;
@@ -72,7 +63,13 @@ export async function duplicatesOf(
   const withText = new Set(rows.filter(hasTextIn).map(({ id }) => id));
   const found = new Map(ids.map((id) => [id, new Set<string>()]));
   for (const [one, other] of rows.flatMap(pairsOf)) if (withText.has(other)) found.get(one)?.add(other);
-  return { byId: new Map(Array.from(found, ([id, others]) => [id, [...others].sort()])), isBehind };
+  return new Map(Array.from(found, ([id, others]) => [id, [...others].sort()]));
+}
+
+/** A trace that names no conversation shares a call with any stored chat that has its response id. */
+function mayBeInStoredChat(row: Row): boolean {
+  const telling = tellingOf(row);
+  return telling?.side === "lone" && [...telling.calls.values()].flat().some(({ id }) => id !== undefined);
 }
 
 /** Tells if a conversation with an id must have one of the response ids to share a call with the row. */

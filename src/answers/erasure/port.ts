@@ -13,7 +13,6 @@ import type { EraseResponse } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { attributeNamesOf, type ConversationPort } from "../../readers/conversation.ts";
 import type { EntrySelection } from "../../readers/formats/format.ts";
 import type { ChatCount } from "../../indexes/catalog/catalog-port.ts";
-import type { Duplicates } from "./duplicates.ts";
 import type { HalfLinks } from "./halves/note.ts";
 import type { Plan } from "./plan.ts";
 
@@ -138,7 +137,7 @@ export interface ErasurePort {
   /** Takes a traced conversation. Only a server has it. */
   questionsOf?(id: string): Promise<Question[]>;
   /** Returns the other conversations with text that have a record of a model call of these. Only a server has it. */
-  duplicatesOf?(halves: readonly Plan[], isOfUser: boolean): Promise<Duplicates>;
+  duplicatesOf?(halves: readonly Plan[], isOfUser: boolean): Promise<Map<string, string[]>>;
   /** Answers for any context, whatever the caller's scopes. Only a server has it. */
   hasFeedback?(contextId: string): Promise<boolean>;
   /** Only a server has it. */

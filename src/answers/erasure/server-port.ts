@@ -36,7 +36,7 @@ import { type ConversationCall, conversationCall } from "../conversation-call.ts
 import { ScanReader } from "../scan-reader.ts";
 import { listHalves } from "../list-halves.ts";
 import { stateIn } from "./context-states.ts";
-import { type Duplicates, duplicatesOf } from "./duplicates.ts";
+import { duplicatesOf } from "./duplicates.ts";
 import type { NoteParts } from "./halves/note-taker.ts";
 import { ServerHalfLinks } from "./halves/server-links.ts";
 import { NewEntries } from "./new-entries/new-entries.ts";
@@ -304,7 +304,7 @@ export class ServerErasurePort implements ErasurePort {
     return questionsOf(this.call, this.#newEntries, id);
   }
 
-  duplicatesOf(halves: readonly Plan[], isOfUser: boolean): Promise<Duplicates> {
+  duplicatesOf(halves: readonly Plan[], isOfUser: boolean): Promise<Map<string, string[]>> {
     return duplicatesOf(this.call, this.#newEntries, halves, isOfUser);
   }
 

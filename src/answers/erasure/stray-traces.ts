@@ -49,8 +49,7 @@ async function duplicatesAmong(
   try {
     const isOfUser = request.user !== undefined;
     const found = halves.length === 0 ? undefined : await port.duplicatesOf?.(halves, isOfUser);
-    if (found?.isBehind === true) notices.add(unsearchedText);
-    return found?.byId ?? new Map();
+    return found ?? new Map();
   } catch {
     port.signal.throwIfAborted();
     notices.add(unsearchedText);

@@ -26,6 +26,11 @@ interface ErasureParts extends LedgerInside {
   readonly waits: SequenceWaits;
 }
 
+interface FinishOptions {
+  /** The files have just been wiped, so a record that is done needs no further wipe. */
+  readonly followsCleanUp?: boolean;
+}
+
 /** Erasure in the store of this server. Methods reject with LedgerError. */
 export class LocalErasures implements Erasures {
   /** Returns the names of servers that keep the same contexts, and would take erased entries for damaged ones. */
@@ -79,9 +84,13 @@ export class LocalErasures implements Erasures {
     return { ...recorded, pending: await this.confirm(record, signal) };
   }
 
-  async confirm(record: EntryReference, signal: AbortSignal): Promise<EraseResult["pending"]> {
+  async confirm(
+    record: EntryReference,
+    signal: AbortSignal,
+    how?: FinishOptions,
+  ): Promise<EraseResult["pending"]> {
     try {
-      await this.finish(record.contextId, record.sequence, signal);
+      await this.finish(record.contextId, record.sequence, signal, how);
       return [];
     } catch (error) {
       return [{ node: "", why: fromStoreError(error).message }];
@@ -91,10 +100,9 @@ export class LocalErasures implements Erasures {
   series(): ErasureSeries {
     return new ErasureSeries({
       record: (input) => this.record(input),
-      confirm: (record, signal) => this.confirm(record, signal),
+      confirm: (record, signal) => this.confirm(record, signal, { followsCleanUp: true }),
       overwrite: (record, signal) => this.#overwrite(record, signal).catch(rethrowForClient),
       finishEarlier: (signal) => this.finishEarlier(signal),
-      isDone: (record) => this.#isDone(record),
       hold: (contextId, untilMs) => this.#hold(contextId, untilMs),
       clock: this.#parts.clock,
     });
@@ -112,7 +120,12 @@ export class LocalErasures implements Erasures {
   }
 
   /** Resolves when this server has the context up to `sequence`, and no file has what that erases. `signal` ends the wait for it. */
-  async finish(contextId: string, sequence: number, signal: AbortSignal): Promise<void> {
+  async finish(
+    contextId: string,
+    sequence: number,
+    signal: AbortSignal,
+    how: FinishOptions = {},
+  ): Promise<void> {
     const { contexts, waits, store } = this.#parts;
     const state = await contexts.load(contextId).catch(rethrowForClient);
     using _ = state.pin();
@@ -121,14 +134,14 @@ export class LocalErasures implements Erasures {
     if (state.head === undefined || sequence === 0)
       await this.#forget(() => [{ contextId, from: 1, through: 0 }]).catch(rethrowForClient);
     if (state.head === undefined) return await store.wipe().catch(rethrowForClient);
+    if (how.followsCleanUp === true && !(await this.#isPending(state.head.log, sequence))) return;
     // A load may put another log in its place meanwhile, or a fork interrupt the work.
     for (let tries = 0; tries < 3 && state.head !== undefined && state.head.latest >= sequence; tries += 1) {
       const { cuts } = state;
       const log: number = state.head.log;
       await this.#eraser.carryOutWithOthers(log).catch(rethrowForClient);
       await contexts.refresh(state).catch(rethrowForClient);
-      const [left] = await store.pendingErasures({ log, sequence: 0 }, 1).catch(rethrowForClient);
-      const isLeft = left?.log === log && left.sequence <= sequence;
+      const isLeft = await this.#isPending(log, sequence);
       if (!isLeft && state.cuts === cuts && state.head?.log === log) return;
     }
     throw refused("ERASURE_UNFINISHED", "the history of the context has changed meanwhile");
@@ -203,12 +216,10 @@ export class LocalErasures implements Erasures {
     await contexts.refresh(state);
   }
 
-  async #isDone({ contextId, sequence }: EntryReference): Promise<boolean> {
-    const { contexts, store } = this.#parts;
-    const { head } = await contexts.load(contextId);
-    if (head === undefined || head.latest < sequence) return false;
-    const [left] = await store.pendingErasures({ log: head.log, sequence: 0 }, 1);
-    return left?.log !== head.log || left.sequence > sequence;
+  /** Tells if a record up to `sequence` is. */
+  async #isPending(log: number, sequence: number): Promise<boolean> {
+    const [left] = await this.#parts.store.pendingErasures({ log, sequence: 0 }, 1).catch(rethrowForClient);
+    return left?.log === log && left.sequence <= sequence;
   }
 
   #hold(contextId: string, untilMs: number): Disposable {

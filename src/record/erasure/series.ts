@@ -16,8 +16,6 @@ export interface SeriesParts extends Pick<Erasures, "record" | "confirm" | "fini
   readonly clock: Pick<Clock, "monotonicMs">;
   /** Resolves when the entries of a record are overwritten. */
   overwrite(record: EntryReference, signal: AbortSignal): Promise<void>;
-  /** True if the store has the record, and it is no longer pending. */
-  isDone(record: EntryReference): Promise<boolean>;
   /** Keeps the background job from the records of a context until that time, or until the result is disposed. */
   hold(contextId: string, untilMs: number): Disposable;
 }
@@ -92,7 +90,6 @@ export class ErasureSeries implements Pick<Erasures, "erase" | "record">, Dispos
     const unfinished = new Map<string, { sequence: number; pending: Pending }>();
     await Promise.all(
       Array.from(records, async ([contextId, sequence]) => {
-        if (await this.#parts.isDone({ contextId, sequence }).catch(() => false)) return;
         const pending = await this.#parts.confirm({ contextId, sequence }, signal);
         if (pending.length > 0) unfinished.set(contextId, { sequence, pending });
       }),
