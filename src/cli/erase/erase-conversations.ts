@@ -29,6 +29,7 @@ interface Answer {
 }
 
 const namedApplicationsMax = 10;
+const interruptedText = "some of the plan may be erased already; repeat the command to erase the rest";
 const backupsText =
   'earlier backups still have this data: run "converge-ledger backup PLACE" again for each place (docs/operations/backup.md)';
 
@@ -111,7 +112,10 @@ async function run(
       }
     }
   } catch (error) {
-    const { reason, message } = session.readFailure(error);
+    const { code, reason, message } = session.readFailure(error);
+    // Results come only after the wipe, so the output does not show how far it got.
+    if (plan !== undefined && request.dryRun !== true && (session.signal.aborted || code === "UNAVAILABLE"))
+      await notify(session, "interrupted", interruptedText);
     throw reason === "ERASURE_SUBJECT_INVALID" ? new UsageError(message) : error;
   }
   if (plan === undefined || outcome === undefined)
