@@ -1,0 +1,192 @@
+/**
+ * Which count of tokens or which id a name means. A name is read by its words, so the spelling does not matter: `input_tokens.cached`,
+ * `cachedInputTokens` and `prompt_tokens_details.cached_tokens` are one count. A member of JSON is named by its path, with dots.
+ *
+ * @module
+ */
+
+export type Side = "input" | "output";
+type Medium = "audio" | "image" | "video";
+
+export type Count =
+  | Side
+  | "total"
+  | "cached"
+  | "cacheWritten"
+  | "writtenForMinutes"
+  | "writtenForAnHour"
+  /** The input without what was read from the cache. */
+  | "uncached"
+  /** The results of a provider's own tools, which Gemini counts beside the input. */
+  | "toolInput"
+  | "reasoning"
+  | `${Medium}${"Input" | "Cached" | "Output"}`
+  /** No sum needs it: a part without a price of its own, an estimate, or a sum over several calls. */
+  | "detail"
+  /** It counts tokens, but its words do not tell which. */
+  | "unknown";
+
+export type Id = "conversation" | "user";
+
+const wordsByMeaning = {
+  tokens: "tokens tok toks tokencount",
+  token: "token",
+  usage: "usage usages",
+  input: "input inputs prompt prompts",
+  output: "output outputs completion completions candidates candidate generated predicted",
+  /** These tell the side only if no other word does: `gen_ai.response.prompt_tokens`. */
+  inward: "in sent request req evaluated",
+  outward: "out received response resp reply answer generation",
+  total: "total",
+  cache: "cache cached caching",
+  read: "read reads hit hits",
+  write: "write writes written creation create created",
+  not: "no non not miss misses",
+  uncached: "uncached noncached",
+  minutes: "5m",
+  hour: "1h",
+  reasoning: "reasoning thinking thoughts thought",
+  audio: "audio",
+  image: "image images",
+  video: "video",
+  tool: "tool",
+  eval: "eval",
+  count: "count counts num number n",
+  detail: `text accepted rejected prediction system history estimate estimated estimates approx approximate
+    cumulative accumulated aggregated aggregate running session conversation`,
+  setting: `max maximum min minimum limit limits ratelimit budget quota remaining left available reset window threshold
+    per rate ratio percent pct avg average time ms sec second seconds latency duration first
+    cost costs price prices usd id ids type auth access refresh expires expiry memory cpu disk`,
+  filler: "details detail metadata content used use consumed billed native ephemeral llm of from value",
+};
+type Meaning = keyof typeof wordsByMeaning;
+/** The meanings of the words between two dots. */
+type Step = readonly (Meaning | undefined)[];
+
+const meanings: ReadonlyMap<string, Meaning> = new Map(
+  Object.entries(wordsByMeaning).flatMap(([meaning, words]) =>
+    words.split(/\s+/).map((word) => [word, meaning as Meaning] as const),
+  ),
+);
+const media = ["audio", "image", "video"] as const;
+
+const idWords = "(?: (?:id|uid|uuid|key|ref|number|no|nr|num|name|email|login|handle|slug))?$";
+const endingIn = (...subjects: string[]): RegExp[] =>
+  subjects.map((each) => new RegExp(` (?:${each})${idWords}`));
+
+/** The endings of `wordsOf`, the likeliest first. */
+export const idEndings: Readonly<Record<Id | "tenant", readonly RegExp[]>> = {
+  conversation: endingIn(
+    "conversation(?:id)?|conv|convo|dialog(?:ue)?",
+    "thread|chat",
+    "session(?:id)?|sess",
+    "ticket|case|room|visit",
+  ),
+  user: endingIn(
+    "end ?user|user(?:id|name)?|(?:asked|sent|created|requested|opened|written) by|author|requester",
+    "customer(?:id)?|cust|member|person|visitor|caller|shopper|guest|patient|student|employee",
+    "account|acct|client|uid|email",
+  ),
+  tenant: endingIn("tenant|project|workspace|organi[sz]ation|org|company|shop|store|customer|account"),
+};
+
+const nameLengthMax = 200;
+const cachedNamesMax = 4096;
+
+/** Returns undefined for any other name, also for a setting such as `max_tokens`. The caller checks that the value is a count. */
+export const countNamed: (name: string) => Count | undefined = cachedByName(readCount);
+
+/** Nothing is grouped by the result, which is a guess. The caller checks that the value looks like an id. */
+export const idNamed: (name: string) => Id | undefined = cachedByName((name) => {
+  const words = wordsOf(name);
+  return (["conversation", "user"] as const).find((id) => idEndings[id].some((ending) => ending.test(words)));
+});
+
+/** Returns the words in lower case, each after a space. */
+export function wordsOf(name: string): string {
+  const breaks = /(?<=\p{Ll})(?=\p{Lu})|(?<=\p{L})(?=\d[mh](?!\p{Ll}))|[^\p{L}\p{N}]+/gu;
+  return ` ${name.replaceAll(breaks, " ").trim()}`.toLowerCase();
+}
+
+function cachedByName<Result>(read: (name: string) => Result): (name: string) => Result | undefined {
+  const results = new Map<string, Result>();
+  return (name) => {
+    if (name.length > nameLengthMax) return undefined;
+    const known = results.get(name);
+    if (known !== undefined || results.has(name)) return known;
+    if (results.size === cachedNamesMax) results.clear();
+    const result = read(name);
+    results.set(name, result);
+    return result;
+  };
+}
+
+function readCount(name: string): Count | undefined {
+  const steps = stepsOfCount(name);
+  const all = steps.flat();
+  const has = (meaning: Meaning): boolean => all.includes(meaning);
+  if (all.length === 0 || has("setting")) return undefined;
+  const namesTokens = has("tokens") || has("token");
+  // An application may put its own name first.
+  const isUnderstood = !all.slice(all.findIndex(Boolean)).includes(undefined);
+  if (has("detail")) return namesTokens || isUnderstood ? "detail" : undefined;
+  if (!isUnderstood) return has("tokens") ? "unknown" : undefined;
+  const count = countOf(steps, has);
+  if (count !== undefined) return count;
+  // A `token` alone may be a secret, and a `usage` that of anything.
+  if (!has("tokens") && !(has("token") && (has("count") || has("usage")))) return undefined;
+  return all[0] === undefined ? "unknown" : "total";
+}
+
+/** Returns the end of the name that tells the count, without the names of what holds it. */
+function stepsOfCount(name: string): Step[] {
+  const steps = name.split(/[.:/]/).map((step): Step => {
+    const words = wordsOf(step).split(" ").slice(1);
+    return words.map((word) => meanings.get(word));
+  });
+  const namesTokens = (step: Step): boolean => step.includes("tokens") || step.includes("token");
+  // Ollama has `prompt_eval_count` and `eval_count`.
+  const isOfOllama = (step: Step): boolean => step.at(-2) === "eval" && step.at(-1) === "count";
+  let from = steps.findLastIndex((step) => namesTokens(step) || step.includes("usage") || isOfOllama(step));
+  if (from < 0) return [];
+  const goesOn = (step: Step, before: Step): boolean =>
+    before.includes("setting") ? !before.includes(undefined) : !step.includes("usage") && isOfCount(before);
+  while (from > 0 && goesOn(steps[from] ?? [], steps[from - 1] ?? [])) from -= 1;
+  return steps.slice(from);
+}
+
+/** `session.input_tokens` may well be those of one call, in an application that names all its attributes so. */
+function isOfCount(step: Step): boolean {
+  return (
+    !step.includes(undefined) && !(step.length === 1 && ["detail", "tool", "eval"].includes(step[0] ?? ""))
+  );
+}
+
+function countOf(steps: readonly Step[], has: (meaning: Meaning) => boolean): Count | undefined {
+  const side = sideOf(steps);
+  const medium = media.find(has);
+  if (has("uncached") || (has("cache") && has("not"))) return medium ? "detail" : "uncached";
+  if (has("hour")) return "writtenForAnHour";
+  if (has("minutes")) return "writtenForMinutes";
+  if (has("cache") && has("write")) return medium ? "detail" : "cacheWritten";
+  if (has("cache")) return medium ? `${medium}Cached` : "cached";
+  if (has("reasoning")) return "reasoning";
+  if (has("tool")) return side === "output" || medium ? "detail" : "toolInput";
+  if (has("not") || has("read") || has("write")) return "unknown";
+  if (medium) return side ? `${medium}${side === "input" ? "Input" : "Output"}` : "unknown";
+  if (side) return side;
+  if (has("eval")) return "output";
+  return has("total") ? "total" : undefined;
+}
+
+function sideOf(steps: readonly Step[]): Side | undefined {
+  const last = steps.at(-1) ?? [];
+  // `output.total_tokens` is the total in a response, and `outputTokens.total` all of the output.
+  const isTotal = last.includes("total") && last.length > 1;
+  const named = (isTotal ? last : steps.flat()).findLast((each) => each === "input" || each === "output");
+  if (named !== undefined) return named;
+  if (last.includes("inward")) return "input";
+  if (last.includes("outward")) return "output";
+  const before = isTotal ? undefined : steps.at(-2)?.at(-1);
+  return before === "inward" ? "input" : before === "outward" ? "output" : undefined;
+}
