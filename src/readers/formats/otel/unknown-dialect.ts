@@ -7,6 +7,7 @@
 import { asList, asObject, type JsonObject, scalarText } from "../../../core/json-values.ts";
 import { lastResult } from "../../../core/last-result.ts";
 import { decoded, factName } from "./attributes.ts";
+import { namesOf } from "./dialects.ts";
 import { namesKind, spanKindOf } from "./span-kind.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 
@@ -24,14 +25,19 @@ const guessedFacts = Object.keys(endings) as (keyof Guess)[];
 /** A `model` may also be that of a device or a database. */
 const languageModelWord = /llm|prompt|completion|question|(?:^|[._])(?:gen_?|open)?ai[._]/i;
 const roleMember = /"role":\s*"(?:user|assistant|system|model)"/;
+const knownSides: ReadonlyMap<string, "input" | "output"> = new Map(
+  (["input", "output"] as const).flatMap((side) =>
+    [...namesOf(side), ...namesOf(`${side}Messages`)].map((name) => [name, side] as const),
+  ),
+);
 
 export const guessOf: (attributes: JsonObject) => Guess = lastResult((attributes: JsonObject): Guess => {
   const byName: Guess = {};
   const byShape: Guess = {};
   for (const [name, value] of Object.entries(attributes)) {
     const fact = guessedFacts.find((each) => endings[each].test(name));
-    const role = firstRoleIn(value);
-    if (role !== undefined) byShape[fact === "output" || role === "assistant" ? "output" : "input"] ??= name;
+    const roles = rolesIn(value);
+    if (roles.length > 0) byShape[knownSides.get(name) ?? sideOf(roles, fact)] ??= name;
     else if (fact !== undefined && suits(fact, value)) byName[fact] ??= name;
   }
   return { ...byName, ...byShape };
@@ -45,7 +51,7 @@ export function isUnknownModelCall(span: TelemetryRecord): boolean {
   const hasTokens = (inputTokens ?? outputTokens) !== undefined;
   if (hasTokens && (model ?? input) !== undefined) return true;
   if (input === undefined || factName(attributes, "input") !== undefined) return false;
-  if (firstRoleIn(attributes[input]) !== undefined) return true;
+  if (rolesIn(attributes[input]).length > 0) return true;
   return (model ?? output) !== undefined && languageModelWord.test(`${input}.${output}.${model}`);
 }
 
@@ -54,10 +60,17 @@ function suits(fact: keyof Guess, value: unknown): boolean {
   return typeof value === "string" && !/^(?:[\d.]*|true|false)$/i.test(value);
 }
 
-/** Returns undefined unless the value is a message, a list of them, or a request. */
-function firstRoleIn(stored: unknown): unknown {
-  if (typeof stored === "string" ? !roleMember.test(stored) : typeof stored !== "object") return undefined;
+/** A history may begin with a greeting, or be trimmed to an answer. So only a list without a question is an output by its shape. */
+function sideOf(roles: readonly unknown[], byName: keyof Guess | undefined): "input" | "output" {
+  return byName === "output" || (roles[0] === "assistant" && !roles.includes("user")) ? "output" : "input";
+}
+
+/** Returns none unless the value is a message, a list of them, or a request. */
+function rolesIn(stored: unknown): unknown[] {
+  if (typeof stored === "string" ? !roleMember.test(stored) : typeof stored !== "object") return [];
   const value = decoded(stored);
-  const { role, content, parts, text } = asObject(asList(asObject(value)["messages"] ?? value)[0] ?? value);
-  return (content ?? parts ?? text) === undefined ? undefined : role;
+  const list = asList(asObject(value)["messages"] ?? value);
+  const { role, content, parts, text } = asObject(list[0] ?? value);
+  if (role === undefined || (content ?? parts ?? text) === undefined) return [];
+  return [role, ...list.slice(1).map((message) => asObject(message)["role"])];
 }
