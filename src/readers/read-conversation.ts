@@ -24,6 +24,8 @@ import { withTurnUsers } from "./formats/entry-users.ts";
 import type { HistoryOptions } from "./formats/format-reader.ts";
 import { frameworkFormatOf, frameworks } from "./formats/formats.ts";
 import { contentKeyOf } from "./formats/history-order.ts";
+import { arrivalOf } from "./formats/otel/leftovers/arrival.ts";
+import { withLeftovers } from "./formats/otel/leftovers/check.ts";
 import { spansOfConversation } from "./formats/otel/messages.ts";
 import { conversationSegmentOf } from "./formats/otel/pointers.ts";
 import { usersOfSpans } from "./formats/otel/trace.ts";
@@ -117,7 +119,7 @@ export async function toldByTraces(
   const telling = tellChats(id, spans, users);
   let step = telling.next();
   for (; step.done !== true; step = telling.next()) await pause?.();
-  const told = step.value;
+  const told = withLeftovers(step.value, arrivalOf(traces, spans, conversationSegmentOf(id)));
   const [first] = traces;
   const segment = tracePrefixOf(id) === undefined ? conversationSegmentOf(id) : undefined;
   return {

@@ -14,8 +14,8 @@ import {
   ConversationSummarySchema,
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { Conversation } from "./conversation.ts";
-import { suppliedByStore } from "./formats/otel/lack-caveats.ts";
-import { embeddingText } from "./formats/otel/turns/wording.ts";
+import { isSuppliedByStore } from "./formats/otel/lack-caveats.ts";
+import { embeddingText, silentTraceText } from "./formats/otel/turns/wording.ts";
 import { type Message, noUser, type TokenKind } from "./message.ts";
 import { type Step, stepsOf } from "./steps.ts";
 import { openRequestsOf } from "./waiting.ts";
@@ -177,11 +177,12 @@ function joinedTitle(lines: readonly Line[]): string {
 
 function joinedProblem(halves: readonly ConversationSummary[]): string {
   const stored = halves.find(({ source }) => source !== "otel");
-  const supplied = stored === undefined ? [] : suppliedByStore(stored.inputTokens + stored.outputTokens > 0n);
+  const isSupplied = (text: string): boolean =>
+    stored !== undefined && isSuppliedByStore(text, stored.inputTokens + stored.outputTokens > 0n);
   const own = halves.map(({ problem }) =>
     problem
       .split("; ")
-      .filter((text) => !supplied.includes(text))
+      .filter((text) => !isSupplied(text))
       .join("; "),
   );
   return [...new Set(own)].filter(Boolean).join("; ");
@@ -197,7 +198,10 @@ export function ownTimesOf(lines: readonly Line[], steps: readonly TimedStep[]):
 export function isSaid({ role, parts: [first] }: Message): boolean {
   return (
     role !== "system" ||
-    !(first?.kind === "text" || (first?.kind === "notice" && first.text === embeddingText))
+    !(
+      first?.kind === "text" ||
+      (first?.kind === "notice" && [embeddingText, silentTraceText].includes(first.text))
+    )
   );
 }
 

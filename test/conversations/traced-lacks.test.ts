@@ -27,13 +27,15 @@ const streamed = (scope: string, options: object = {}): WrittenSpan => ({
   },
 });
 const spanWith = (...all: object[]): WrittenSpan => ({ id: 1, attributes: Object.assign({}, call, ...all) });
+const unshown = notices.unshownText({ text: "the attribute desk.said", canBeNamed: true }, true);
+const unused = notices.unusedTokens({ text: "the attribute desk.tokens_used", canBeNamed: true }, true);
 const openai = "openinference.instrumentation.openai";
 
 /** The last column has the word by which the remedy of `senders` is known, or nothing if it must not give one. */
 test.each<[string, WrittenSpan[], { text: string } | undefined, string]>([
   ["nothing", [spanWith(input, output, usage)], undefined, ""],
   ["all text", [spanWith(usage)], notices.noText, "CAPTURE_MESSAGE_CONTENT"],
-  ["text in known attributes", [spanWith(usage, { "desk.said": bike })], notices.unreadText, "name them"],
+  ["text in known attributes", [spanWith(usage, { "desk.said": bike })], unshown, "name attributes"],
   ["the answer", [spanWith(input, usage)], notices.noAnswer, ""],
   ["the question", [spanWith(output, usage)], notices.noQuestion, ""],
   [
@@ -57,8 +59,8 @@ test.each<[string, WrittenSpan[], { text: string } | undefined, string]>([
   [
     "tokens in known attributes",
     [spanWith(input, output, { "desk.tokens_used": 13 })],
-    notices.unreadTokens,
-    "name them",
+    unused,
+    "name attributes",
   ],
   ["the usage of a stream", [streamed(openai)], notices.streamWithoutUsage, "pass stream_options"],
   [

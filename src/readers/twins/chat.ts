@@ -8,7 +8,7 @@ import { distinctRows } from "../../core/attribute-names.ts";
 import { distinctCaveats } from "../caveat.ts";
 import type { Conversation, ConversationPort, ReadMember } from "../conversation.ts";
 import { newerTitle } from "../feedback/titles.ts";
-import { suppliedByStore } from "../formats/otel/lack-caveats.ts";
+import { isSuppliedByStore } from "../formats/otel/lack-caveats.ts";
 import { ContextReads } from "../read-context.ts";
 import { readConversation, type ReadOptions } from "../read-conversation.ts";
 import { chatNameOf } from "./chat-name.ts";
@@ -76,8 +76,7 @@ function withTracedHalf(chat: Conversation, traced: Conversation): Conversation 
   const users = [...new Set([...chat.users, ...traced.users])];
   // Two services may share a trace.
   const isNew = ({ contextId }: { readonly contextId: string }): boolean => !known.has(contextId);
-  const supplied =
-    chat.source === "otel" ? [] : suppliedByStore(chat.messages.some(({ tokens }) => tokens !== undefined));
+  const storesTokens = chat.messages.some(({ tokens }) => tokens !== undefined);
   const knownFeedback = new Set(chat.feedback?.map(({ contextId }) => contextId));
   const feedback = traced.feedback?.filter(({ contextId }) => !knownFeedback.has(contextId)) ?? [];
   return {
@@ -93,7 +92,9 @@ function withTracedHalf(chat: Conversation, traced: Conversation): Conversation 
     spans: [...(chat.spans ?? []), ...(traced.spans ?? []).filter(isNew)],
     caveats: distinctCaveats([
       ...chat.caveats,
-      ...traced.caveats.filter(({ text }) => !supplied.includes(text)),
+      ...traced.caveats.filter(
+        ({ text }) => chat.source === "otel" || !isSuppliedByStore(text, storesTokens),
+      ),
     ]),
   };
 }

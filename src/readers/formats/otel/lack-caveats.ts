@@ -9,20 +9,21 @@ import { lackingTextNotices } from "./coding-agents/caveats.ts";
 import { redactedFile } from "./span-caveats.ts";
 
 const namesSetting = '"converge-ledger senders" names the setting';
-const proposesNames = '"converge-ledger senders" shows how to name them';
+const unshownTextStart = "text that arrived in ";
+const unusedTokensStart = "tokens that arrived in ";
+
+/** Where something is that a reading does not use. */
+export interface Places {
+  readonly text: string;
+  /** True if one is an attribute of unknown name, for which an operator can tell the meaning. */
+  readonly canBeNamed: boolean;
+}
 
 export const noText: Caveat = {
   kind: "missing",
   text: `model calls came without their messages: ${namesSetting} that records them`,
   affectsSums: false,
   lack: { fact: "text", hasSetting: true },
-};
-
-export const unreadText: Caveat = {
-  kind: "unknown",
-  text: `model calls have no messages in known attributes, but text in others: ${proposesNames}`,
-  affectsSums: false,
-  lack: { fact: "text" },
 };
 
 export const noQuestion: Caveat = {
@@ -53,13 +54,6 @@ export const noTokens: Caveat = {
   lack: { fact: "tokens", hasSetting: true },
 };
 
-export const unreadTokens: Caveat = {
-  kind: "unknown",
-  text: `a model's call has its tokens only in unknown attributes: ${proposesNames}`,
-  affectsSums: true,
-  lack: { fact: "tokens" },
-};
-
 export const streamWithoutUsage: Caveat = {
   kind: "missing",
   text: 'a stream was not asked for its usage, so its tokens are not recorded: pass stream_options={"include_usage":true}',
@@ -74,9 +68,55 @@ export const noConversationId: Caveat = {
   lack: { fact: "conversation-id", hasSetting: true },
 };
 
-/** Returns the texts of the notices that do not hold for a chat which is stored too. */
-export function suppliedByStore(storesTokens: boolean): string[] {
-  const ofTokens = storesTokens ? [noTokens, unreadTokens, streamWithoutUsage] : [];
-  const supplied = [noText, unreadText, noQuestion, noAnswer, noResult, noConversationId, ...ofTokens];
-  return [...supplied.map(({ text }) => text), redactedFile.text, ...lackingTextNotices];
+export const untracedModel: Caveat = {
+  kind: "missing",
+  text: "no call of a model is traced: trace the model's SDK too",
+  affectsSums: true,
+};
+
+export const uncountedCall: Caveat = {
+  kind: "missing",
+  text: "a call of a model for speech, embeddings or the like has no tokens, so the cost leaves it out",
+  affectsSums: true,
+};
+
+/** These say that something is not recorded. */
+export const absentTexts: readonly Caveat[] = [noText, noQuestion, noAnswer, noResult];
+export const absentTokens: readonly Caveat[] = [noTokens, streamWithoutUsage, untracedModel];
+
+/** The text may fill a gap, or be beside a reading that seems whole. */
+export function unshownText(places: Places, fillsGap: boolean): Caveat {
+  const remedy = remedyFor(places, "gen_ai.input.messages and gen_ai.output.messages");
+  return {
+    kind: "unknown",
+    text: `${unshownTextStart}${places.text} is not shown: ${remedy}`,
+    affectsSums: false,
+    ...(fillsGap && { lack: { fact: "text" } }),
+  };
+}
+
+/** With `isAbsent`, a call has no other count. */
+export function unusedTokens(places: Places, isAbsent: boolean): Caveat {
+  const remedy = remedyFor(places, "gen_ai.usage.* on the span of each call");
+  return {
+    kind: "unknown",
+    text: `${unusedTokensStart}${places.text} are not in the sums: ${remedy}`,
+    affectsSums: true,
+    ...(isAbsent && { lack: { fact: "tokens" } }),
+  };
+}
+
+function remedyFor({ canBeNamed }: Places, usualNames: string): string {
+  return canBeNamed ? '"converge-ledger senders" shows how to name attributes' : `record ${usualNames}`;
+}
+
+/** True for the text of a notice that does not hold for a chat which is stored too. */
+export function isSuppliedByStore(text: string, storesTokens: boolean): boolean {
+  const isOneOf = (...caveats: Caveat[]): boolean => caveats.some((caveat) => caveat.text === text);
+  if (isOneOf(noTokens, streamWithoutUsage) || text.startsWith(unusedTokensStart)) return storesTokens;
+  return (
+    isOneOf(...absentTexts, noConversationId, redactedFile) ||
+    lackingTextNotices.includes(text) ||
+    text.startsWith(unshownTextStart)
+  );
 }

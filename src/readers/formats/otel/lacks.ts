@@ -15,11 +15,8 @@ import {
   noText,
   noTokens,
   streamWithoutUsage,
-  unreadText,
-  unreadTokens,
 } from "./lack-caveats.ts";
 import { redactedValue } from "./span-caveats.ts";
-import type { Clue } from "./span-clues.ts";
 import { idOf } from "./calls.ts";
 import type { Span } from "./trace.ts";
 import type { ModelCall } from "./turns/model-calls.ts";
@@ -45,10 +42,6 @@ export function lacksOfChat(
   ];
 }
 
-export function hasClue(spans: readonly Span[], clue: Clue): boolean {
-  return spans.some(({ contents }) => contents.clues?.includes(clue) === true);
-}
-
 function explainsText({ kind, text }: Caveat): boolean {
   return kind === "cut" || kind === "unknown" || text === redactedValue.text;
 }
@@ -64,15 +57,7 @@ function lacksOfText({ tree, turns, purposes }: Outline, messages: readonly Mess
     .filter(isAnswered);
   // A call that was stopped may have nothing, although recording is on.
   const blank = [...unanswered, ...unasked].filter((call) => hasNoWords(call) && !tree.recordsAnswers(call));
-  if (blank.length > 0)
-    return [
-      hasClue(
-        blank.flatMap(({ layers }) => layers),
-        "unread text",
-      )
-        ? unreadText
-        : noText,
-    ];
+  if (blank.length > 0) return [noText];
   const unrecorded = messages.flatMap(({ parts }) =>
     parts.flatMap((part) =>
       part.kind === "result" && sameBytes(part.value, unrecordedValue) ? part.callId : [],
@@ -128,6 +113,7 @@ function hasTokens({ tokens }: ModelCall): boolean {
 }
 
 function causeOfNoTokens({ layers }: ModelCall): Caveat {
-  if (hasClue(layers, "unread tokens")) return unreadTokens;
-  return hasClue(layers, "stream without usage") ? streamWithoutUsage : noTokens;
+  return layers.some(({ contents }) => contents.absentUsage === "not asked for")
+    ? streamWithoutUsage
+    : noTokens;
 }

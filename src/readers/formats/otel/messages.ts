@@ -7,8 +7,9 @@
 
 import { type Caveat, distinctCaveats } from "../../caveat.ts";
 import type { Conversation } from "../../conversation.ts";
-import { unreadTokens } from "./lack-caveats.ts";
-import { hasClue, lacksOfChat } from "./lacks.ts";
+import { untracedModel } from "./lack-caveats.ts";
+import { lacksOfChat } from "./lacks.ts";
+import { withSilentTraces } from "./leftovers/silent-traces.ts";
 import { conversationSegmentOf } from "./pointers.ts";
 import { caveatsOfProjects } from "./projects.ts";
 import { droppedAttributes } from "./span-caveats.ts";
@@ -40,12 +41,6 @@ const untracedSummary: Caveat = {
 const droppedSummary: Caveat = {
   kind: "cut",
   text: "the history has a summary whose span may have lost its answer with the dropped attributes: raise OTEL_SPAN_ATTRIBUTE_COUNT_LIMIT in the application",
-  affectsSums: true,
-};
-
-const untracedModel: Caveat = {
-  kind: "missing",
-  text: "no call of a model is traced: trace the model's SDK too",
   affectsSums: true,
 };
 
@@ -90,8 +85,7 @@ export function* tellSpans(
     if (user !== undefined) while (users.length < narrator.messages.length) users.push(user);
   }
   const caveats = [...caveatsOfSpans(outline), ...caveatsOfProjects(spans)];
-  if (lacksModelCalls(outline) && !endsAtFailedRetrieval(outline))
-    caveats.push(hasClue(spans, "unread tokens") ? unreadTokens : untracedModel);
+  if (lacksModelCalls(outline) && !endsAtFailedRetrieval(outline)) caveats.push(untracedModel);
   caveats.push(...lacksOfChat(outline, narrator.messages, caveats));
   if (narrator.lacksResults)
     caveats.push(
@@ -105,10 +99,8 @@ export function* tellSpans(
     const labels = turn && turns?.labelsOf(turn);
     return labels === undefined ? message : { ...message, labels };
   });
-  return {
-    messages: userOf ? messages.map((each, at) => ({ ...each, user: users[at] })) : messages,
-    caveats,
-  };
+  const owned = userOf ? messages.map((each, at) => ({ ...each, user: users[at] })) : messages;
+  return { messages: withSilentTraces(owned, outline.tree, userOf), caveats };
 }
 
 function hasDroppedAnswer({ purposes }: Outline): boolean {

@@ -15,6 +15,7 @@ import {
 import { type Caveat, distinctCaveats } from "../../caveat.ts";
 import type { Finish, Message } from "../../message.ts";
 import { parseJson } from "../values.ts";
+import { type AbsentUsage, absentUsageOf } from "./absent-usage.ts";
 import { decoded, factList, factValue } from "./attributes.ts";
 import { agentContentsOf } from "./coding-agents/records.ts";
 import { isCutJson } from "./cut-json.ts";
@@ -32,7 +33,6 @@ import {
   spansOfPhases,
   unknownDialect,
 } from "./span-caveats.ts";
-import { type Clue, cluesOf } from "./span-clues.ts";
 import {
   type Direction,
   eventOf,
@@ -76,7 +76,7 @@ export interface SpanContents {
   /** All messages at the end of a run, as Pydantic AI records them. */
   readonly history: readonly Message[];
   readonly caveats: readonly Caveat[];
-  readonly clues?: readonly Clue[];
+  readonly absentUsage?: AbsentUsage;
 }
 
 interface ReadSide extends MessageList {
@@ -119,8 +119,7 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
     [input, output].some(hasRedactedFile) ? redactedFile : undefined,
   ];
   const finish = finishOfEvents(events);
-  const hasMessages = [input, output].some((side) => !lacksContents(side));
-  const clues = kind === "llm" || kind === "other" ? cluesOf(span, hasMessages || kind !== "llm") : [];
+  const absentUsage = kind === "llm" ? absentUsageOf(span) : undefined;
   return {
     input: sideOf(input),
     output: sideOf(
@@ -133,7 +132,7 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
     errorType: scalarText(attributes["error.type"]),
     history: listOf(factValue(attributes, "history"), "user").messages,
     caveats: distinctCaveats(caveats.filter((caveat) => caveat !== undefined)),
-    ...(clues.length > 0 && { clues }),
+    ...(absentUsage && { absentUsage }),
     ...(finish && { finish }),
   };
 }

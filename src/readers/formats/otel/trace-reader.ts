@@ -12,6 +12,7 @@ import type { Message, Source } from "../../message.ts";
 import type { FormatReader, History, Outcome, StoredValue } from "../format-reader.ts";
 import { parseJson } from "../values.ts";
 import { agentEventOf } from "./coding-agents/records.ts";
+import { type LooseValues, looseValuesOf } from "./leftovers/loose-values.ts";
 import { contentsOfLog } from "./log-contents.ts";
 import { loggedCallOf } from "./logged-calls.ts";
 import { conversationNameOf, noOwnDialect, type OwnDialect } from "./own-dialect.ts";
@@ -53,13 +54,15 @@ export interface ParsedRecord extends Source {
   readonly labels?: SpanLabels | undefined;
   /** Without those of a span's log records. */
   readonly readContents: ReadContents;
+  /** What the record has beside its facts and contents. */
+  readonly readLoose?: (() => LooseValues | undefined) | undefined;
   /** Set if the record stands for the log records up to this sequence, each of which only repeats a message. */
   readonly repeatsThrough?: bigint;
   /** The time of the last of these. */
   readonly repeatsUntilNs?: bigint;
 }
 
-export type RecordHead = Omit<ParsedRecord, "readContents">;
+export type RecordHead = Omit<ParsedRecord, "readContents" | "readLoose">;
 
 /** Consecutive log records of one span, whose messages are kept already, or not wanted. */
 interface Repeats {
@@ -123,7 +126,7 @@ export class TraceReader implements FormatReader {
       this.#records.push({
         ...head,
         labels: this.#labelsOf(stored, head),
-        readContents: whenNeeded(stored, head),
+        ...whenNeeded(stored, head),
       });
     } else withRepeatedItems(this.#shared.items, () => this.#pack(stored, value));
     this.keptBytes += Math.min(this.#shared.keptBytes + this.#headBytes - before, payload.length);
@@ -160,8 +163,10 @@ export class TraceReader implements FormatReader {
     const contents = abridger?.abridged(whole, head.facts) ?? whole;
     const only = isPlainLog(head) ? onlyMessageOf(contents) : undefined;
     const message = only && messages.find(only);
-    if (message === undefined)
-      return this.#keep(head, this.#shared.packed(contents), this.#labelsOf(stored, head));
+    if (message === undefined) {
+      const loose = looseValuesIn(stored, head, () => whole);
+      return this.#keep(head, this.#shared.packed(contents), this.#labelsOf(stored, head), loose);
+    }
     if (wording !== undefined && items.takes(wording.length)) repeatedLogs.set(wording, { head, message });
     this.#addRepeat(head, message);
   }
@@ -177,10 +182,11 @@ export class TraceReader implements FormatReader {
     return (facts ?? loggedCall) && this.#shared.labels.read(stored);
   }
 
-  #keep(head: RecordHead, readContents: ReadContents, labels?: SpanLabels): void {
+  #keep(head: RecordHead, readContents: ReadContents, labels?: SpanLabels, loose?: LooseValues): void {
     this.#endRepeats();
-    this.#records.push({ ...copyOfData(head), labels, readContents });
-    this.#headBytes += sizeOfData(head);
+    const readLoose = loose && keeping(copyOfData(loose));
+    this.#records.push({ ...copyOfData(head), labels, readContents, readLoose });
+    this.#headBytes += sizeOfData(head) + (loose === undefined ? 0 : sizeOfData(loose));
   }
 
   #endRepeats(): void {
@@ -238,9 +244,31 @@ function contentsIn(stored: TelemetryRecord, { facts, evaluations }: RecordHead)
   return { ...contents, input: { ...input, value: undefined }, output: { ...output, value: undefined } };
 }
 
-function whenNeeded(stored: TelemetryRecord, head: RecordHead): ReadContents {
+function looseValuesIn(
+  stored: TelemetryRecord,
+  { facts, loggedCall, evaluations }: RecordHead,
+  readContents: ReadContents,
+): LooseValues | undefined {
+  if (facts === undefined && evaluations !== undefined) return undefined;
+  return looseValuesOf(stored, facts ?? loggedCall, facts !== undefined, readContents);
+}
+
+function whenNeeded(
+  stored: TelemetryRecord,
+  head: RecordHead,
+): Pick<ParsedRecord, "readContents" | "readLoose"> {
   let contents: SpanContents | undefined;
-  return () => (contents ??= contentsIn(stored, head));
+  let loose: { readonly values: LooseValues | undefined } | undefined;
+  const readContents: ReadContents = () => (contents ??= contentsIn(stored, head));
+  return {
+    readContents,
+    readLoose: () => (loose ??= { values: looseValuesIn(stored, head, readContents) }).values,
+  };
+}
+
+/** A function of its own, so that the closure has nothing of the parsed record. */
+function keeping(loose: LooseValues): () => LooseValues {
+  return () => loose;
 }
 
 function isPlainLog({ facts, loggedCall, alsoIn }: RecordHead): boolean {

@@ -108,7 +108,7 @@ export function wordsOf(name: string): string {
   return ` ${name.replaceAll(breaks, " ").trim()}`.toLowerCase();
 }
 
-function cachedByName<Result>(read: (name: string) => Result): (name: string) => Result | undefined {
+export function cachedByName<Result>(read: (name: string) => Result): (name: string) => Result | undefined {
   const results = new Map<string, Result>();
   return (name) => {
     if (name.length > nameLengthMax) return undefined;

@@ -43,7 +43,7 @@ export function provesBlank(
       // Without a usage, the stream may have been left early.
       return (
         read > 0 &&
-        (isShown || (recordsText && contents.some(({ clues }) => clues?.includes("no output tokens"))))
+        (isShown || (recordsText && contents.some(({ absentUsage }) => absentUsage === "no output")))
       );
     default:
       return false;

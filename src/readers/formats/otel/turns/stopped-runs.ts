@@ -25,7 +25,7 @@ function hasNoOutcome(span: Span): boolean {
   const { instrumentation, isError, finish, tokens, ownUsage, callId, kind } = span;
   if (!scopes.has(instrumentation.name) || isError || (finish ?? tokens ?? ownUsage) !== undefined)
     return false;
-  const { output, caveats, clues = [] } = span.contents;
+  const { output, caveats } = span.contents;
   const hasResponse = output.messages.length > 0 || (kind === "llm" && callId !== undefined);
-  return !hasResponse && caveats.length === 0 && !clues.includes("unread tokens");
+  return !hasResponse && caveats.length === 0 && !span.readLoose?.()?.counts.length;
 }

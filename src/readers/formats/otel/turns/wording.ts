@@ -8,6 +8,7 @@ import type { Message, Part } from "../../../message.ts";
 import { contentKeyOf } from "../../history-order.ts";
 
 export const embeddingText = "Embedding";
+export const silentTraceText = "A trace without messages";
 export const notRecorded = "(not recorded)";
 
 /** Shorter words occur in other texts by chance. */

@@ -1,0 +1,77 @@
+/**
+ * Compares what has arrived for a conversation with what its reading uses, and gives the rest a notice. A notice that calls something
+ * unrecorded gives way if a record may have it.
+ *
+ * @module
+ */
+
+import { sameBytes } from "../../../../core/same-bytes.ts";
+import type { Caveat } from "../../../caveat.ts";
+import type { PlacedMessage } from "../../../conversation.ts";
+import { jsonOf, type Part } from "../../../message.ts";
+import { isDialectName } from "../dialects.ts";
+import {
+  absentTexts,
+  absentTokens,
+  type Places,
+  uncountedCall,
+  unshownText,
+  unusedTokens,
+} from "../lack-caveats.ts";
+import type { ToldSpans } from "../messages.ts";
+import { notRecorded, silentTraceText } from "../turns/wording.ts";
+import type { Arrival } from "./arrival.ts";
+import type { Place } from "./loose-values.ts";
+import { unshownTextsOf } from "./unshown-texts.ts";
+import { hasUncountedCall, unusedCountsOf } from "./unused-counts.ts";
+
+const placesMax = 3;
+/** A notice is shown anywhere, and its readers divide it at colons and semicolons that a space follows. */
+const plainName = /^[\w.:/@-]{0,79}\w$/;
+const unrecordedValue = jsonOf(notRecorded);
+
+export function withLeftovers(told: ToldSpans, arrival: Arrival): ToldSpans {
+  const { messages, caveats } = told;
+  // The readers of coding agents know each of their events.
+  if (messages.length === 0 || arrival.spans.some(({ agentEvent }) => agentEvent !== undefined)) return told;
+  // What the sender has cut may be whole in another place, and the notice of that explains the gap.
+  const isCut = caveats.some(({ kind }) => kind === "cut");
+  const texts = isCut ? [] : unshownTextsOf(arrival, messages, messages.filter(isGap));
+  const counts = unusedCountsOf(arrival, messages);
+  const fillsGap = texts.some(({ gapIn }) => gapIn !== undefined);
+  const textsOf = (notices: readonly Caveat[]): string[] => notices.map(({ text }) => text);
+  const isAbsent = counts.length > 0 && caveats.some(({ text }) => textsOf(absentTokens).includes(text));
+  const refuted = new Set(textsOf([...(fillsGap ? absentTexts : []), ...(isAbsent ? absentTokens : [])]));
+  const found: Caveat[] = [
+    ...(texts.length > 0 ? [unshownText(placesOf(texts), fillsGap)] : []),
+    ...(counts.length > 0 ? [unusedTokens(placesOf(counts), isAbsent)] : []),
+    ...(hasUncountedCall(arrival, messages) ? [uncountedCall] : []),
+  ];
+  return { messages, caveats: [...caveats.filter(({ text }) => !refuted.has(text)), ...found] };
+}
+
+/** An answer opens its turn if the question is not known. */
+function isGap({ parts, opensTurn }: PlacedMessage): boolean {
+  return opensTurn === true || parts.some(isStandIn);
+}
+
+function isStandIn(part: Part): boolean {
+  if (part.kind === "result") return sameBytes(part.value, unrecordedValue);
+  if (part.kind === "call") return sameBytes(part.arguments, unrecordedValue);
+  return "text" in part && (part.text === notRecorded || part.text === silentTraceText);
+}
+
+/** In the order of the alphabet, so that the conversations of one sender have the same notice. */
+function placesOf(places: readonly Place[]): Places {
+  const all = [...new Set(places.map(placeText))].toSorted();
+  const named = [...all.slice(0, placesMax), ...(all.length > placesMax ? ["other places"] : [])];
+  return {
+    text: [named.slice(0, -1).join(", "), named.at(-1)].filter(Boolean).join(" and "),
+    canBeNamed: places.some(({ holder, name }) => holder === "attribute" && !isDialectName(name)),
+  };
+}
+
+function placeText({ holder, name }: Place): string {
+  if (plainName.test(name)) return `the ${holder} ${name}`;
+  return holder === "log record" ? "a log record" : `an ${holder}`;
+}

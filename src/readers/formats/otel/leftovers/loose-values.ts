@@ -1,0 +1,229 @@
+/**
+ * The texts and the counts of tokens that a record has beside its own reading, in its attributes, its events or its body. Only the
+ * whole conversation tells whether they are used after all.
+ *
+ * @module
+ */
+
+import { asList, isJsonObject, type JsonObject, scalarText } from "../../../../core/json-values.ts";
+import { decoded } from "../attributes.ts";
+import { agentEventOf } from "../coding-agents/records.ts";
+import { type Fact, isDialectName, namesOf } from "../dialects.ts";
+import { printedValueOf } from "../python-repr.ts";
+import type { ReadContents } from "../shared-contents.ts";
+import type { Side } from "../span-contents.ts";
+import { type Direction, eventOf, messageEventsOf, type SpanEvent } from "../span-events.ts";
+import { tokensOfSpan } from "../span-usage.ts";
+import type { SpanFacts } from "../span.ts";
+import { isRedaction } from "../stock-texts.ts";
+import type { TelemetryRecord } from "../telemetry-record.ts";
+import { type Count, countNamed } from "../vocabulary.ts";
+import { figuresOf } from "./figures.ts";
+import { type Ends, endsOf } from "./letters.ts";
+import { type TextName, textNamed } from "./text-names.ts";
+
+export interface Place {
+  readonly holder: "attribute" | "event" | "log record";
+  readonly name: string;
+}
+
+export interface LooseText extends Place, Ends {
+  /** As its name or its role says. Without either, it is some text on the record of a call. */
+  readonly nature: Exclude<TextName, "aside"> | undefined;
+}
+
+export interface LooseCount extends Place {
+  readonly count: Count;
+  readonly value: number;
+}
+
+export interface LooseValues {
+  readonly texts: readonly LooseText[];
+  readonly counts: readonly LooseCount[];
+}
+
+/** The way to a value within its attribute, event or body. */
+interface Path {
+  readonly place: Place;
+  readonly name: string;
+  readonly depth: number;
+  readonly nature: TextName | undefined;
+  /** A history may have the usage of earlier answers. */
+  readonly isInList: boolean;
+}
+
+const contentFacts: Readonly<Record<Direction, readonly Fact[]>> = {
+  input: ["input", "inputMessages"],
+  output: ["output", "outputMessages"],
+};
+const directions = ["input", "output"] as const;
+const speakers = /^(?:user|human|assistant|ai|model|bot)$/i;
+/** Three words, two that end a sentence, or some characters of a script without spaces. */
+const prose = /\p{L}\S*\s+\S+\s+\S*\p{L}|\p{L}\S*\s+\p{L}+[.!?]$|[\p{sc=Han}\p{sc=Hiragana}\p{sc=Thai}]{4}/u;
+const proseLength = 120;
+const structure = /^\s*(?:[[{]|[\w.]+\()/;
+const printedObject = /^<[\w.]+ /;
+const firstIndex = /\.\d+(?:\.|$)/;
+
+/** These bound the work and the memory for one record. The newest messages are at the end of a list. */
+const bounds = { depth: 8, items: 3, values: 2048, parsedLength: 8192, ofOneNature: 6, counts: 6 };
+
+/** `facts` is missing for a log record, unless it tells a whole call. Returns undefined if there are none. */
+export function looseValuesOf(
+  stored: TelemetryRecord,
+  facts: SpanFacts | undefined,
+  isSpan: boolean,
+  readContents: ReadContents,
+): LooseValues | undefined {
+  if (facts?.agentEvent !== undefined || (!isSpan && agentEventOf(stored) !== undefined)) return undefined;
+  const hasSides = !isSpan || facts?.kind === "llm" || facts?.kind === "tool";
+  const lacking = hasSides ? directions.filter((side) => !hasContents(readContents()[side])) : [];
+  const finder = new Finder(lacking, facts?.kind === "tool");
+  if (isSpan) {
+    finder.addAttributes(stored.attributes);
+    for (const event of asList(stored.record["events"]).filter(isJsonObject))
+      finder.addEvent(eventOf(event), "event");
+  } else if (lacking.length === directions.length) finder.addEvent(eventOf(stored.record), "log record");
+  const texts = finder.texts();
+  const counts = withoutOwnUsage(finder.counts, stored, facts).slice(0, bounds.counts);
+  return texts.length + counts.length > 0 ? { texts, counts } : undefined;
+}
+
+function hasContents({ messages, value }: Side): boolean {
+  return value !== undefined || messages.some(({ role, parts }) => role !== "system" && parts.length > 0);
+}
+
+/** A count is used if the call's tokens have its number, or would be others without it. */
+function withoutOwnUsage(
+  counts: readonly LooseCount[],
+  stored: TelemetryRecord,
+  facts: SpanFacts | undefined,
+): LooseCount[] {
+  if (facts?.tokens === undefined || (facts.kind !== "llm" && facts.kind !== "embedding")) return [...counts];
+  const figures = figuresOf(facts.tokens);
+  const matters = (name: string): boolean => {
+    const { [name]: _left, ...attributes } = stored.attributes;
+    return JSON.stringify(tokensOfSpan({ ...stored, attributes })) !== JSON.stringify(tokensOfSpan(stored));
+  };
+  return counts
+    .filter(({ value }) => !figures.includes(value))
+    .slice(0, bounds.counts)
+    .filter(({ count, name }) => count !== "toolInput" || !matters(name));
+}
+
+class Finder {
+  readonly counts: LooseCount[] = [];
+  readonly #texts = new Map<LooseText["nature"], LooseText[]>();
+  /** The sides of which the record's own reading has nothing. Their known places are searched too. */
+  readonly #lacking: readonly Direction[];
+  readonly #isTool: boolean;
+  #room = bounds.values;
+
+  constructor(lacking: readonly Direction[], isTool: boolean) {
+    this.#lacking = lacking;
+    this.#isTool = isTool;
+  }
+
+  texts(): LooseText[] {
+    return [...this.#texts.values()].flat();
+  }
+
+  addAttributes(attributes: JsonObject): void {
+    for (const name in attributes) this.#addAttribute(name, attributes[name]);
+  }
+
+  addEvent(event: SpanEvent, holder: Place["holder"]): void {
+    const { name, attributes, body } = event;
+    const side = directions.find((each) => messageEventsOf([event], each).length > 0);
+    if (side !== undefined && !this.#lacking.includes(side)) return;
+    const place = { holder, name };
+    const path: Path = { place, name, depth: 0, nature: textNamed(name), isInList: false };
+    if (path.nature === "aside") return;
+    for (const key in attributes) this.#addAttribute(key, attributes[key], path);
+    // Any library logs lines of text.
+    const isLine = name === "" && typeof body === "string" && !structure.test(body) && !/[.!?。]$/.test(body);
+    if (!isLine) this.#add(body, path);
+  }
+
+  #addAttribute(name: string, value: unknown, event?: Path): void {
+    const list = listNameOf(name);
+    const isKnown = isDialectName(list);
+    const isOpen = isKnown && this.#lacking.some((side) => namesContents(list, side));
+    if (isKnown && !isOpen && (list !== name || countNamed(name) === undefined)) return;
+    const own = isOpen && list === name ? "contents" : textNamed(name);
+    const place = event?.place ?? { holder: "attribute", name: list };
+    const nature = isKnown && !isOpen ? "aside" : (own ?? event?.nature);
+    const path: Path = { place, name, depth: 0, nature, isInList: false };
+    // The result of a tool need not have a sentence.
+    const isValue = this.#lacking.length > 0 && (own === "speech" || own === "contents");
+    if (isValue && typeof value === "string" && (this.#isTool || !structure.test(value)))
+      this.#keep(value, path, undefined);
+    this.#add(value, path);
+  }
+
+  #add(value: unknown, path: Path): void {
+    if (value === undefined || path.depth > bounds.depth) return;
+    if (path.depth > 0 && (this.#room -= 1) < 0) return;
+    if (typeof value === "object") return this.#addMembers(value, path);
+    const text = scalarText(value) ?? "";
+    if (/^\d{1,15}$/.test(text)) return this.#addCount(Number(text), path);
+    if (path.nature === "aside" || typeof value !== "string") return;
+    const isParsed = structure.test(text) && (text.length <= bounds.parsedLength || this.#lacking.length > 0);
+    const members = isParsed ? printedValueOf(decoded(text)) : undefined;
+    if (typeof members === "object") return this.#addMembers(members, path);
+    const isProse = prose.test(text.slice(0, proseLength)) && !printedObject.test(text);
+    if (isProse && (isParsed || !structure.test(text))) this.#keep(text, path, path.nature);
+  }
+
+  #addMembers(value: unknown, path: Path): void {
+    const depth = path.depth + 1;
+    if (Array.isArray(value)) {
+      const isInList = path.isInList || value.length > 1;
+      for (const item of value.slice(-bounds.items)) this.#add(item, { ...path, depth, isInList });
+    } else if (isJsonObject(value)) {
+      const role = scalarText(value["role"]);
+      const around = role === undefined ? path.nature : natureOfRole(role, path.nature);
+      for (const key in value) {
+        const nature = natureOfMember(textNamed(key), around);
+        this.#add(value[key], { ...path, depth, nature, name: `${path.name}.${key}` });
+      }
+    }
+  }
+
+  #addCount(value: number, { place, name, isInList }: Path): void {
+    const count = value === 0 || isInList ? undefined : countNamed(name);
+    if (count !== undefined && count !== "detail") this.counts.push({ ...place, count, value });
+  }
+
+  #keep(text: string, { place }: Path, nature: TextName | undefined): void {
+    if (nature === "aside" || (nature === undefined && this.#lacking.length === 0)) return;
+    if (isRedaction(text) || /^<[^<>]{1,40}>$/.test(text)) return;
+    const ends = endsOf(text);
+    if (!/\p{L}/u.test(ends.head)) return;
+    const texts = this.#texts.getOrInsert(nature, []);
+    texts.push({ ...place, ...ends, nature });
+    if (texts.length > bounds.ofOneNature) texts.shift();
+  }
+}
+
+/** Returns the name of the list if the attribute is a member of a spread one. */
+function listNameOf(name: string): string {
+  const end = name.search(firstIndex);
+  return end < 0 ? name : name.slice(0, end);
+}
+
+function namesContents(name: string, side: Direction): boolean {
+  return contentFacts[side].some((fact) => namesOf(fact).includes(name));
+}
+
+function natureOfRole(role: string, around: TextName | undefined): TextName | undefined {
+  if (around === "aside" || role === "system" || role === "developer") return "aside";
+  return speakers.test(role) ? "speech" : "contents";
+}
+
+/** The `content` of a message is speech, but not the arguments of its call. */
+function natureOfMember(own: TextName | undefined, around: TextName | undefined): TextName | undefined {
+  if (around === "aside" || own === "aside") return "aside";
+  if (own === undefined) return around === "speech" ? "contents" : around;
+  return around === "speech" ? around : own;
+}
