@@ -1,5 +1,6 @@
 import type { JSX } from "preact";
-import type { CallUsage, UsageReport } from "../../src/client/usage.ts";
+import type { ModelNameUsage, UsageReport } from "../../src/client/usage.ts";
+import { exactModels } from "../../src/core/model-parts.ts";
 import { callsWithoutPrice } from "../../src/core/money.ts";
 import { missingPrices, rateFlags, rateUnits } from "../../src/core/price-hints.ts";
 import { Command } from "../shell/copy.tsx";
@@ -9,8 +10,9 @@ import { Text } from "../shell/parts.tsx";
 import { serverUrl } from "../shell/server.ts";
 
 /** Names the models whose calls are in no sum of costs, or in one at another rate than theirs, with the remedy. */
-export function MissingPrices({ report: { models, totals } }: { readonly report: UsageReport }): JSX.Element {
-  const stopped = totals.stopAllowance?.unpricedModels ?? [];
+export function MissingPrices({ report }: { readonly report: UsageReport }): JSX.Element {
+  const models = exactModels(report.models);
+  const stopped = report.totals.stopAllowance?.unpricedModels ?? [];
   const unpriced = models
     .map((model) =>
       stopped.includes(model.name)
@@ -41,7 +43,7 @@ function MissingRate({
   name,
   lack,
 }: {
-  readonly model: CallUsage;
+  readonly model: ModelNameUsage;
   readonly name: string;
   readonly lack: string;
 }): JSX.Element {
@@ -66,7 +68,7 @@ function MissingPrice({
   calls,
   obstacle,
 }: {
-  readonly model: CallUsage;
+  readonly model: ModelNameUsage;
   readonly calls: number;
   readonly obstacle: string | undefined;
 }): JSX.Element {
@@ -90,7 +92,7 @@ function MissingPrice({
 }
 
 /** Returns why no price would help. */
-function obstacleOf(model: CallUsage): string | undefined {
+function obstacleOf(model: ModelNameUsage): string | undefined {
   const { name, tokens, failures, spend } = model;
   const hasTokens = Number(tokens ?? 0) > 0;
   const lacksPrice = hasTokens && spend?.total === undefined;

@@ -7,6 +7,7 @@
 import type { ComponentChildren, ComponentProps, JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { CallUsage, FailureGroup, Spender } from "../../src/client/usage.ts";
+import { otherNamesOf } from "../../src/core/model-parts.ts";
 import { isOnlyStopped, modelLabel } from "../../src/core/money.ts";
 import { withoutControls } from "../../src/core/utf8.ts";
 import { count } from "../shell/format.ts";
@@ -206,17 +207,37 @@ function NameCell({ name, link }: Readonly<Record<"name" | "link", string>>): JS
   );
 }
 
+/** The list selects by exact names, so each has its own link. */
+function JoinedNames({ of: model }: { readonly of: CallUsage }): JSX.Element {
+  return (
+    <th scope="row" class="one-line joined-names">
+      {[model.name, ...otherNamesOf(model)].map((name, at) => (
+        <div>
+          {at > 0 && <span class="muted">with </span>}
+          <a href={listLink({ model: name })} title={withoutControls(name)}>
+            <Text of={name} />
+          </a>
+        </div>
+      ))}
+    </th>
+  );
+}
+
 function CallCells(props: {
   readonly filter: "tool" | "model";
   readonly of: CallUsage;
   readonly slowest: CallUsage | undefined;
 }): JSX.Element {
-  const { name, calls, failures, durations, spend } = props.of;
+  const { name, calls, failures, durations, spend, parts } = props.of;
   const share = (durations?.medianMs ?? 0) / (props.slowest?.durations?.medianMs || 1);
   const measured = `Measured in ${count(durations?.measured ?? 0)} of ${count(calls)} calls`;
   return (
     <>
-      <NameCell name={modelLabel(name, spend)} link={listLink({ [props.filter]: name || none })} />
+      {parts.length > 0 ? (
+        <JoinedNames of={props.of} />
+      ) : (
+        <NameCell name={modelLabel(name, spend)} link={listLink({ [props.filter]: name || none })} />
+      )}
       <td class="number">{count(calls)}</td>
       <td class={`number ${failures > 0 ? "error-text" : "muted"}`}>{count(failures)}</td>
       <td class="number" title={measured}>

@@ -78,6 +78,7 @@ export type {
   FailureGroup,
   LabelComparison,
   LabelValueUsage,
+  ModelNameUsage,
   Outcomes,
   Spender,
   UsageInterval,

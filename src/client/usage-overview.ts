@@ -4,11 +4,12 @@
  * @module
  */
 
+import { exactModels } from "../core/model-parts.ts";
 import { callsWithoutPrice } from "../core/money.ts";
 import { isUnpricedProviderNotice } from "../core/parsed-sentences.ts";
 import { missingPrices, priceRemedy, shortModelName } from "../core/price-hints.ts";
 import type { LedgerClient } from "./ledger-client.ts";
-import type { LabelComparison, UsageInterval, UsageOptions, UsageReport } from "./usage.ts";
+import type { LabelComparison, ModelNameUsage, UsageInterval, UsageOptions, UsageReport } from "./usage.ts";
 
 export interface UsageOverview {
   readonly report: UsageReport;
@@ -68,7 +69,9 @@ export function isEmptyInterval({ outcomes, spend }: UsageInterval): boolean {
 }
 
 /** Names the models whose calls lack a price or a rate, each with its remedy. It leaves out those that a notice of the report explains. */
-export function priceHints({ models, notices, totals }: UsageReport): string[] {
+export function priceHints(report: UsageReport): string[] {
+  const { notices, totals } = report;
+  const models = exactModels(report.models);
   // A failed call has no tokens, whatever the price of its model.
   const lacking = models
     .filter(({ spend, failures }) => callsWithoutPrice(spend) > failures)
@@ -99,7 +102,7 @@ export function priceHints({ models, notices, totals }: UsageReport): string[] {
   return hints;
 }
 
-function rateHints(models: UsageReport["models"]): string[] {
+function rateHints(models: readonly ModelNameUsage[]): string[] {
   const hints = models
     .toSorted((a, b) => (b.spend?.estimated ?? 0) - (a.spend?.estimated ?? 0))
     .flatMap((model) =>

@@ -34,6 +34,7 @@ export type Durations = Readable<wire.Durations>;
 export type DayUsage = Readable<wire.DayUsage>;
 export type FailureGroup = Readable<wire.FailureGroup>;
 export type CallUsage = Readable<wire.CallUsage>;
+export type ModelNameUsage = Readable<wire.ModelNameUsage>;
 export type Spender = Readable<wire.Spender>;
 
 export interface UsageCalls {

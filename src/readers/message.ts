@@ -46,6 +46,8 @@ export interface Message {
   /** Set if the source reports only totals: all calls from this time up to this message are paid for by `cost`. */
   readonly costSinceNs?: bigint | undefined;
   readonly model?: string | undefined;
+  /** The name that was asked for, such as a deployment's, if `model` does not show it. */
+  readonly modelAlias?: string | undefined;
   /** The subgraph, subagent or side call that the message belongs to. Missing in the main conversation. */
   readonly agent?: string | undefined;
   /** Only in a conversation of several users: the one whose turn it is a part of, or `noUser`. */

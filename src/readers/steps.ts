@@ -38,6 +38,8 @@ export interface Step {
   /** The id of the tool call, or the provider's id of the answer. */
   readonly id?: string | undefined;
   readonly model?: string | undefined;
+  /** As in `Message`. */
+  readonly modelAlias?: string | undefined;
   readonly tokens?: Tokens | undefined;
   readonly cost?: number | undefined;
   /** Set for a call without a `cost` if a later step reports a total that includes it. */
@@ -131,7 +133,18 @@ function withCostsInTotals(steps: readonly Step[]): Step[] {
 }
 
 function ownStepOf(message: PlacedMessage): Step | undefined {
-  const { role, parts, model, tokens, cost, durationMs, finish, labels, responseId: id } = message;
+  const {
+    role,
+    parts,
+    model,
+    modelAlias,
+    tokens,
+    cost,
+    durationMs,
+    finish,
+    labels,
+    responseId: id,
+  } = message;
   const error = parts.map(failureOf).find((text) => text !== undefined);
   const status = error === undefined ? "ok" : "error";
   if (role === "retrieval")
@@ -144,7 +157,20 @@ function ownStepOf(message: PlacedMessage): Step | undefined {
       message.hasNoCall !== true &&
       (hasContent || (model ?? durationMs ?? finish) !== undefined))
   )
-    return { kind: "model", status, message, labels, id, model, tokens, cost, durationMs, finish, error };
+    return {
+      kind: "model",
+      status,
+      message,
+      labels,
+      id,
+      model,
+      modelAlias,
+      tokens,
+      cost,
+      durationMs,
+      finish,
+      error,
+    };
   if (error !== undefined) return { kind: "run", status, message, labels, finish, error };
   return role === "user" && hasContent ? { kind: "user", status, message, labels } : undefined;
 }
@@ -164,6 +190,7 @@ function joined(first: Step | undefined, next: Step): Step | undefined {
     continuation,
     status: error === undefined ? "ok" : "error",
     model: first.model ?? next.model,
+    modelAlias: first.modelAlias ?? next.modelAlias,
     tokens: first.tokens ?? next.tokens,
     cost: first.cost ?? next.cost,
     durationMs: first.durationMs ?? next.durationMs,

@@ -48,6 +48,7 @@ const fullStep: Required<StepRow> = {
   isRoutine: true,
   tool: "refund",
   model: "model-1",
+  modelAlias: "deployment-1",
   agent: "support",
   user: "user-2",
   error: "timed out",

@@ -1,17 +1,19 @@
 import type { Labels } from "../../core/labels.ts";
+import { exactModels } from "../../core/model-parts.ts";
 import type { Period } from "../../core/period.ts";
-import type { GetUsageReportRequest, UsageReport } from "../../gen/converge/ledger/v1/usage_pb.ts";
+import type { CallUsage, GetUsageReportRequest, UsageReport } from "../../gen/converge/ledger/v1/usage_pb.ts";
 import { isCall, type Pricer } from "../../readers/prices/pricer.ts";
 import type { DistributionMemory } from "../scan/distribution.ts";
 import type { ScanSlot } from "../scan/scan-pool.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { CallGroups } from "./call-groups.ts";
 import { Comparison } from "./comparison.ts";
-import type { Consumption } from "./consumption.ts";
+import { Consumption } from "./consumption.ts";
 import { DurationSet } from "./durations.ts";
 import { failureGroupKeyOf, FailureGroups } from "./failure-groups.ts";
 import { LabelNames } from "./label-names.ts";
 import { ModelDays } from "./model-days.ts";
+import { SameModels } from "./same-models.ts";
 import { type ChatUsage, Spenders } from "./spenders.ts";
 import { Timeline } from "./timeline.ts";
 import type { Turn } from "./turn-follower.ts";
@@ -59,6 +61,7 @@ export class Breakdown {
   readonly #failures = new FailureGroups();
   readonly #tools: CallGroups;
   readonly #models: CallGroups;
+  readonly #sameModels: SameModels;
   readonly #days: ModelDays;
   readonly #providers: UnpricedProviders;
   #hasSharedCalls = false;
@@ -72,6 +75,7 @@ export class Breakdown {
     this.spenders = new Spenders(pricer);
     this.#tools = new CallGroups("tools", memory);
     this.#models = new CallGroups("models", memory);
+    this.#sameModels = new SameModels(pricer);
     this.#days = new ModelDays(pricer, timeZone);
     this.#providers = new UnpricedProviders(pricer);
   }
@@ -117,7 +121,10 @@ export class Breakdown {
     if (step.kind === "tool") this.#tools.add(step.tool ?? "", step);
     else if (call !== undefined) {
       const { model = "" } = step;
-      if (this.#models.add(model, step)) this.#days.add(model, step, call);
+      if (this.#models.add(model, step)) {
+        this.#days.add(model, step, call);
+        this.#sameModels.add(step);
+      }
       this.#providers.add(step);
     }
   }
@@ -142,15 +149,10 @@ export class Breakdown {
   }
 
   async toLists(slot: ScanSlot): Promise<UsageLists> {
-    const models = await this.#models.toMessages(slot);
-    const totals = this.#days.totalsByModel();
     const labelNames = this.labelNames.toList();
     const hasBeginning = this.#parts.period.sinceNs !== undefined;
     return {
-      models: models.map((model) => {
-        const total = totals.get(model.name);
-        return { ...model, ...total?.fields(), neededRates: total?.neededRates ?? [] };
-      }),
+      models: await this.#modelRows(slot),
       days: await this.#days.toMessages(slot),
       failures: this.#failures.toMessages(),
       tools: await this.#tools.toMessages(slot),
@@ -160,6 +162,26 @@ export class Breakdown {
       comparison: await this.comparison.toMessage(slot, { labelNames, hasBeginning }),
       ...(await this.#timeline.toFields(slot)),
     };
+  }
+
+  async #modelRows(slot: ScanSlot): Promise<CallUsage[]> {
+    for (const { name, names } of this.#sameModels.joined()) this.#models.join(name, names);
+    const totals = this.#days.totalsByModel();
+    const costOf = (
+      models: readonly { name: string }[],
+    ): Pick<CallUsage, "spend" | "tokens" | "neededRates"> => {
+      const total = new Consumption(this.#parts.pricer);
+      for (const { name } of models) {
+        const part = totals.get(name);
+        if (part !== undefined) total.merge(part);
+      }
+      return { ...total.fields(), neededRates: total.neededRates };
+    };
+    return (await this.#models.toMessages(slot)).map((model) => ({
+      ...model,
+      ...costOf(exactModels([model])),
+      parts: model.parts.map((part) => ({ ...part, ...costOf([part]) })),
+    }));
   }
 
   /** Notes what a copy adds too. Returns the step's values of the compared label. */

@@ -1,7 +1,12 @@
 import { create } from "@bufbuild/protobuf";
 import { compareCodePoints } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
-import { type CallUsage, CallUsageSchema } from "../../gen/converge/ledger/v1/usage_pb.ts";
+import {
+  type CallUsage,
+  CallUsageSchema,
+  type ModelNameUsage,
+  ModelNameUsageSchema,
+} from "../../gen/converge/ledger/v1/usage_pb.ts";
 import type { DistributionMemory } from "../scan/distribution.ts";
 import type { ScanSlot } from "../scan/scan-pool.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
@@ -11,6 +16,7 @@ interface Group {
   calls: number;
   failures: number;
   readonly durations: DurationSet;
+  readonly parts: ModelNameUsage[];
 }
 
 /** The calls of tools or of models, by name. Names beyond the limit are left out, so that the figures of the others are whole. */
@@ -49,23 +55,45 @@ export class CallGroups {
     return true;
   }
 
+  /** Gives several names one row, which has them as its parts. No call may be added afterwards. */
+  join(name: string, names: readonly string[]): void {
+    const joined = this.#emptyGroup();
+    for (const part of names) {
+      const group = this.#groups.get(part);
+      if (group === undefined) continue;
+      this.#groups.delete(part);
+      joined.parts.push(create(ModelNameUsageSchema, figuresOf(part, group)));
+      joined.calls += group.calls;
+      joined.failures += group.failures;
+      joined.durations.absorb(group.durations);
+    }
+    this.#groups.set(name, joined);
+  }
+
   async toMessages(slot: ScanSlot): Promise<CallUsage[]> {
     const messages: CallUsage[] = [];
-    for (const [name, { calls, failures, durations }] of this.#groups) {
+    for (const [name, group] of this.#groups) {
       if (slot.mustPause) await slot.pause();
-      messages.push(create(CallUsageSchema, { name, calls, failures, durations: durations.toDurations() }));
+      messages.push(create(CallUsageSchema, { ...figuresOf(name, group), parts: group.parts }));
     }
     return messages.sort(slowestFirst);
   }
 
   #newGroup(name: string): Group | undefined {
     if (this.#groups.size === limits.usageNamesMax) return undefined;
-    return this.#groups.getOrInsert(name, {
-      calls: 0,
-      failures: 0,
-      durations: new DurationSet(this.#memory),
-    });
+    return this.#groups.getOrInsert(name, this.#emptyGroup());
   }
+
+  #emptyGroup(): Group {
+    return { calls: 0, failures: 0, durations: new DurationSet(this.#memory), parts: [] };
+  }
+}
+
+function figuresOf(
+  name: string,
+  { calls, failures, durations }: Group,
+): Pick<CallUsage, "name" | "calls" | "failures" | "durations"> {
+  return { name, calls, failures, durations: durations.toDurations() };
 }
 
 function slowestFirst(a: CallUsage, b: CallUsage): number {

@@ -20,7 +20,9 @@ import type {
 } from "../../client/usage.ts";
 import { usageFilters } from "../../core/filters/tables.ts";
 import { labelOf } from "../../core/labels.ts";
+import { otherNamesOf } from "../../core/model-parts.ts";
 import { moneyText, type SpendFigures, spendNote } from "../../core/money.ts";
+import { shortModelName } from "../../core/price-hints.ts";
 import { costPerTurnText, percentText } from "../../core/turn-figures.ts";
 import { contentBytesMax, sentBytes } from "./answer-size.ts";
 import { notice } from "./conversations.ts";
@@ -31,6 +33,7 @@ import { shown } from "./shown-fields.ts";
 import { reads, tool } from "./tool.ts";
 
 const notesBytesMax = 3000;
+const otherNamesMax = 10;
 const listHint =
   "the tool conversations lists those behind a figure of the comparison: give it the same filters, the label as NAME=VALUE, and failed, feedback, finish or error";
 
@@ -135,8 +138,9 @@ function intervalOf({ name, outcomes, spend, timeToAnswer }: UsageInterval): obj
   };
 }
 
-function callOf({ durations, ...call }: CallUsage): object {
-  return { ...withCost(call), ...percentilesOf(durations) };
+function callOf({ durations, parts, ...call }: CallUsage): object {
+  const otherNames = otherNamesOf({ name: call.name, parts }).slice(0, otherNamesMax).map(shortModelName);
+  return { ...withCost(call), otherNames, ...percentilesOf(durations) };
 }
 
 function withCost({ spend, ...fields }: { readonly spend?: SpendFigures | undefined }): object {

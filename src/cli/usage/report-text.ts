@@ -13,6 +13,7 @@ import type {
   UsageReport,
   UsageTotals,
 } from "../../client/usage.ts";
+import { otherNamesOf } from "../../core/model-parts.ts";
 import { modelLabel, moneyText, spendNote } from "../../core/money.ts";
 import { escapeText, table } from "../text.ts";
 import {
@@ -67,6 +68,7 @@ export function usageText(overview: UsageOverview, layout: UsageLayout): string 
         ...costCells(model),
       ]),
     ),
+    ...report.models.slice(0, layout.rowsMax).map(otherNamesText),
     section(
       "Days, the latest first",
       ["DAY", "MODEL", "COST", "TOKENS"],
@@ -128,6 +130,11 @@ function callCells({ name, calls, failures, durations }: CallUsage): Cells {
     durationText(durations?.medianMs),
     durationText(durations?.p95Ms),
   ];
+}
+
+function otherNamesText(model: CallUsage): string {
+  const names = otherNamesOf(model).map(nameText).join(", ");
+  return names === "" ? "" : `${nameText(model.name)} includes the calls of ${names}.\n`;
 }
 
 function dayCells(usage: DayUsage): Cells {

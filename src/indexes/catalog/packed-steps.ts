@@ -56,6 +56,8 @@ const hasOtherLabels = 1 << 27;
 const hasRareFinish = 1 << 28;
 const hasFeedback = 1 << 29;
 const isStopped = 1 << 30;
+/** The last free bit. It is the sign of what `Unpacker.varint` returns. */
+const hasModelAlias = 1 << 31;
 
 /** `contexts` has the context of every step. */
 export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: readonly string[]): void {
@@ -75,7 +77,7 @@ export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: r
     const isElsewhere = step.contextId !== (previous?.contextId ?? contexts[0]);
     const isRelabelled = !areSameLabels(labels, previous?.labels);
     const bits = bitsOf(step) | (isElsewhere ? hasOtherContext : 0) | (isRelabelled ? hasOtherLabels : 0);
-    packer.varint(bits);
+    packer.varint(bits >>> 0);
     if (isElsewhere) packer.varint(contextIndexes.get(step.contextId) ?? 0);
     packer.number(step.sequence - (previous?.sequence ?? 0));
     if (step.requestSequence !== undefined) packer.number(step.sequence - step.requestSequence);
@@ -91,6 +93,7 @@ export function packSteps(packer: Packer, steps: readonly StepRow[], contexts: r
     if (bits & hasRareFinish) packName(finish ?? "");
     if (feedback !== undefined)
       for (const count of [feedback.up, feedback.down, feedback.notes]) packer.varint(count);
+    if (step.modelAlias !== undefined) packName(step.modelAlias);
     if (tokens?.provider !== undefined) packName(tokens.provider);
     if (tokens?.extras !== undefined) packExtras(packer, tokens.extras);
     if (tokens?.tier !== undefined) packName(tokens.tier);
@@ -112,6 +115,7 @@ function bitsOf(step: StepRow): number {
     bitFor(step.requestSequence, hasRequest) |
     bitFor(step.tool, hasTool) |
     bitFor(step.model, hasModel) |
+    bitFor(step.modelAlias, hasModelAlias) |
     bitFor(step.agent, hasAgent) |
     bitFor(step.user, hasUser) |
     bitFor(step.error, hasError) |
@@ -206,6 +210,7 @@ class PackedStep implements StepRow {
   declare isRoutine: boolean;
   declare tool: string | undefined;
   declare model: string | undefined;
+  declare modelAlias: string | undefined;
   declare agent: string | undefined;
   declare user: string | undefined;
   declare error: string | undefined;
@@ -238,6 +243,7 @@ class PackedStep implements StepRow {
     this.isRoutine = false;
     this.tool = undefined;
     this.model = undefined;
+    this.modelAlias = undefined;
     this.agent = undefined;
     this.user = undefined;
     this.error = undefined;
@@ -285,6 +291,7 @@ class PackedStep implements StepRow {
     this.finish =
       bits & hasRareFinish ? (names.read(unpacker) as StepRow["finish"]) : finishesByNumber[bits & kindMask];
     this.feedback = bits & hasFeedback ? unpackFeedback(unpacker) : undefined;
+    this.modelAlias = bits & hasModelAlias ? names.read(unpacker) : undefined;
     if (this.tokens === undefined) return;
     this.tokens.provider = bits & hasProvider ? names.read(unpacker) : undefined;
     this.tokens.extras = bits & hasExtras ? unpackExtras(unpacker, bits) : undefined;
@@ -401,6 +408,7 @@ export function copyOfStep(step: StepRow): StepRow {
     isRoutine: step.isRoutine,
     tool: step.tool,
     model: step.model,
+    modelAlias: step.modelAlias,
     agent: step.agent,
     user: step.user,
     error: step.error,

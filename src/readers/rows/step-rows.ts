@@ -30,6 +30,7 @@ export interface StepRow {
   readonly isRoutine: boolean;
   readonly tool: string | undefined;
   readonly model: string | undefined;
+  readonly modelAlias?: string | undefined;
   readonly agent: string | undefined;
   /** As in `Message`: all steps of a conversation have it, or none. */
   readonly user?: string | undefined;
@@ -109,6 +110,7 @@ function rowOf(
     isRoutine: step.isRoutine === true,
     tool: keptText(step.tool),
     model: keptText(step.model),
+    modelAlias: keptText(step.modelAlias),
     agent: keptText(request.agent),
     user: keptText(request.user),
     error: keptText(step.error),

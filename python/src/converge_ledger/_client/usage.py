@@ -101,6 +101,19 @@ class FailureGroup:
 
 
 @dataclass(frozen=True, slots=True)
+class ModelNameUsage:
+    """The calls of a model under one exact name. The fields are as in `CallUsage`."""
+
+    name: str
+    calls: int
+    failures: int
+    durations: Durations | None
+    spend: Spend
+    tokens: int | None
+    needed_rates: tuple[str, ...] = field(default=(), repr=False)
+
+
+@dataclass(frozen=True, slots=True)
 class CallUsage:
     """A tool or a model."""
 
@@ -112,6 +125,8 @@ class CallUsage:
     tokens: int | None
     needed_rates: tuple[str, ...] = field(default=(), repr=False)
     """The further fields of `Price` that calls without a reported cost need, and the tiers of unpriced calls."""
+    parts: tuple[ModelNameUsage, ...] = field(default=(), repr=False)
+    """The figures of each exact name, if a model's calls have failed under one and were answered under others."""
 
 
 @dataclass(frozen=True, slots=True)

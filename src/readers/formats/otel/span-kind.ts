@@ -40,8 +40,11 @@ export function namesKind(attributes: JsonObject): boolean {
 
 export function modelOf(attributes: JsonObject): string | undefined {
   if (attributes["genkit:metadata:subtype"] === "model") return firstText(attributes["genkit:name"]);
+  return factText(attributes, "model") ?? requestedModelOf(attributes);
+}
+
+export function requestedModelOf(attributes: JsonObject): string | undefined {
   return (
-    factText(attributes, "model") ??
     factText(attributes, "requestedModel") ??
     firstText(asObject(decodedAttribute(attributes, "llm.invocation_parameters"))["model"])
   );

@@ -15,7 +15,7 @@ import { agentFactsOf } from "./coding-agents/records.ts";
 import { namesOf, runUserNames } from "./dialects.ts";
 import { resultIn, toolResultIn } from "./run-contents.ts";
 import { toolOf } from "./span-fields.ts";
-import { modelOf, spanKindOf } from "./span-kind.ts";
+import { modelOf, requestedModelOf, spanKindOf } from "./span-kind.ts";
 import { hasFailed, isWaiting } from "./span-status.ts";
 import { costOfSpan, enclosingKinds, finishOfSpan, tokensOfSpan } from "./span-usage.ts";
 import { asksForApproval, isRefusal } from "./stock-texts.ts";
@@ -41,6 +41,8 @@ export interface SpanFacts {
   readonly isInterrupted: boolean;
   readonly tool: string | undefined;
   readonly model: string | undefined;
+  /** The name that was asked for, if it is another one. */
+  readonly requestedModel?: string;
   readonly tokens: Tokens | undefined;
   /** The usage that the span of an agent or chain reports. It includes that of the calls below it, if they are traced. */
   readonly ownUsage: Tokens | undefined;
@@ -74,6 +76,8 @@ function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
   const tokens = tokensOfSpan(span);
   const endNs = nanosecondsOf(record["endTimeUnixNano"]);
   const startNs = nanosecondsOf(record["startTimeUnixNano"]) ?? endNs ?? timeNs;
+  const model = modelOf(attributes);
+  const requestedModel = kind === "llm" ? requestedModelOf(attributes) : undefined;
   const facts: SpanFacts = {
     traceId: firstText(record["traceId"]) ?? "",
     id: firstText(record["spanId"]) ?? "",
@@ -86,7 +90,8 @@ function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
     isError: kind === "tool" ? hasToolFailed(span) : hasFailed(span),
     isInterrupted: isWaiting(span),
     tool,
-    model: modelOf(attributes),
+    model,
+    ...(requestedModel !== undefined && requestedModel !== model && { requestedModel }),
     tokens: enclosingKinds.has(kind) ? undefined : tokens,
     ownUsage: kind === "agent" || kind === "chain" ? tokens : undefined,
     cost: costOfSpan(span),

@@ -16,6 +16,7 @@ import {
   type ToolCall,
   type ToolResult,
 } from "../../../message.ts";
+import { aliasOf } from "../../../model-names.ts";
 import { shownResultOf } from "../../parts.ts";
 import { parseJson } from "../../values.ts";
 import { decoded } from "../attributes.ts";
@@ -42,13 +43,19 @@ export function failureOf({ error }: Operation): readonly Part[] {
 /** Returns the place and the facts of a model's answer or an embedding. */
 export function modelFactsOf(operation: Operation): Place {
   const { layers, span, startNs } = operation;
+  const model = firstOf(layers, (layer) => layer.model);
+  const modelAlias = aliasOf(
+    firstOf(layers, ({ requestedModel }) => requestedModel),
+    model,
+  );
   return {
     ...placeOf(layers),
     ...endOf({ startNs, endNs: span.endNs }),
     tokens: tokensOf(operation),
     cost: layers.find(({ tokens }) => tokens?.isBilled)?.cost ?? firstOf(layers, ({ cost }) => cost),
     finish: finishOf(operation),
-    model: firstOf(layers, ({ model }) => model),
+    model,
+    ...(modelAlias !== undefined && { modelAlias }),
     responseId: idOf(layers),
   };
 }
