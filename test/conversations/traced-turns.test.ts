@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from "bun:test";
 import type { Conversation } from "../../src/readers/conversation.ts";
+import { textOf } from "../../src/readers/formats/otel/turns/wording.ts";
 import { isSaid } from "../../src/readers/summary.ts";
 import { stepsOf } from "../../src/readers/steps.ts";
 import {
@@ -111,6 +112,12 @@ describe("turns", () => {
     ["in two traces", [request(first), request(second, third)]],
     ["in one trace, without a history", [request(...alone)]],
     ["below a function that takes an id", [run("chat-7", "done", ...plain)]],
+    ["below a span that has the first question and the last answer", [run(bike, forCat, ...plain)]],
+    ["below a span that has the last question and its answer", [run(cat, forCat, ...plain)]],
+    [
+      "whose inputs have their own answers too",
+      [request(...turns.map(([, answer], at) => model(rules, turns.slice(0, at + 1).flat(), answer)))],
+    ],
     ["of which one has no trace", [first, third]],
     [
       "of which the last goes to another agent",
@@ -244,9 +251,55 @@ describe("turns", () => {
     expect(chatOf(await read(ofKind("AGENT", {}, first, second)))).toEqual([bike, forBike, dog, forDog]);
   });
 
-  test("within a span that has only the first question come with a caveat", async () => {
-    expect((await read(run(bike, forDog, first, second))).caveats).toHaveLength(0);
-    expect((await read(run(bike, forDog, first, { ...second, delayMs: 9000 }))).caveats).toHaveLength(1);
+  const order = "Make it shorter.";
+  const goingOn = (words: string): Node => model(rules, [bike, forBike, words], forDog);
+
+  test("within a span that has only the first question come with a caveat, if only a pause tells them", async () => {
+    expect((await read(run(bike, forDog, first, goingOn(order)))).caveats).toHaveLength(0);
+    expect((await read(run(bike, forDog, first, { ...goingOn(order), delayMs: 9000 }))).caveats).toHaveLength(
+      1,
+    );
+  });
+
+  test("within one span need no question mark, if it has the last of them or each comes after a pause", async () => {
+    expect(chatOf(await read(run(order, forDog, first, goingOn(order))))).toEqual([
+      bike,
+      forBike,
+      order,
+      forDog,
+    ]);
+    const chat = [bike, forBike, order, forDog, "Now for a cat."];
+    const later = [goingOn(order), model(rules, chat, forCat)].map((call) => ({ ...call, delayMs: 9000 }));
+    expect(chatOf(await read(run(bike, forCat, first, ...later)))).toEqual([...chat, forCat]);
+  });
+
+  test.each<[string, Node[], string[]]>([
+    ["an order", [run(bike, forDog, first, goingOn(order))], [bike]],
+    [
+      "the question of a critic",
+      [run(bike, forDog, first, model("Find a fault.", [forBike], dog), second)],
+      [bike],
+    ],
+    [
+      "a question that each turn has",
+      [bike, cat].map((question) =>
+        run(
+          question,
+          forDog,
+          model(rules, [question], forBike),
+          model(rules, [question, forBike, "Are you sure?"], forDog),
+        ),
+      ),
+      [bike, cat],
+    ],
+    [
+      "a question that the next history lacks",
+      [run(bike, forDog, first, second), run(cat, forCat, model(rules, [bike, forDog, cat], forCat))],
+      [bike, cat],
+    ],
+  ])("are not begun by a program that goes on with %s", async (_, roots, questions) => {
+    const { messages } = await read(...roots);
+    expect(messages.filter(({ role }) => role === "user").map(textOf)).toEqual(questions);
   });
 
   test("that run at the same time abandon nothing", async () => {

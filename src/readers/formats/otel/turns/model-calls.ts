@@ -61,17 +61,19 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
   const { span, layers } = operation;
   const isWholeRun = span.kind !== "llm";
   const surroundings = tree.aroundOperation(operation);
+  const { agent } = surroundings;
   const source = fullestLayer(layers, "input");
-  const readInput = (): readonly Message[] => {
-    const { messages } = source.contents.input;
-    // Pydantic AI records no input of a failed call, but the run that it ends has the history.
-    if (messages.length > 0 || operation.error === undefined) return messages;
-    return surroundings.agent?.isError === true ? surroundings.agent.contents.history : messages;
-  };
-  const input = readInput();
   const parts = isWholeRun
     ? (answerOf(span)?.parts ?? [])
     : fullestLayer(layers, "output").contents.output.messages.flatMap((message) => message.parts);
+  const answer: Message | undefined = parts.length === 0 ? undefined : { role: "assistant", parts };
+  const readInput = (): readonly Message[] => {
+    const { messages } = source.contents.input;
+    if (messages.length > 0) return endsWithAnswer(messages, answer) ? messages.slice(0, -1) : messages;
+    // Pydantic AI records no input of a failed call, but the run that it ends has the history.
+    return operation.error !== undefined && agent?.isError === true ? historyOf(agent) : messages;
+  };
+  const input = readInput();
   const finish = finishOf(operation);
   return {
     ...operation,
@@ -83,7 +85,7 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
     isCut: source.contents.input.isCut === true,
     lastInput: input.at(-1),
     isWholeRun,
-    answer: parts.length === 0 ? undefined : { role: "assistant", parts },
+    answer,
     messageId: firstOf(layers, (layer) => answerOf(layer)?.messageId),
     finish,
     isBlank: !isWholeRun && parts.length === 0 && provesBlank(operation, finish, input, tree),
@@ -91,6 +93,20 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
     answerIn: layers,
     tokens: isWholeRun ? span.ownUsage : tokensOf(operation),
   };
+}
+
+/** An application may record its list of messages when it has added the answer already. */
+function endsWithAnswer(input: readonly Message[], answer: Message | undefined): boolean {
+  const last = input.at(-1);
+  if (answer === undefined || last?.role !== "assistant" || input.at(-2)?.role === "assistant") return false;
+  return input.length > 1 && keysOf(last).some((key) => keysOf(answer).includes(key));
+}
+
+/** The instructions of a run may stand apart from its messages. */
+function historyOf({ contents: { input, history } }: Span): readonly Message[] {
+  const [instructions] = input.messages;
+  const areApart = instructions?.role === "system" && history.length > 0 && history[0]?.role !== "system";
+  return areApart ? [instructions, ...history] : history;
 }
 
 /** An application streams what a person waits for. */

@@ -22,7 +22,7 @@ import {
 } from "./model-calls.ts";
 import { byStart, firstOf, type Operation, operationOf, SpanTree } from "./operations.ts";
 import { queryOf } from "./outcomes.ts";
-import { mayBeSession, runsBySpan, runsOf, wholeRunCalls } from "./runs.ts";
+import { runsBySpan, runsOf, wholeRunCalls } from "./runs.ts";
 import { sideRunsOf } from "./side-runs.ts";
 import { titleCallsOf } from "./title-calls.ts";
 import type { Speaker } from "./transcript.ts";
@@ -103,7 +103,7 @@ export function* outlineOf(spans: readonly Span[]): Generator<void, Outline> {
     purposes: purposes.toSorted((a, b) => byStart(a.call, b.call)),
     delegations: delegationsOf(exchanges, tree),
     crashes,
-    isGuess: side.isGuess || chat.some(({ run }) => mayBeSession(run)),
+    isGuess: side.isGuess || chat.some(({ run }) => run.mayBeSession === true),
     hasGuessedQuestion: chat.some(
       ({ question, run, opening }) =>
         question?.isGuess === true ||

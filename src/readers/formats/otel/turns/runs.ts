@@ -9,12 +9,13 @@ import type { Message } from "../../../message.ts";
 import type { Span } from "../trace.ts";
 import { voltAgentScope } from "../voltagent.ts";
 import { foundAnswerOf } from "./answers.ts";
-import { type Exchange, instructionsOf } from "./exchanges.ts";
+import type { Exchange } from "./exchanges.ts";
 import { type CallsBelow, type ModelCall, modelCallOf } from "./model-calls.ts";
 import { firstOf, type SpanTree } from "./operations.ts";
 import { Peers } from "./peers.ts";
 import { Questions } from "./questions.ts";
-import { endsSentence, hasPart, startOf, wordsOf } from "./wording.ts";
+import { withoutSessions } from "./sessions.ts";
+import { hasSameWords, wordsOf } from "./wording.ts";
 
 /** A message with the span that has it. */
 export interface Stated {
@@ -28,10 +29,11 @@ export interface Run {
   answer?: Stated | undefined;
   /** Those that begin within it, outside its tools and helpers. */
   readonly exchanges: Exchange[];
+  /** True if a further request comes after a pause, as a person's does, and nothing else tells who has made it. */
+  mayBeSession?: boolean;
 }
 
 const runKinds: ReadonlySet<string> = new Set(["agent", "chain", "other"]);
-const personsPauseNs = 3_000_000_000n;
 
 /** Returns the run of each span that is within one, and the traces in which the arguments leave the question open. */
 export function runsBySpan(
@@ -89,6 +91,7 @@ export function wholeRunCalls(
   const isTurn = (span: Span): boolean => {
     const run = runs.get(span);
     if (run?.span !== span) return false;
+    if (run.answer === undefined && !span.isError && isPassedOn(span, run.question, traced)) return false;
     // Beside traced models, other functions from text to text are parsers, templates and the like.
     if (namesOfTurns.has(span.name))
       return run.question !== undefined && (tree.isRoot(span) || !tracesWithModel.has(span.traceId));
@@ -116,15 +119,30 @@ export function wholeRunCalls(
   return calls;
 }
 
-/** A tracer that loses the context puts a call beside its run. `calls` are in the order of their starts. */
+/** A span may only note a question, which a call beside it then gets. */
+function isPassedOn(
+  { traceId, endNs }: Span,
+  question: Stated | undefined,
+  calls: readonly ModelCall[],
+): boolean {
+  const next = firstFrom(calls, endNs);
+  return next?.span.traceId === traceId && hasSameWords(next.request, question?.message);
+}
+
+/** A tracer that loses the context puts a call beside its run. */
 function startsDuring(calls: readonly ModelCall[], { startNs, endNs }: Span): boolean {
+  return (firstFrom(calls, startNs)?.startNs ?? endNs) < endNs;
+}
+
+/** `calls` are in the order of their starts. */
+function firstFrom(calls: readonly ModelCall[], startNs: bigint): ModelCall | undefined {
   let [low, high] = [0, calls.length];
   while (low < high) {
     const middle = (low + high) >>> 1;
     if ((calls[middle]?.startNs ?? startNs) < startNs) low = middle + 1;
     else high = middle;
   }
-  return (calls[low]?.startNs ?? endNs) < endNs;
+  return calls[low];
 }
 
 /** Puts each exchange into its run. Returns the runs that have one, in order. */
@@ -135,35 +153,5 @@ export function runsOf(exchanges: readonly Exchange[], bySpan: ReadonlyMap<Span,
     run.exchanges.push(exchange);
     runs.add(run);
   }
-  return [...runs].flatMap((run) =>
-    isSession(run) ? run.exchanges.map((exchange) => ({ exchanges: [exchange] })) : run,
-  );
-}
-
-/** The span of an agent may also last for a whole chat. A framework asks again in the same words, to get the run's outcome. */
-function isSession(run: Run): boolean {
-  if (run.question !== undefined) return false;
-  const followUps = followUpsIn(run);
-  const hasOutcome = run.answer !== undefined || run.span?.isError === true;
-  if (!hasOutcome && followUps.some(followsOwnWords)) return true;
-  return new Set(followUps.map(({ first }) => startOf(first.request))).size > 1;
-}
-
-/** True if a further request comes after a pause, as a person's does. The span may have only the first question of a chat. */
-export function mayBeSession(run: Run): boolean {
-  return followUpsIn(run)
-    .filter(followsOwnWords)
-    .some(({ first, previous }) => previous && first.startNs - previous.last.span.endNs > personsPauseNs);
-}
-
-/** True if the exchange goes on from a sentence of the same agent. Code or JSON would be an answer to a program. */
-function followsOwnWords({ first, previous }: Exchange): boolean {
-  if (previous === undefined || instructionsOf(first) !== instructionsOf(previous.last)) return false;
-  const { answer } = previous.last;
-  return !hasPart(answer, "call") && endsSentence(answer);
-}
-
-function followUpsIn({ exchanges }: Run): Exchange[] {
-  const own = new Set<Exchange | undefined>(exchanges);
-  return exchanges.filter(({ previous, followsDirectly }) => followsDirectly && own.has(previous));
+  return withoutSessions([...runs]);
 }
