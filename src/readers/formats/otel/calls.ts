@@ -10,6 +10,9 @@ import { OpenStreams } from "./stream-halves.ts";
 /** The spans of one call. The first is the one that counts. */
 export type Call<Span> = [Span, ...Span[]];
 
+/** Tells whether two spans without ids, one within or during the other, are one run of a tool. */
+export type IsSameRun<Span> = (one: Span, other: Span) => boolean;
+
 const callKinds: ReadonlySet<string> = new Set(["llm", "embedding", "tool", "retriever", "reranker"]);
 /** Bounds the comparisons for one span. */
 const candidatesMax = 32;
@@ -42,12 +45,15 @@ export function repeatingSpans<Span extends SpanFacts>(spans: readonly Span[]): 
 }
 
 /** Returns each call of a model or tool once, in the order of time. */
-export function callsOf<Span extends SpanFacts>(spans: readonly Span[]): Call<Span>[] {
+export function callsOf<Span extends SpanFacts>(
+  spans: readonly Span[],
+  isSameRun: IsSameRun<Span> = (one, other) => one.tool === other.tool,
+): Call<Span>[] {
   const calls: Call<Span>[] = [];
   const byKey = new Map<string, Call<Span>[]>();
   const streams = new OpenStreams<Call<Span>>();
   let modelCallNs = 0n;
-  for (const call of nestedCalls(spans).toSorted(([one], [other]) => byTime(one, other))) {
+  for (const call of nestedCalls(spans, isSameRun).toSorted(([one], [other]) => byTime(one, other))) {
     const [span] = call;
     const stream = streams.close(call);
     // The outcome counts even if it has no tokens.
@@ -56,10 +62,11 @@ export function callsOf<Span extends SpanFacts>(spans: readonly Span[]): Call<Sp
     const keys = [
       `${span.kind} id ${idOf(call) ?? span.id}`,
       `${span.kind} ${span.tool ?? span.tokens?.output}`,
+      ...(span.kind === "tool" ? [span.kind] : []),
     ];
     const earlier = keys
       .flatMap((key) => byKey.get(key) ?? [])
-      .find((other) => isTracedTwice(other, call, modelCallNs));
+      .find((other) => isTracedTwice(other, call, modelCallNs) && agree(other[0], span, isSameRun));
     for (const layer of call) earlier?.push(layer);
     streams.open(earlier ?? call, call);
     if (earlier !== undefined) continue;
@@ -81,7 +88,7 @@ export function idOf(call: Call<SpanFacts>): string | undefined {
 /** Without ids, two instrumentations must have seen the same at the same time. A retry of a tool keeps its id. */
 function isTracedTwice(earlier: Call<SpanFacts>, later: Call<SpanFacts>, modelCallNs: bigint): boolean {
   const [[first], [span], id, otherId] = [earlier, later, idOf(earlier), idOf(later)];
-  if (earlier.length >= candidatesMax || !agree(first, span)) return false;
+  if (earlier.length >= candidatesMax) return false;
   const layers = earlier.filter(({ scope }) => scope === span.scope);
   const overlaps = span.startNs <= first.endNs;
   if (id === undefined || otherId === undefined)
@@ -113,9 +120,9 @@ function isSameAttempt(first: SpanFacts, second: SpanFacts): boolean {
 }
 
 /** Layers differ in whether they count cached and reasoning tokens, and in the names of tools. */
-function agree(one: SpanFacts, other: SpanFacts): boolean {
+function agree<Span extends SpanFacts>(one: Span, other: Span, isSameRun: IsSameRun<Span>): boolean {
   if (one.kind === "tool")
-    return one.callId && other.callId ? one.callId === other.callId : one.tool === other.tool;
+    return one.callId && other.callId ? one.callId === other.callId : isSameRun(one, other);
   if (one.tokens === undefined || other.tokens === undefined) return true;
   return (
     one.tokens.input === other.tokens.input ||
@@ -136,7 +143,10 @@ function isSuccessor(inner: SpanFacts, outer: SpanFacts): boolean {
 }
 
 /** A span joins the last call within it if it repeats that call, or the sum of all. Retries within it stay calls of their own. */
-function nestedCalls<Span extends SpanFacts>(spans: readonly Span[]): Call<Span>[] {
+function nestedCalls<Span extends SpanFacts>(
+  spans: readonly Span[],
+  isSameRun: IsSameRun<Span>,
+): Call<Span>[] {
   const enclosing = new Map<Span | undefined, Span | undefined>();
   const outer = new Map<Span, Span | undefined>();
   for (const [span, parent] of treeOf(spans)) {
@@ -154,7 +164,7 @@ function nestedCalls<Span extends SpanFacts>(spans: readonly Span[]): Call<Span>
     const repeated = inner.findLast(
       ([first]) =>
         mayRepeat(first) &&
-        ((isSum && inner.length > 1) || (agree(first, span) && !isSuccessor(first, span))),
+        ((isSum && inner.length > 1) || (agree(first, span, isSameRun) && !isSuccessor(first, span))),
     );
     const call = repeated ?? [span];
     if (repeated === undefined) calls.push(call);

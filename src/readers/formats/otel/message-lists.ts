@@ -20,6 +20,8 @@ export interface MessageList {
   readonly otherChoices?: readonly Message[];
   /** True if they are read from the provider's own response, which has the whole answer. */
   readonly isResponse?: boolean;
+  /** True if they are texts without roles. All have the user's. */
+  readonly lacksRoles?: boolean;
   /** Set if the messages may not be all, or are guessed. */
   readonly caveat?: Caveat | undefined;
 }
@@ -44,6 +46,11 @@ export function listOf(value: unknown, role: string): MessageList {
   const hasCutText = messages.some(({ parts }) => parts.some(isCutBlockList));
   if (!hasCutText) return { messages: withNamedResults(messages) };
   return { messages: messages.map(withRawBlocks), caveat: cutValue };
+}
+
+/** Java prints a missing text as `null`. */
+export function bareListOf(texts: readonly string[], role: string): MessageList {
+  return { messages: texts.map((text) => messageOf(text === "null" ? "" : text, role)) };
 }
 
 export function requestOf(value: unknown): MessageList {

@@ -16,8 +16,10 @@ import {
   hasSpreadList,
   spreadListOf,
 } from "./attributes.ts";
+import { bareTextsIn } from "./bare-texts.ts";
 import {
   asChoices,
+  bareListOf,
   blankAnswer,
   choicesIn,
   listOf,
@@ -134,7 +136,12 @@ function areChoices(items: readonly unknown[], { messages }: MessageList, attrib
 function bodyAt(attributes: JsonObject, name: string | undefined, direction: Direction): MessageList {
   if (name === undefined) return noMessages;
   const value = decodedAttribute(attributes, name);
-  if (direction === "input") return requestOf(argumentsIn(value));
+  const texts = bareTextsIn(value);
+  if (direction === "input")
+    return texts ? { ...bareListOf(texts, "user"), lacksRoles: true } : requestOf(argumentsIn(value));
+  // A model may also answer with a list in JSON.
+  if (texts && (Array.isArray(attributes[name]) || bareTextsIn(factValue(attributes, "input"))))
+    return asChoices(bareListOf(texts, "assistant"));
   return responseOf(resultIn(value, attributes), attributes[name]);
 }
 
@@ -180,6 +187,7 @@ function joined(lists: readonly MessageList[]): MessageList {
   return {
     messages: lists.flatMap(({ messages }) => messages),
     otherChoices: lists.flatMap(({ otherChoices = [] }) => otherChoices),
+    lacksRoles: lists.some(({ lacksRoles }) => lacksRoles),
     caveat: lists.find(({ caveat }) => caveat !== undefined)?.caveat,
   };
 }

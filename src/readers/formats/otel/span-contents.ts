@@ -45,6 +45,7 @@ import { spanKindOf } from "./span-kind.ts";
 import { type Failure, failuresOf, isException, isWaiting } from "./span-status.ts";
 import { usageOf } from "./span-usage.ts";
 import { asksForApproval, isRedaction, isRefusal } from "./stock-texts.ts";
+import { isDemandedOutput, resultDigestsOf } from "./structured-output.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 import { isUnknownModelCall } from "./unknown-dialect.ts";
 
@@ -56,6 +57,11 @@ export interface Side {
   readonly isCut?: boolean;
   /** As in `MessageList`. */
   readonly isResponse?: boolean;
+  readonly lacksRoles?: boolean;
+  /** True if the request has demanded the answer as the call of a tool. */
+  readonly isDemanded?: boolean;
+  /** Of the objects that a run returns, as `Values` gives them. */
+  readonly digests?: readonly number[];
   /** The texts within the arguments or the result of a run, unless that is one text or a whole history. */
   readonly texts?: readonly MemberText[] | undefined;
 }
@@ -82,6 +88,8 @@ export interface SpanContents {
 interface ReadSide extends MessageList {
   readonly value?: unknown;
   readonly texts?: Side["texts"];
+  readonly isDemanded?: boolean;
+  readonly digests?: readonly number[];
 }
 
 type SideReader = (span: TelemetryRecord, events: readonly SpanEvent[], direction: Direction) => ReadSide;
@@ -122,9 +130,7 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
   const absentUsage = kind === "llm" ? absentUsageOf(span) : undefined;
   return {
     input: sideOf(input),
-    output: sideOf(
-      kind === "llm" ? { ...output, messages: withLastId(output.messages, answerIdOf(attributes)) } : output,
-    ),
+    output: sideOf(kind === "llm" ? answerSideOf(output, attributes) : output),
     otherChoices: output.otherChoices ?? [],
     documents: read === searchSideOf ? documentsOf(attributes, output.value) : [],
     toolState: kind === "tool" ? toolStateOf(span, output.value) : undefined,
@@ -137,12 +143,21 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
   };
 }
 
-function sideOf({ messages, value, caveat, isResponse, texts = [] }: ReadSide): Side {
+function answerSideOf(output: ReadSide, attributes: JsonObject): ReadSide {
+  const messages = withLastId(output.messages, answerIdOf(attributes));
+  return { ...output, messages, isDemanded: isDemandedOutput(attributes, messages) };
+}
+
+function sideOf(side: ReadSide): Side {
+  const { messages, value, caveat, isResponse, lacksRoles, isDemanded, digests = [], texts = [] } = side;
   return {
     messages,
     value,
     isCut: caveat?.kind === "cut",
     ...(isResponse && { isResponse }),
+    ...(lacksRoles && { lacksRoles }),
+    ...(isDemanded && { isDemanded }),
+    ...(digests.length > 0 && { digests }),
     ...(texts.length > 0 && { texts }),
   };
 }
@@ -166,9 +181,10 @@ function runSideOf(span: TelemetryRecord, events: readonly SpanEvent[], directio
   const messages = spokenIn(value, direction);
   const isHistory = messages.length > 1 && (direction === "output" || messages.at(-1)?.role !== "assistant");
   const texts = isHistory ? [] : memberTextsIn(value, direction).filter(({ path }) => path !== "");
-  if (messages.length > 0) return { messages, texts };
+  const digests = direction === "output" ? resultDigestsOf(value) : [];
+  if (messages.length > 0) return { messages, texts, digests };
   if (direction === "input" && isCutJson(value)) return { messages: [], value, caveat: cutValue };
-  return { ...listedMessagesOf(span.attributes, events, direction), value, texts };
+  return { ...listedMessagesOf(span.attributes, events, direction), value, texts, digests };
 }
 
 function searchSideOf(span: TelemetryRecord, events: readonly SpanEvent[], direction: Direction): ReadSide {

@@ -68,7 +68,7 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
     : fullestLayer(layers, "output").contents.output.messages.flatMap((message) => message.parts);
   const answer: Message | undefined = parts.length === 0 ? undefined : { role: "assistant", parts };
   const readInput = (): readonly Message[] => {
-    const { messages } = source.contents.input;
+    const messages = tree.roles.messagesOf(source.contents.input);
     if (messages.length > 0) return endsWithAnswer(messages, answer) ? messages.slice(0, -1) : messages;
     // Pydantic AI records no input of a failed call, but the run that it ends has the history.
     return operation.error !== undefined && agent?.isError === true ? historyOf(agent) : messages;

@@ -11,6 +11,7 @@ import { stopped } from "../../ai-sdk/facts.ts";
 import type { Turn } from "./chat.ts";
 import { examplesOf } from "./examples.ts";
 import type { Exchange } from "./exchanges.ts";
+import { Extractions } from "./extractions.ts";
 import { Inputs, withoutResults } from "./inputs.ts";
 import { neighboursMax } from "./model-calls.ts";
 import type { Request } from "./open-calls.ts";
@@ -22,11 +23,11 @@ import {
   modelFactsOf,
   retrievalOf,
   type ToolRun,
-  toolRunOf,
 } from "./outcomes.ts";
 import type { Outline, Purpose } from "./outline.ts";
 import { RunResults } from "./run-results.ts";
 import type { Event, TurnStart } from "./timeline.ts";
+import { ToolFits } from "./tool-fits.ts";
 import { type Speaker, Transcript } from "./transcript.ts";
 import { hasPart, notRecorded, wordsOf } from "./wording.ts";
 
@@ -52,8 +53,12 @@ export class Narrator {
   /** The tool calls that had no result when their model went on. */
   readonly #overdue: Request[] = [];
   readonly #runResults = new RunResults();
+  readonly #fits: ToolFits;
+  readonly #extractions: Extractions;
 
-  constructor({ turns, purposes }: Outline) {
+  constructor({ tree, turns, purposes }: Outline) {
+    this.#fits = new ToolFits(tree);
+    this.#extractions = new Extractions(tree, this.#fits);
     this.#inputs = new Inputs(this.#chat, examplesOf(turns));
     this.#toolsWithModel = new Set(purposes.map(({ call }) => call.tool));
     this.#hasTracedModel = purposes.some(({ call }) => !call.isWholeRun);
@@ -157,6 +162,7 @@ export class Narrator {
 
   #addOverdueResults({ call, exchange, speaker }: Purpose): void {
     for (const request of this.#lastRequests.get(exchange) ?? []) {
+      request.isPassed = true;
       if (request.resultAt !== undefined) continue;
       this.#overdue.push(request);
       const found = this.#runResults.find(request.call.id, call.span);
@@ -166,8 +172,10 @@ export class Narrator {
     }
   }
 
-  #addAnswer({ call, exchange, speaker, turn }: Purpose): void {
-    const { answer, tokens, isWholeRun } = call;
+  #addAnswer(purpose: Purpose): void {
+    const { call, exchange, speaker, turn } = purpose;
+    const { tokens, isWholeRun } = call;
+    const answer = this.#extractions.answerOf(purpose) ?? call.answer;
     if (isWholeRun && answer === undefined && tokens === undefined) return;
     const transcript = this.#transcriptOf(speaker);
     const place = { ...placeOf(call.answerIn), timeNs: endOf(call.span).timeNs };
@@ -187,6 +195,8 @@ export class Narrator {
         ...(turn?.abandoned && onBranch),
       },
     );
+    // A later history has an extraction as a call again.
+    if (call.answer !== undefined && answer !== call.answer) transcript.remember(call.answer);
     this.#lastRequests.set(exchange, requests);
     for (const choice of call.span.contents.otherChoices)
       this.messages.push({ ...choice, ...place, ...speaker, ...onBranch, hasNoCall: true });
@@ -211,19 +221,24 @@ export class Narrator {
 
   /** Adds the call, unless a model has asked for it. */
   #startTool(operation: Operation, outer: Operation | undefined): void {
-    const run = toolRunOf(operation);
-    const isTakenBy = (transcript: Transcript): boolean => {
-      const request = transcript.takeRequest(run.call, run.hasValue, operation.startNs);
-      if (request !== undefined) this.#running.set(operation, { ...run, transcript, request });
-      return request !== undefined;
-    };
+    const run = this.#fits.runOf(operation);
     const own = this.#within(outer);
-    const callers = [...(this.#callers.get(outer) ?? []), own];
-    if (callers.some(isTakenBy)) return;
+    const callers = [...new Set([...(this.#callers.get(outer) ?? []), own])];
     // The AI SDK gives the provider's own tools spans too. Only a failure is not in the answer.
-    if (operation.error === undefined && callers.some((caller) => caller.hasAnswered(run.call))) return;
-    own.add({ role: "tool", parts: [run.call] }, placeOf(operation.layers));
-    isTakenBy(own);
+    const isAnswered =
+      operation.error === undefined && callers.some((caller) => caller.hasAnswered(run.call));
+    const asked = this.#fits.choose(run, (each) =>
+      callers.flatMap((transcript) =>
+        transcript.candidatesFor(each).map((candidate) => ({ ...candidate, transcript })),
+      ),
+    );
+    if (isAnswered && asked?.request.call.id !== run.call.id) return;
+    const transcript = asked?.transcript ?? own;
+    const request =
+      asked?.request ?? own.add({ role: "tool", parts: [run.call] }, placeOf(operation.layers))[0];
+    if (request === undefined) return;
+    transcript.take(request, run);
+    this.#running.set(operation, { ...run, transcript, request });
   }
 
   #endTool(operation: Operation): void {

@@ -9,6 +9,8 @@ import { isFlagged } from "../../../endings.ts";
 import type { Finish, Tokens } from "../../../message.ts";
 import { type Call, callsOf } from "../calls.ts";
 import type { Span } from "../trace.ts";
+import { InferredRoles } from "./inferred-roles.ts";
+import { toolLayerComparison } from "./tool-layers.ts";
 import { hasPart } from "./wording.ts";
 
 export type Place = Omit<PlacedMessage, "role" | "parts">;
@@ -39,13 +41,15 @@ export class SpanTree {
   readonly spans: readonly Span[];
   /** In the order of their starts. */
   readonly operations: readonly Operation[];
+  readonly roles: InferredRoles;
   /** By span, the surroundings of its children. */
   readonly #within = new Map<Span | undefined, Surroundings>();
   #recordingScopes: ReadonlySet<string | undefined> | undefined;
 
   constructor(spans: readonly Span[]) {
     this.spans = spans;
-    this.operations = callsOf(spans).map(operationOf).toSorted(byStart);
+    this.roles = new InferredRoles(spans);
+    this.operations = callsOf(spans, toolLayerComparison()).map(operationOf).toSorted(byStart);
     const bySpan = new Map(this.operations.flatMap((each) => each.layers.map((layer) => [layer, each])));
     for (const span of spans) {
       const around = this.around(span);

@@ -8,8 +8,9 @@
 import type { PlacedMessage } from "../../../conversation.ts";
 import type { Message, Part, ToolCall, ToolResult } from "../../../message.ts";
 import { Instructions } from "./instructions.ts";
-import { callKeysOf, OpenCalls, type Request } from "./open-calls.ts";
+import { OpenCalls, type Request, requestOf } from "./open-calls.ts";
 import type { Place } from "./operations.ts";
+import type { Candidate, TracedRun } from "./tool-fits.ts";
 import { keysOf } from "./wording.ts";
 
 export type Speaker = Pick<Message, "agent" | "isSideCall">;
@@ -51,15 +52,15 @@ export class Transcript {
     if (role === "assistant") for (const id of answered) this.#answered.add(id);
     const parts = message.parts.map((part, nth): Part => {
       if (part.kind !== "call" || answered.has(part.id)) return part;
-      const call = { ...part, id: part.id || `call-${askedAt}-${nth}` };
-      // OpenLLMetry writes results that have neither the name nor the id of their call.
-      requests.push({ call, askedAt, keys: [...callKeysOf(part.id, part.name, part.arguments), "name "] });
-      return call;
+      const request = requestOf(part, `call-${askedAt}-${nth}`, askedAt);
+      requests.push(request);
+      return request.call;
     });
     if (role === "assistant" || role === "user") this.awaitsResults = requests.length > 0;
     this.remember(message);
     this.#messages.push({ ...place, ...this.speaker, role, parts });
-    this.#withoutSpan.put(requests);
+    // A call in the role of a tool comes from its span.
+    if (role !== "tool") this.#withoutSpan.put(requests);
     this.#withoutValue.put(requests);
     return requests;
   }
@@ -69,20 +70,25 @@ export class Transcript {
     return id !== "" && this.#answered.has(id);
   }
 
-  /** Returns the model's request that the span of a tool fulfils. */
-  takeRequest(call: ToolCall, hasValue: boolean, startNs: bigint): Request | undefined {
-    const keys = callKeysOf(call.id, call.name, call.arguments);
+  /** Returns the requests that the span of a tool may fulfil. */
+  candidatesFor({ keys, hasValue }: TracedRun): Candidate[] {
+    const open = this.#withoutSpan.candidatesFor(keys);
     // An interrupted tool has a span without a result, and runs again when it is resumed.
-    const request =
-      this.#withoutSpan.take(keys) ?? (hasValue ? this.#withoutValue.take(keys.slice(0, -1)) : undefined);
-    if (request === undefined) return undefined;
+    const begun = hasValue ? this.#withoutValue.candidatesFor(keys) : [];
+    return [...new Set([...open, ...begun])].map((request) => ({
+      request,
+      isBegun: !open.includes(request),
+    }));
+  }
+
+  take(request: Request, { call, hasValue, operation: { startNs } }: TracedRun): void {
+    this.#withoutSpan.remove(request);
     if (hasValue) this.#withoutValue.remove(request);
     if (call.id !== "") request.call.id = call.id;
     // The span of a model may last until the tools that it has asked for have ended.
     const asked = this.#messages[request.askedAt];
     if (asked?.timeNs !== undefined && asked.timeNs > startNs)
       this.#messages[request.askedAt] = { ...asked, timeNs: startNs };
-    return request;
   }
 
   /** Leaves a request to a later span, because this one has only asked for an approval. */
@@ -106,7 +112,7 @@ export class Transcript {
 
   /** Returns false if no call waits for the result. If the tool has a span without a value, that keeps its place and its status. */
   addResultOfInput(result: ToolResult, place: Place): boolean {
-    const request = this.#withoutValue.take(callKeysOf(result.callId, result.name));
+    const request = this.#withoutValue.takeFor(result);
     if (request === undefined) return false;
     const ofSpan = this.#messages[request.resultAt ?? -1];
     const [told, ...details] = ofSpan?.parts ?? [];

@@ -1,0 +1,103 @@
+/**
+ * Compares the names and the values of tool calls. Each layer of a program has its own name for a tool, and its own wrapper around
+ * the same values.
+ *
+ * @module
+ */
+
+import { isJsonObject } from "../../../core/json-values.ts";
+import { parseJson } from "../values.ts";
+import { decoded } from "./attributes.ts";
+import { hashOfData } from "./plain-data.ts";
+import { printedValueOf } from "./python-repr.ts";
+
+/** A text, a number or a boolean, with the name of its member. That is empty for a positional or bare value. */
+type Leaf = readonly [name: string, value: string];
+
+/** The model calls `transfer_to_billing`, and the span is named `handoff to Billing` or `Desk → Billing.handoff`. */
+const handoffName = /transfer_to_|\bhandoff\b/;
+const nameLengthMax = 256;
+/** Larger values are compared by their outer members. */
+const membersMax = 4096;
+
+/** A program may spell a name in another way than the model was told. */
+export function plainNameOf(name: string): string {
+  return name.toLowerCase().replaceAll(/[\s_-]/g, "");
+}
+
+/** True if one name is the other with further words, as `tool - refund` and `mcp__shop__refund` are. */
+export function areRelatedNames(one = "", other = ""): boolean {
+  if (handoffName.test(one) && handoffName.test(other)) return true;
+  const [first, second] = [spacedWordsOf(one), spacedWordsOf(other)];
+  return first.trim() !== "" && second.trim() !== "" && (first.includes(second) || second.includes(first));
+}
+
+function spacedWordsOf(name: string): string {
+  const words = name.slice(0, nameLengthMax).match(/\p{Lu}?[\p{Ll}\p{Lo}\d]+|\p{Lu}+(?!\p{Ll})/gu) ?? [];
+  return ` ${words.join(" ").toLowerCase()} `;
+}
+
+/** The arguments or the result of a call, without their order, their types, their wrappers and their nulls. */
+export class Values {
+  readonly #value: unknown;
+  #knownLeaves: readonly Leaf[] | undefined;
+  #namesByValue: ReadonlyMap<string, ReadonlySet<string>> | undefined;
+  #digest: number | undefined;
+
+  /** Takes a parsed value, or bytes of JSON. Most are never compared, so it is read at the first use. */
+  constructor(value: unknown) {
+    this.#value = value;
+  }
+
+  get #leaves(): readonly Leaf[] {
+    const value = this.#value;
+    return (this.#knownLeaves ??= leavesOf(
+      value instanceof Uint8Array ? (parseJson(value) ?? value.join()) : value,
+    ));
+  }
+
+  get isEmpty(): boolean {
+    return this.#leaves.length === 0;
+  }
+
+  /** False for a value that is only printed, which may look different in each layer. */
+  get hasNames(): boolean {
+    return this.#leaves.some(([name]) => name !== "");
+  }
+
+  /** Is equal for the same values under the same names. That of a list is the sum of those of its objects. */
+  get digest(): number {
+    return (this.#digest ??= this.#leaves.reduce((sum, leaf) => sum + hashOfData(leaf), 0));
+  }
+
+  /** A framework may add defaults or its context, or leave out the names. */
+  includes(other: Values): boolean {
+    if (other.isEmpty) return this.isEmpty;
+    const known = (this.#namesByValue ??= namesByValueOf(this.#leaves));
+    return other.#leaves.every(([name, value]) => {
+      const names = known.get(value);
+      return names !== undefined && (name === "" || names.has(name) || names.has(""));
+    });
+  }
+}
+
+function leavesOf(root: unknown): Leaf[] {
+  const leaves: Leaf[] = [];
+  const members: (readonly [string, unknown])[] = [["", root]];
+  for (const [name, stored] of members) {
+    const value = typeof stored === "string" ? printedValueOf(decoded(stored)) : stored;
+    const room = membersMax - members.length;
+    if (Array.isArray(value))
+      for (const item of value.slice(0, room)) members.push([name === "args" ? "" : name, item]);
+    else if (isJsonObject(value)) members.push(...Object.entries(value).slice(0, room));
+    else if (typeof value === "number" || typeof value === "boolean") leaves.push([name, String(value)]);
+    else if (typeof value === "string" && value !== "") leaves.push([name, value]);
+  }
+  return leaves;
+}
+
+function namesByValueOf(leaves: readonly Leaf[]): Map<string, Set<string>> {
+  const names = new Map<string, Set<string>>();
+  for (const [name, value] of leaves) names.getOrInsert(value, new Set()).add(name);
+  return names;
+}

@@ -1,0 +1,112 @@
+/** The span of a tool finds the model's request by its place and its arguments. */
+
+import { expect, test } from "bun:test";
+import type { Conversation } from "../../src/readers/conversation.ts";
+import { stepsOf } from "../../src/readers/steps.ts";
+import { asking, type Asked, goingOn, tool } from "./called-tools.ts";
+import { failed, type Node, read, request } from "./span-trees.ts";
+
+const decoder = new TextDecoder();
+const refund: Asked = ["refund", { order: 5 }];
+
+function runsOf(conversation: Conversation): string[] {
+  return stepsOf(conversation)
+    .filter(({ kind }) => kind === "tool")
+    .map(({ tool: name, call, result }) =>
+      [name, decoder.decode(call?.arguments), decoder.decode(result?.value)].join(" "),
+    );
+}
+
+async function runsBetween(calls: Asked[], ...spans: Node[]): Promise<string[]> {
+  return runsOf(await read(request(asking(...calls), ...spans, goingOn(calls, "from the history"))));
+}
+
+test.each(["tool - refund", "mcp__shop__refund", "RefundTool.run", "invoker"])(
+  "a span named %s is the call with its arguments",
+  async (name) => {
+    expect(await runsBetween([refund], tool(name, { order: 5 }, "paid"))).toEqual([
+      'refund {"order":5} "paid"',
+    ]);
+  },
+);
+
+test.each<[string, unknown]>([
+  ["in another order", { to: "Leeds", order: 5 }],
+  ["with a default and another type", { order: "5", to: "Leeds", express: false }],
+  ["in a wrapper", { name: "ship", arguments: '{"order": 5, "to": "Leeds"}' }],
+  ["without names", { args: [5, "Leeds"], kwargs: {} }],
+  ["as Python prints them", "{'order': 5, 'to': 'Leeds'}"],
+])("arguments %s are the same", async (_, given) => {
+  const runs = await runsBetween([["ship", { order: 5, to: "Leeds" }]], tool("invoker", given, "sent"));
+  expect(runs).toEqual(['ship {"order":5,"to":"Leeds"} "sent"']);
+});
+
+test.each<[string, unknown]>([
+  ["other values", { order: 6 }],
+  ["the same value under another name", { days: 5 }],
+  ["no arguments", {}],
+])("a span of another name with %s is a call of its own", async (_, given) => {
+  expect(await runsBetween([refund], tool("audit", given, "noted"))).toEqual([
+    'refund {"order":5} "from the history"',
+    `audit ${JSON.stringify(given)} "noted"`,
+  ]);
+});
+
+test("of two spans with the same arguments, the name decides, whichever is first", async () => {
+  const spans = [tool("audit", { order: 5 }, "noted"), tool("tool - refund", { order: 5 }, "paid")];
+  for (const order of [spans, spans.toReversed()])
+    expect(await runsBetween([refund], ...order)).toEqual([
+      'refund {"order":5} "paid"',
+      'audit {"order":5} "noted"',
+    ]);
+});
+
+test("of two requests with the same arguments, the closer name decides", async () => {
+  const calls: Asked[] = [
+    ["search", {}],
+    ["search_docs", {}],
+  ];
+  const spans = [tool("tool - search_docs", {}, "docs"), tool("tool - search", {}, "web")];
+  expect(await runsBetween(calls, ...spans)).toEqual(['search {} "web"', 'search_docs {} "docs"']);
+});
+
+test("many parallel calls of one tool get their own results in any order", async () => {
+  const orders = Array.from({ length: 40 }, (_, at) => at);
+  const calls = orders.map((order): Asked => ["refund", { order }]);
+  const spans = orders.toReversed().map((order) => tool("invoker", { order }, `paid ${order}`));
+  expect(await runsBetween(calls, ...spans)).toEqual(
+    orders.map((order) => `refund {"order":${order}} "paid ${order}"`),
+  );
+});
+
+test("a repetition stays two calls", async () => {
+  const spans = [tool("invoker", { order: 5 }, "paid"), tool("invoker", { order: 5 }, "paid again")];
+  const expected = ['refund {"order":5} "paid"', 'refund {"order":5} "paid again"'];
+  expect(await runsBetween([refund, refund], ...spans)).toEqual(expected);
+  expect(await runsBetween([refund], ...spans)).toHaveLength(2);
+});
+
+test("a span after the result is not the call", async () => {
+  const turn = request(asking(refund), goingOn([refund], "paid"), tool("audit", { order: 5 }, "noted"));
+  expect(runsOf(await read(turn))).toEqual(['refund {"order":5} "paid"', 'audit {"order":5} "noted"']);
+});
+
+test("a failed span without arguments is the call at its place", async () => {
+  expect(await runsBetween([refund], failed(tool("invoker"), "no money"))).toEqual([
+    'refund {"order":5} "no money"',
+  ]);
+});
+
+test.each<[string, Node]>([
+  ["a longer name", tool("tools/call refund", { order: 5 }, { content: [{ type: "text", text: "paid" }] })],
+  ["another name and the same values", tool("pay_back", { args: [5], kwargs: {} }, "paid")],
+])("an inner layer with %s counts once", async (_, inner) => {
+  expect(await runsBetween([refund], tool("refund", { order: 5 }, "paid", inner))).toHaveLength(1);
+});
+
+test.each<[string, string, Node]>([
+  ["another result", "refund", tool("refund_audit", { order: 5 }, "noted")],
+  ["other arguments under the same name", "invoker", tool("invoker", { account: 7 }, "paid")],
+])("an inner tool with %s is a further call", async (_, name, inner) => {
+  expect(await runsBetween([refund], tool(name, { order: 5 }, "paid", inner))).toHaveLength(2);
+});
