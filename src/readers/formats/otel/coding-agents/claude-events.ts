@@ -4,7 +4,7 @@
  * @module
  */
 
-import { firstText, type JsonObject } from "../../../../core/json-values.ts";
+import { asObject, firstText, type JsonObject } from "../../../../core/json-values.ts";
 import { claudeNamePrefix } from "../../../../core/telemetry-program.ts";
 import { decoded } from "../attributes.ts";
 import { eventsOf } from "../span-events.ts";
@@ -108,12 +108,16 @@ function cloudOf(provider: unknown): string {
 }
 
 /** Any other source is a call beside the chat, such as `compact` or that for a title. */
-function speakerOf(attributes: JsonObject): Pick<EventDetails, "agent" | "isSideCall"> {
+function speakerOf(attributes: JsonObject): Pick<EventDetails, "agent" | "speaker" | "isSideCall"> {
   const source = firstText(attributes["query_source"], attributes["query_source_safe"]);
   if (source === undefined) return "agent_id" in attributes ? { agent: "subagent" } : {};
   if (mainSource.test(source)) return {};
   if (!subagentSource.test(source)) return { agent: source, isSideCall: true };
-  return { agent: firstText(attributes["agent.name"]) ?? source.replace(/^agent[:.](?:\w+[:.])?/, "") };
+  const kind = source.replace(/^agent[:.](?:\w+[:.])?/, "");
+  return {
+    agent: firstText(attributes["agent.name"]) ?? kind,
+    speaker: firstText(attributes["agent_id"]) ?? kind,
+  };
 }
 
 function toolOf(stored: TelemetryRecord): EventDetails {
@@ -125,10 +129,16 @@ function toolOf(stored: TelemetryRecord): EventDetails {
   return {
     kind: "tool",
     key: `tool ${firstText(id, name)}`,
-    conventional: toolAttributes(name, id),
+    conventional: toolAttributes(name === "mcp_tool" ? (mcpToolOf(tool_parameters) ?? name) : name, id),
     input: decoded(tool_input ?? tool_parameters) ?? rest["full_command"] ?? rest["file_path"],
     output: output ?? content ?? diff,
     isRejected,
     error: hasFailed ? (firstText(rest["error"]) ?? "") : undefined,
   };
+}
+
+/** Log records give all tools of MCP servers one name. Returns the name that the model, the spans and the transcript use. */
+function mcpToolOf(parameters: unknown): string | undefined {
+  const { mcp_server_name: server, mcp_tool_name: tool } = asObject(decoded(parameters));
+  return typeof server === "string" && typeof tool === "string" ? `mcp__${server}__${tool}` : undefined;
 }

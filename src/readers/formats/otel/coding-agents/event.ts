@@ -18,6 +18,8 @@ export interface AgentEvent {
   /** Of the model's call that this is, or that has given the answer or asked for the tool. */
   readonly requestId?: string | undefined;
   readonly agent?: string | undefined;
+  /** Is equal in an answer and its call, of which only the call may have the subagent's name. */
+  readonly speaker?: string | undefined;
   readonly isSideCall?: true | undefined;
   /** True for a prompt that runs a command, which may not ask the model. */
   readonly isCommand?: boolean | undefined;

@@ -37,7 +37,7 @@ export function agentFactsOf(
 ): SpanFacts | undefined {
   const event = agentEventOf(stored);
   if (event === undefined) return undefined;
-  const { program, kind, key, layer, requestId, agent, isSideCall, isCommand, provider } = event;
+  const { program, kind, key, layer, requestId, agent, speaker, isSideCall, isCommand, provider } = event;
   const serial = numberOf(stored.attributes["event.sequence"]);
   const operation = { "gen_ai.operation.name": operations[kind] ?? "event" };
   const attributes = { ...stored.attributes, ...defined(event.conventional ?? {}), ...operation };
@@ -52,7 +52,7 @@ export function agentFactsOf(
     agentEvent: {
       program,
       kind,
-      ...defined({ key, layer, requestId, agent, isSideCall, isCommand, provider, serial }),
+      ...defined({ key, layer, requestId, agent, speaker, isSideCall, isCommand, provider, serial }),
     },
   };
 }

@@ -30,15 +30,15 @@ export function sessionEventsOf(spans: readonly AgentSpan[]): SessionEvent[] {
   const events = joinedRecords(spans).sort((one, other) => Number(one.startNs - other.startNs));
   const calls = events.filter(({ kind, layers }) => kind === "call" && !layers[0].isError);
   const byRequest = new Map(calls.map((call) => [requestIdOf(call), call]));
-  const bySpeaker = Map.groupBy(calls, ({ layers }) => layers[0].agentEvent.agent);
+  const bySpeaker = Map.groupBy(calls, speakerKeyOf);
   const withTools = calls.filter(({ layers }) => layers[0].agentEvent.isSideCall !== true);
   let turnNs = 0n;
   for (const event of events) {
-    const { kind, layers, startNs } = event;
+    const { kind, startNs } = event;
     if (kind === "prompt") turnNs = startNs;
     if (kind !== "tool" && kind !== "answer") continue;
     const requestId = requestIdOf(event);
-    const candidates = kind === "tool" ? withTools : (bySpeaker.get(layers[0].agentEvent.agent) ?? []);
+    const candidates = kind === "tool" ? withTools : (bySpeaker.get(speakerKeyOf(event)) ?? []);
     event.call = requestId === undefined ? lastBegun(candidates, turnNs, startNs) : byRequest.get(requestId);
     event.call?.outputs.push(event);
   }
@@ -92,6 +92,10 @@ function timeOf({ agentEvent, startNs, endNs }: AgentSpan): bigint {
 function rankOf({ loggedCall, agentEvent: { layer = "" } }: AgentSpan): number {
   if (layer === "api_refusal") return 4;
   return (loggedCall === undefined ? 2 : 0) + Number(/decision$|^tool\./.test(layer));
+}
+
+function speakerKeyOf({ layers: [{ agentEvent }] }: SessionEvent): string | undefined {
+  return agentEvent.speaker ?? agentEvent.agent;
 }
 
 function requestIdOf({ layers }: SessionEvent): string | undefined {
