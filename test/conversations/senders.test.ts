@@ -277,3 +277,45 @@ test("the table of conversations has each problem once, below its rows", async (
   expect(out.match(/ \[1\]/g)).toHaveLength(2);
   expect(out).toMatch(/\n\n\[1\] incomplete: 1 of its entries cannot be decoded.*\n$/);
 });
+
+describe("a general lack", () => {
+  const callWith = (trace: number, more: object): WrittenSpan => ({
+    trace,
+    id: trace,
+    attributes: {
+      ...bareCall,
+      "user.id": "user-7",
+      "gen_ai.input.messages": JSON.stringify([{ role: "user", content: "Is it raining?" }]),
+      "gen_ai.output.messages": JSON.stringify([{ role: "assistant", content: "It is dry." }]),
+      "gen_ai.usage.input_tokens": 2000,
+      "gen_ai.usage.output_tokens": 4,
+      ...more,
+    },
+  });
+
+  test("of cached tokens stands once, until a call tells them", async () => {
+    await storeSpans(callWith(1, { "session.id": "a" }), callWith(2, { "session.id": "b" }));
+    expect(await lines()).toEqual(["otel/shop 2 cache"]);
+    expect((await cli("senders")).out).toContain("no cached tokens (2 of 2)");
+    expect((await cli("show", "otel/shop/a")).out).not.toContain("incomplete");
+    await storeSpans(callWith(3, { "session.id": "c", "gen_ai.usage.cache_read.input_tokens": 0 }));
+    expect(await lines()).toEqual(["otel/shop 3"]);
+  });
+
+  test("of cached tokens is none if the inputs are short, or the sender tells the cost", async () => {
+    await storeSpans(
+      callWith(1, { "session.id": "a", "gen_ai.usage.input_tokens": 200 }),
+      callWith(2, { "session.id": "b", "gen_ai.usage.cost": 0.01 }),
+    );
+    expect(await lines()).toEqual(["otel/shop 2"]);
+  });
+
+  test("of an id names the attribute that looks like one, and the command", async () => {
+    await storeSpans(callWith(1, { "conversation.id": "chat-1" }));
+    const [sender] = (await client.senders({})).senders;
+    expect(sender?.lacks.find(({ kind }) => kind === "conversation-id")).toMatchObject({
+      cause: expect.stringContaining("conversation.id looks like"),
+      remedy: expect.stringContaining("converge-ledger attributes set shop --conversation conversation.id"),
+    });
+  });
+});

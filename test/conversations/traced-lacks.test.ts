@@ -28,7 +28,7 @@ const streamed = (scope: string, options: object = {}): WrittenSpan => ({
 });
 const spanWith = (...all: object[]): WrittenSpan => ({ id: 1, attributes: Object.assign({}, call, ...all) });
 const unshown = notices.unshownText({ text: "the attribute desk.said", canBeNamed: true }, true);
-const unused = notices.unusedTokens({ text: "the attribute desk.tokens_used", canBeNamed: true }, true);
+const unused = notices.unusedTokens({ text: "the attribute desk.tokens_used", canBeNamed: true });
 const openai = "openinference.instrumentation.openai";
 
 /** The last column has the word by which the remedy of `senders` is known, or nothing if it must not give one. */

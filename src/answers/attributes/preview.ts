@@ -22,7 +22,7 @@ import {
 import type { NamedService } from "../../readers/attribute-names/name-changes.ts";
 import { valueOfFact } from "../../readers/formats/otel/own-dialect.ts";
 import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
-import { notRecorded } from "../../readers/formats/otel/turns/wording.ts";
+import { isStandIn } from "../../readers/formats/otel/turns/wording.ts";
 import { unlessDenied } from "../../readers/members.ts";
 import type { Message } from "../../readers/message.ts";
 import { ContextReads, type ReadTrace } from "../../readers/read-context.ts";
@@ -125,6 +125,6 @@ function hasWords({ role, agent, parts }: Message, wanted: string): boolean {
   return (
     role === wanted &&
     agent === undefined &&
-    parts.some((part) => part.kind === "text" && part.text !== notRecorded)
+    parts.some((part) => part.kind === "text" && !isStandIn(part.text))
   );
 }

@@ -10,6 +10,8 @@ import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { isFeedbackContext } from "../../readers/feedback/contexts.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { Conversation, ConversationPort, PlacedMessage } from "../../readers/conversation.ts";
+import { withStandIn } from "../../readers/formats/otel/leftovers/stand-ins.ts";
+import { notRead, notRecorded } from "../../readers/formats/otel/turns/wording.ts";
 import type { Message } from "../../readers/message.ts";
 import { ContextReads } from "../../readers/read-context.ts";
 import type { ReadOptions } from "../../readers/read-conversation.ts";
@@ -93,7 +95,8 @@ export async function readingFrom(
   const earlier: ReadingMessage[] = [];
   for (const item of transcriptItems({
     ...conversation,
-    messages: conversation.messages.map(withWholeValues),
+    // Released programs know only this stand-in, and would take another for a quotation without a record.
+    messages: conversation.messages.map((each) => withWholeValues(withStandIn(each, notRead, notRecorded))),
   })) {
     await pause?.();
     const wordings = item.turn === undefined ? [] : earlierWordingsOf(item.turn).map(wordingOf);

@@ -5,7 +5,7 @@
  */
 
 import type { PlacedMessage } from "../../readers/conversation.ts";
-import { notRecorded } from "../../readers/formats/otel/turns/wording.ts";
+import { notRead, notRecorded } from "../../readers/formats/otel/turns/wording.ts";
 import type { Message } from "../../readers/message.ts";
 import { allLettersOf, lettersOf, quotedLength, spokenLettersOf } from "./request-text.ts";
 import type { Request } from "./request.ts";
@@ -22,7 +22,7 @@ export interface History {
 const distinctLengthMin = 12;
 /** Characters that are compared in the search for quoted messages. */
 const comparedMax = 200_000_000;
-const placeholder = lettersOf(notRecorded);
+const placeholders = [notRecorded, notRead].map((text) => lettersOf(text));
 
 /** `earlier` has the messages of the same speakers before the answer, in order. */
 export function historyOf(earlier: readonly PlacedMessage[], request: Request): History {
@@ -75,7 +75,7 @@ function isTalk({ role, fromHistory, parts }: Message): boolean {
 /** A message may be sent as it is stored, as it is traced, or as it was before it was rewritten. */
 function wordingsOf(message: PlacedMessage): string[] {
   const forms = [message, ...(message.tracedCopies ?? []), ...(message.earlier ?? [])];
-  return forms.map(spokenLettersOf).filter((letters) => letters !== "" && letters !== placeholder);
+  return forms.map(spokenLettersOf).filter((letters) => letters !== "" && !placeholders.includes(letters));
 }
 
 /** Of equal messages, those with the same successor are the sent ones, and then the last, because a history loses its oldest. */

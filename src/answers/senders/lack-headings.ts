@@ -4,6 +4,7 @@ export const lackHeadings: Readonly<Record<string, string>> = {
   user: "no user",
   "conversation-id": "no conversation id",
   tokens: "no tokens",
+  cache: "no cached tokens",
   model: "no model",
   format: "no known format",
   messages: "no messages",

@@ -18,11 +18,15 @@ import type { ScanReader } from "../scan-reader.ts";
 
 const usualPrefix = "otel/";
 const attributesMax = 32;
+const minorKinds: ReadonlySet<string> = new Set(["access", "cache"]);
 
 /** Takes the senders in the order of the answer, and changes them. Rejects with LedgerError. */
 export async function addProposals(reader: ScanReader, senders: readonly Sender[]): Promise<void> {
   const traced = senders.filter(({ source }) => source === "otel");
   const lacking = traced.filter(({ lacks }) => lacks.some(({ kind }) => kind !== "access"));
+  // Many senders lack only the cache, and must not take the places of those that lack more.
+  const lacksMore = ({ lacks }: Sender): number => Number(lacks.some(({ kind }) => !minorKinds.has(kind)));
+  lacking.sort((one, other) => lacksMore(other) - lacksMore(one));
   for (const sender of lacking.slice(0, limits.senderProposalsMax)) {
     const { prefix, service, lacks } = sender;
     const listId = prefix + serviceKeyOf(service);
@@ -52,5 +56,11 @@ export async function addProposals(reader: ScanReader, senders: readonly Sender[
       ...target,
       command: attributesCommand("set", target),
     });
+    if (names.conversation === undefined) continue;
+    const onlyId = { ...target, names: nameMessagesOf({ conversation: names.conversation }) };
+    for (const lack of lacks.filter(({ kind }) => kind === "conversation-id")) {
+      lack.cause = `${names.conversation} looks like a conversation's id and is not read, so each trace is listed as one`;
+      lack.remedy = `if it is one, declare it: ${attributesCommand("set", onlyId)}`;
+    }
   }
 }

@@ -12,7 +12,8 @@ import {
   SenderLackSchema,
   SenderSchema,
 } from "../../gen/converge/ledger/v1/conversations_pb.ts";
-import type { PlacedRecord } from "../../readers/formats/otel/trace.ts";
+import { cacheReportOf, noCachedTokens } from "../../readers/formats/otel/sender-guide.ts";
+import type { PlacedRecord, Span } from "../../readers/formats/otel/trace.ts";
 import type { Lack } from "../../readers/formats/sender-guide.ts";
 import { percentDecoded } from "../../readers/formats/values.ts";
 import type { ListedContext } from "./folder.ts";
@@ -27,6 +28,7 @@ export class SenderFacts {
   lastSeenNs = 0n;
   #conversations = 0;
   #others = 0;
+  #tellsCache = false;
   readonly #instrumentations = new Map<string, { name: string; version: string }>();
   readonly #lacks = new Map<string, SenderLack>();
   /** Why its other contexts are no conversations. */
@@ -42,6 +44,13 @@ export class SenderFacts {
     this.#conversations += 1;
     this.#see(main.changedNs);
     for (const lack of lacks) count(this.#lacks, lack, main);
+  }
+
+  /** Takes its spans in one conversation. Some senders leave out a count of 0, so one count in any conversation suffices. */
+  addCalls(main: ListedContext, spans: readonly Span[]): void {
+    const report = cacheReportOf(spans);
+    this.#tellsCache ||= report === "told";
+    if (report === "untold") count(this.#lacks, noCachedTokens, main);
   }
 
   addOther(context: ListedContext, reason?: Lack): void {
@@ -81,7 +90,9 @@ export class SenderFacts {
       others: this.#others,
       sampled,
       // Beside conversations, health checks and bookkeeping are no fault.
-      lacks: [...(this.#conversations > 0 ? this.#lacks : this.#reasons).values()],
+      lacks: [...(this.#conversations > 0 ? this.#lacks : this.#reasons).values()].filter(
+        ({ kind }) => kind !== "cache" || !this.#tellsCache,
+      ),
     });
   }
 

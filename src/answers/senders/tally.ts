@@ -16,7 +16,7 @@ import {
   onlyLogs,
   traceRemediesOf,
 } from "../../readers/formats/otel/sender-guide.ts";
-import type { PlacedRecord, Trace } from "../../readers/formats/otel/trace.ts";
+import type { PlacedRecord, Span, Trace } from "../../readers/formats/otel/trace.ts";
 import { noKnownFormat, plainGuide } from "../../readers/formats/plain/sender-guide.ts";
 import type { Survey } from "./census.ts";
 import { folderPathOf, type ListedContext } from "./folder.ts";
@@ -110,14 +110,18 @@ export class Tally {
         : ofTraces;
     const calls = spans.filter(({ kind }) => kind !== "other");
     const byService = Map.groupBy(calls.length > 0 ? calls : spans, ({ service }) => service);
-    const senders = new Set(tracePrefix === undefined ? [this.#serviceAt(parentOf(id))] : []);
+    const senders = new Map<SenderFacts, readonly Span[]>();
+    if (tracePrefix === undefined) senders.set(this.#serviceAt(parentOf(id)), []);
     for (const [service, records] of byService) {
       const sender = this.#senderOf("otel", tracePrefix ?? folderPathOf(parentOf(id)), service);
       sender.addRecords(records);
-      senders.add(sender);
+      senders.set(sender, records);
     }
     const lacks = lacksOf(conversation, traceRemediesOf(spans), isCut);
-    for (const sender of senders) sender.addConversation({ id, changedNs }, lacks);
+    for (const [sender, records] of senders) {
+      sender.addConversation({ id, changedNs }, lacks);
+      sender.addCalls({ id, changedNs }, records);
+    }
   }
 
   /** Other data is grouped by the first folder below the prefix that was asked for. */

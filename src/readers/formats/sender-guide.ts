@@ -21,7 +21,7 @@ export interface SenderGuide {
 }
 
 export interface Lack {
-  readonly kind: Fact | "format" | "messages" | "access" | Exclude<Caveat["kind"], "unknown">;
+  readonly kind: Fact | "format" | "messages" | "access" | "cache" | Exclude<Caveat["kind"], "unknown">;
   readonly cause: string;
   readonly remedy: string;
 }

@@ -6,7 +6,7 @@
 
 import type { Conversation } from "../conversation.ts";
 import { hashOfData } from "../formats/otel/plain-data.ts";
-import { notRecorded, textOf, wordsOf } from "../formats/otel/turns/wording.ts";
+import { isStandIn, textOf, wordsOf } from "../formats/otel/turns/wording.ts";
 import type { Message } from "../message.ts";
 import type { Step } from "../steps.ts";
 import { endsOf } from "../text-ends.ts";
@@ -64,7 +64,7 @@ function markAt(messages: readonly Message[], at: number): number | undefined {
   // A history may have the arguments as a string of JSON, and the answer as an object.
   const given = decoder.decode(call?.arguments).replaceAll(/[\s"\\]+/g, "");
   const words = endsOf(call === undefined ? wordsOf(answer) : call.name + given);
-  if (words === "" || textOf(answer) === notRecorded) return undefined;
+  if (words === "" || isStandIn(textOf(answer))) return undefined;
   if (call === undefined && words.length >= distinctiveLengthMin) return hashOfData(words) >>> 0;
   const question = messages.findLast(({ role }, nth) => nth < at && role === "user");
   return hashOfData([words, endsOf(wordsOf(question))]) >>> 0;

@@ -7,7 +7,7 @@
 
 import type { Conversation, PlacedMessage } from "../conversation.ts";
 import { isMissingAnswer } from "../endings.ts";
-import { notRecorded } from "../formats/otel/turns/wording.ts";
+import { isStandIn } from "../formats/otel/turns/wording.ts";
 import { type Message, noticeOf, type Part } from "../message.ts";
 import { messagesOfStep, type Step, stepsOf } from "../steps.ts";
 import { isStoppedCall, tellsStop } from "../stops.ts";
@@ -189,7 +189,7 @@ class MessageJoin {
     const known = Map.groupBy(wordings, textOf);
     for (const message of this.#traced) {
       const text = ofSteps.has(message) || message.isSideCall === true ? "" : textOf(message);
-      const isStoredTask = text === notRecorded && this.#agents.has(message.agent);
+      const isStoredTask = isStandIn(text) && this.#agents.has(message.agent);
       const copies = text === "" ? undefined : known.get(text);
       // Instructions that come back are shown again, also if the store has them only once.
       const isRepeat = message.role === "system" ? copies?.pop() !== undefined : copies !== undefined;

@@ -6,7 +6,7 @@
 
 import { stopped } from "../formats/ai-sdk/facts.ts";
 import { hashOfData } from "../formats/otel/plain-data.ts";
-import { notRecorded } from "../formats/otel/turns/wording.ts";
+import { isStandIn } from "../formats/otel/turns/wording.ts";
 import type { Step } from "../steps.ts";
 import { endsOf } from "../text-ends.ts";
 
@@ -64,7 +64,7 @@ export function idMarkOf(kind: Step["kind"], id = ""): number | undefined {
 }
 
 function textMarkOf(kind: Step["kind"], text: string): number | undefined {
-  if (text === "" || text === notRecorded) return undefined;
+  if (text === "" || isStandIn(text)) return undefined;
   return markOf(kind, text, text.length >= distinctiveTextLengthMin);
 }
 

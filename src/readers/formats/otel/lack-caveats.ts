@@ -78,6 +78,7 @@ export const uncountedCall: Caveat = {
   kind: "missing",
   text: "a call of a model for speech, embeddings or the like has no tokens, so the cost leaves it out",
   affectsSums: true,
+  lack: { fact: "tokens" },
 };
 
 /** These say that something is not recorded. */
@@ -95,14 +96,13 @@ export function unshownText(places: Places, fillsGap: boolean): Caveat {
   };
 }
 
-/** With `isAbsent`, a call has no other count. */
-export function unusedTokens(places: Places, isAbsent: boolean): Caveat {
+export function unusedTokens(places: Places): Caveat {
   const remedy = remedyFor(places, "gen_ai.usage.* on the span of each call");
   return {
     kind: "unknown",
     text: `${unusedTokensStart}${places.text} are not in the sums: ${remedy}`,
     affectsSums: true,
-    ...(isAbsent && { lack: { fact: "tokens" } }),
+    lack: { fact: "tokens" },
   };
 }
 

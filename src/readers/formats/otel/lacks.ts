@@ -4,9 +4,8 @@
  * @module
  */
 
-import { sameBytes } from "../../../core/same-bytes.ts";
 import type { Caveat } from "../../caveat.ts";
-import { jsonOf, type Message } from "../../message.ts";
+import type { Message } from "../../message.ts";
 import {
   noAnswer,
   noConversationId,
@@ -16,6 +15,7 @@ import {
   noTokens,
   streamWithoutUsage,
 } from "./lack-caveats.ts";
+import { hasStandIn } from "./leftovers/stand-ins.ts";
 import { redactedValue } from "./span-caveats.ts";
 import { idOf } from "./calls.ts";
 import type { Span } from "./trace.ts";
@@ -23,8 +23,6 @@ import type { ModelCall } from "./turns/model-calls.ts";
 import type { Outline } from "./turns/outline.ts";
 import { isStoppedTool } from "./turns/stopped-runs.ts";
 import { notRecorded, textOf, wordsOf } from "./turns/wording.ts";
-
-const unrecordedValue = jsonOf(notRecorded);
 
 /** `known` are the caveats of the spans, which may explain a lack already. */
 export function lacksOfChat(
@@ -59,9 +57,7 @@ function lacksOfText({ tree, turns, purposes }: Outline, messages: readonly Mess
   const blank = [...unanswered, ...unasked].filter((call) => hasNoWords(call) && !tree.recordsAnswers(call));
   if (blank.length > 0) return [noText];
   const unrecorded = messages.flatMap(({ parts }) =>
-    parts.flatMap((part) =>
-      part.kind === "result" && sameBytes(part.value, unrecordedValue) ? part.callId : [],
-    ),
+    parts.flatMap((part) => (part.kind === "result" && hasStandIn(part, notRecorded) ? part.callId : [])),
   );
   const lacksResult = unrecorded.length > 0 && !new Set(unrecorded).isSubsetOf(stoppedToolIdsOf(tree));
   const lacksRequest = unasked.length > 0 || messages.some((message) => textOf(message) === notRecorded);

@@ -21,6 +21,13 @@ export const onlyLogs: Lack = {
     "export traces too, from an instrumentation for your framework or model SDK (see docs/guide/opentelemetry.md)",
 };
 
+export const noCachedTokens: Lack = {
+  kind: "cache",
+  cause: "no call says how much of its input was cached, so the cost may be too high",
+  remedy:
+    "if the provider has a cache, record gen_ai.usage.cache_read.input_tokens, or use an instrumentation that does",
+};
+
 const eventsOutsideSessions: Lack = {
   kind: "messages",
   cause: "a server up to 0.5.0 has stored events of a coding agent outside their sessions",
@@ -207,6 +214,18 @@ const byScope: readonly (readonly [RegExp, Remedies])[] = [
   ],
   [/^agent_framework$/, { text: "set ENABLE_SENSITIVE_DATA=true" }],
 ];
+
+/** The large providers cache no shorter input. */
+const cachedInputMin = 1024;
+
+/** `told`: a call has a count of cached tokens, be it 0. `untold`: none has, and one is priced as if all of a long input were new. */
+export function cacheReportOf(spans: readonly Span[]): "told" | "untold" | undefined {
+  const calls = spans.filter(({ kind }) => kind === "llm");
+  if (calls.some(({ tokens }) => tokens?.cached !== undefined)) return "told";
+  const mayBeCached = ({ tokens, cost }: Span): boolean =>
+    cost === undefined && (tokens?.input ?? 0) >= cachedInputMin;
+  return calls.some(mayBeCached) ? "untold" : undefined;
+}
 
 /** Returns the remedies for the instrumentation that has traced the model's calls, or else the other steps. */
 export function traceRemediesOf(spans: readonly Span[]): Remedies {

@@ -5,10 +5,9 @@
  * @module
  */
 
-import { sameBytes } from "../../../../core/same-bytes.ts";
 import type { Caveat } from "../../../caveat.ts";
 import type { PlacedMessage } from "../../../conversation.ts";
-import { jsonOf, type Part } from "../../../message.ts";
+import type { Part } from "../../../message.ts";
 import { isDialectName } from "../dialects.ts";
 import {
   absentTexts,
@@ -19,16 +18,16 @@ import {
   unusedTokens,
 } from "../lack-caveats.ts";
 import type { ToldSpans } from "../messages.ts";
-import { notRecorded, silentTraceText } from "../turns/wording.ts";
+import { notRead, notRecorded, silentTraceText } from "../turns/wording.ts";
 import type { Arrival } from "./arrival.ts";
 import type { Place } from "./loose-values.ts";
+import { hasStandIn, withStandIn } from "./stand-ins.ts";
 import { unshownTextsOf } from "./unshown-texts.ts";
 import { hasUncountedCall, unusedCountsOf } from "./unused-counts.ts";
 
 const placesMax = 3;
 /** A notice is shown anywhere, and its readers divide it at colons and semicolons that a space follows. */
 const plainName = /^[\w.:/@-]{0,79}\w$/;
-const unrecordedValue = jsonOf(notRecorded);
 
 export function withLeftovers(told: ToldSpans, arrival: Arrival): ToldSpans {
   const { messages, caveats } = told;
@@ -38,27 +37,23 @@ export function withLeftovers(told: ToldSpans, arrival: Arrival): ToldSpans {
   const isCut = caveats.some(({ kind }) => kind === "cut");
   const texts = isCut ? [] : unshownTextsOf(arrival, messages, messages.filter(isGap));
   const counts = unusedCountsOf(arrival, messages);
-  const fillsGap = texts.some(({ gapIn }) => gapIn !== undefined);
-  const textsOf = (notices: readonly Caveat[]): string[] => notices.map(({ text }) => text);
-  const isAbsent = counts.length > 0 && caveats.some(({ text }) => textsOf(absentTokens).includes(text));
-  const refuted = new Set(textsOf([...(fillsGap ? absentTexts : []), ...(isAbsent ? absentTokens : [])]));
+  const fillsGap = texts.some((text) => text.fillsGap);
+  const refuted = [...(fillsGap ? absentTexts : []), ...(counts.length > 0 ? absentTokens : [])];
   const found: Caveat[] = [
     ...(texts.length > 0 ? [unshownText(placesOf(texts), fillsGap)] : []),
-    ...(counts.length > 0 ? [unusedTokens(placesOf(counts), isAbsent)] : []),
+    ...(counts.length > 0 ? [unusedTokens(placesOf(counts))] : []),
     ...(hasUncountedCall(arrival, messages) ? [uncountedCall] : []),
   ];
-  return { messages, caveats: [...caveats.filter(({ text }) => !refuted.has(text)), ...found] };
+  return {
+    messages: fillsGap ? messages.map((each) => withStandIn(each, notRecorded, notRead)) : messages,
+    caveats: [...caveats.filter(({ text }) => !refuted.some((each) => each.text === text)), ...found],
+  };
 }
 
 /** An answer opens its turn if the question is not known. */
 function isGap({ parts, opensTurn }: PlacedMessage): boolean {
-  return opensTurn === true || parts.some(isStandIn);
-}
-
-function isStandIn(part: Part): boolean {
-  if (part.kind === "result") return sameBytes(part.value, unrecordedValue);
-  if (part.kind === "call") return sameBytes(part.arguments, unrecordedValue);
-  return "text" in part && (part.text === notRecorded || part.text === silentTraceText);
+  const isLine = (part: Part): boolean => part.kind === "notice" && part.text === silentTraceText;
+  return opensTurn === true || parts.some((part) => hasStandIn(part, notRecorded) || isLine(part));
 }
 
 /** In the order of the alphabet, so that the conversations of one sender have the same notice. */

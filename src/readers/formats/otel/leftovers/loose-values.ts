@@ -50,6 +50,8 @@ interface Path {
   readonly nature: TextName | undefined;
   /** A history may have the usage of earlier answers. */
   readonly isInList: boolean;
+  /** The words of a message need not be a sentence. */
+  readonly isInMessage?: boolean;
 }
 
 const contentFacts: Readonly<Record<Direction, readonly Fact[]>> = {
@@ -61,7 +63,7 @@ const speakers = /^(?:user|human|assistant|ai|model|bot)$/i;
 /** Three words, two that end a sentence, or some characters of a script without spaces. */
 const prose = /\p{L}\S*\s+\S+\s+\S*\p{L}|\p{L}\S*\s+\p{L}+[.!?]$|[\p{sc=Han}\p{sc=Hiragana}\p{sc=Thai}]{4}/u;
 const proseLength = 120;
-const structure = /^\s*(?:[[{]|[\w.]+\()/;
+const structure = /^\s*"?(?:[[{]|[\w.]+\()/;
 const printedObject = /^<[\w.]+ /;
 const firstIndex = /\.\d+(?:\.|$)/;
 
@@ -136,7 +138,7 @@ class Finder {
     const { name, attributes, body } = event;
     const side = directions.find((each) => messageEventsOf([event], each).length > 0);
     if (side !== undefined && !this.#lacking.includes(side)) return;
-    const place = { holder, name };
+    const place = { holder, name: listNameOf(name) };
     const path: Path = { place, name, depth: 0, nature: textNamed(name), isInList: false };
     if (path.nature === "aside") return;
     for (const key in attributes) this.#addAttribute(key, attributes[key], path);
@@ -171,7 +173,8 @@ class Finder {
     const isParsed = structure.test(text) && (text.length <= bounds.parsedLength || this.#lacking.length > 0);
     const members = isParsed ? printedValueOf(decoded(text)) : undefined;
     if (typeof members === "object") return this.#addMembers(members, path);
-    const isProse = prose.test(text.slice(0, proseLength)) && !printedObject.test(text);
+    const isSaid = path.isInMessage === true && path.nature === "speech";
+    const isProse = (isSaid || prose.test(text.slice(0, proseLength))) && !printedObject.test(text);
     if (isProse && (isParsed || !structure.test(text))) this.#keep(text, path, path.nature);
   }
 
@@ -183,9 +186,10 @@ class Finder {
     } else if (isJsonObject(value)) {
       const role = scalarText(value["role"]);
       const around = role === undefined ? path.nature : natureOfRole(role, path.nature);
+      const isInMessage = path.isInMessage === true || role !== undefined;
       for (const key in value) {
         const nature = natureOfMember(textNamed(key), around);
-        this.#add(value[key], { ...path, depth, nature, name: `${path.name}.${key}` });
+        this.#add(value[key], { ...path, depth, nature, isInMessage, name: `${path.name}.${key}` });
       }
     }
   }

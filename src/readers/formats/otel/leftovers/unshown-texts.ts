@@ -15,8 +15,8 @@ import { type Ends, endsOf, lettersOf } from "./letters.ts";
 import type { LooseText } from "./loose-values.ts";
 
 export interface UnshownText extends LooseText {
-  /** The trace whose gap it may fill. Missing if it is near none, and empty if it is in no span. */
-  readonly gapIn: string | undefined;
+  /** True if it may be what the reading lacks. */
+  readonly fillsGap: boolean;
 }
 
 /** Each search reads the whole conversation. */
@@ -34,11 +34,11 @@ export function unshownTextsOf(
   const shown = new ShownTexts(messages);
   return records.flatMap(([record, span]) => {
     const isNearGap = tracesWithGap.has(record.contextId) || (span === undefined && gaps.length > 0);
-    const fillsGap = ({ nature }: LooseText): boolean => (nature === undefined ? isOfGap(record) : isNearGap);
-    const gapIn = span === undefined ? "" : record.contextId;
+    const fillsGap = ({ nature }: LooseText): boolean =>
+      nature === undefined && span !== undefined ? isOfGap(record) : isNearGap;
     return [...(record.readLoose?.()?.texts ?? []), ...loggedTextsOf(record, span)]
       .filter((text) => (text.nature === "speech" || fillsGap(text)) && !shown.has(text))
-      .map((text) => ({ ...text, gapIn: fillsGap(text) ? gapIn : undefined }));
+      .map((text) => ({ ...text, fillsGap: fillsGap(text) }));
   });
 }
 

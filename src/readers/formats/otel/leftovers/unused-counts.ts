@@ -6,7 +6,7 @@
 
 import { firstIndexWhere } from "../../../../core/bisect.ts";
 import type { PlacedMessage } from "../../../conversation.ts";
-import type { Tokens } from "../../../message.ts";
+import type { Part, Tokens } from "../../../message.ts";
 import { modelNameOf } from "../../../model-names.ts";
 import type { Span } from "../trace.ts";
 import type { Count } from "../vocabulary.ts";
@@ -23,9 +23,11 @@ export function unusedCountsOf(arrival: Arrival, messages: readonly PlacedMessag
   if (holders.length === 0) return [];
   const used = new UsedTokens(messages);
   const enclosing = spansAroundCalls(arrival.spans);
-  const isOfBareCall = sourcesOf(
-    messages.filter(({ role, model, tokens }) => role === "assistant" && model !== undefined && !tokens),
+  const bareCalls = messages.filter(
+    ({ role, tokens, hasNoCall, fromHistory, parts }) =>
+      role === "assistant" && !(tokens ?? hasNoCall ?? fromHistory) && !parts.some(isFailure),
   );
+  const isOfBareCall = sourcesOf(bareCalls);
   // An agent may report all that it has used since it was made.
   const lastValues = new Map<string, number>();
   return holders.flatMap(([record, span]) => {
@@ -36,7 +38,8 @@ export function unusedCountsOf(arrival: Arrival, messages: readonly PlacedMessag
       const growth = value - (lastValues.get(key) ?? 0);
       lastValues.set(key, value);
       // Away from a call, an application also measures its documents and histories in tokens.
-      if (used.has(value) || (count === "unknown" && !isCall && span?.model === undefined)) return true;
+      const isMeasure = count === "unknown" && !isCall && span?.model === undefined && bareCalls.length === 0;
+      if (isMeasure || used.has(value)) return true;
       if (span === undefined || !(enclosing.has(span) || span.ownUsage !== undefined)) return false;
       return (
         arrival.sharedTraces.has(span.contextId) || used.covers(span, count, growth < 0 ? value : growth)
@@ -66,6 +69,10 @@ export function hasUncountedCall({ spans }: Arrival, messages: readonly PlacedMe
 
 function undatedModelOf({ model = "" }: Span): string {
   return modelNameOf(model).base;
+}
+
+function isFailure(part: Part): boolean {
+  return part.kind === "notice" && part.isError === true;
 }
 
 function isModelCall({ kind }: Span): boolean {

@@ -10,6 +10,8 @@ import { contentKeyOf } from "../../history-order.ts";
 export const embeddingText = "Embedding";
 export const silentTraceText = "A trace without messages";
 export const notRecorded = "(not recorded)";
+/** Takes the place of `notRecorded` where a record may have the text. */
+export const notRead = "(not read)";
 
 /** Shorter words occur in other texts by chance. */
 const quoteLengthMin = 8;
@@ -20,6 +22,10 @@ const speechLength = 200;
 const asideRoles: ReadonlySet<string> = new Set(["system", "developer", "summary", "notice"]);
 const keptWords = new WeakMap<Message, string>();
 const keptKeys = new WeakMap<Message, readonly string[]>();
+
+export function isStandIn(text: string): boolean {
+  return text === notRecorded || text === notRead;
+}
 
 export function textOf({ parts }: Message): string {
   if (parts.length === 1 && parts[0]?.kind === "text") return parts[0].text;

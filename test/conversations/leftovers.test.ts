@@ -1,0 +1,178 @@
+/** What has arrived is used, or a notice says where it is. A chat that is read rightly has none. */
+
+import { describe, expect, test } from "bun:test";
+import { readingFrom } from "../../src/answers/evidence/read-disclosed.ts";
+import type { Conversation } from "../../src/readers/conversation.ts";
+import { noText, uncountedCall } from "../../src/readers/formats/otel/lack-caveats.ts";
+import { unpackedLimit } from "../../src/readers/formats/otel/shared-contents.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
+import { summaryOf } from "../../src/readers/summary.ts";
+import { everyRecordingFile, loadRecording } from "../recordings/recordings.ts";
+import { portOf } from "./contexts-port.ts";
+import { changed, moving, ofCounts, ofTexts, renamingEvents } from "./moved-values.ts";
+import { bike, dog, forBike, forDog, said } from "./span-trees.ts";
+import { conversationIn, linesOf, storedSpans, traceContext, type WrittenSpan } from "./written-traces.ts";
+
+const leftover = /that arrived in|for speech, embeddings/;
+const problemOf = (conversation: Conversation): string => summaryOf(conversation).problem;
+const causesOf = ({ caveats }: Conversation): string[] =>
+  caveats.map(({ text }) => text.split(": ")[0] ?? "");
+
+test("of all recordings, only the one with speech has a leftover", async () => {
+  const found: string[] = [];
+  for (const file of everyRecordingFile.filter(({ path }) => path.includes("/otel/"))) {
+    const { head, contexts } = loadRecording(file);
+    const conversation = await readConversation(portOf(contexts), head.context);
+    const causes = conversation === undefined ? [] : causesOf(conversation);
+    found.push(...causes.filter((cause) => leftover.test(cause)).map((cause) => `${file.name}: ${cause}`));
+  }
+  expect(found).toEqual([`pipecat: ${uncountedCall.text}`]);
+});
+
+const places = [
+  ["attribute", /the attribute acme\./],
+  ["event", /the event acme\.note/],
+  ["log record", /the log record acme\.note/],
+  ["stray log record", /the log record acme\.note/],
+] as const;
+
+describe.each([
+  ["orders", "openai+genai"],
+  ["orders", "openai+openllmetry"],
+  ["orders", "litellm"],
+  ["refunds", "anthropic-js"],
+  ["parcel", "spring-ai"],
+])("%s.%s", (scenario, name) => {
+  const { head, contexts } = loadRecording({ scenario, name });
+
+  test.each(places)("with its texts in an unknown %s", async (place, where) => {
+    const conversation = await conversationIn(changed(contexts, moving(ofTexts, place)), head.context);
+    const isGuessed = place === "attribute" && problemOf(conversation).includes("their meaning is guessed");
+    if (!isGuessed) expect(causesOf(conversation).find((cause) => cause.startsWith("text"))).toMatch(where);
+    expect(problemOf(conversation)).not.toMatch(/without their messages|has no answer|input .* not recorded/);
+    expect(linesOf(conversation.messages).join()).not.toContain("(not recorded)");
+  });
+
+  test.each(places)("with its counts in an unknown %s", async (place, where) => {
+    const { caveats } = await conversationIn(changed(contexts, moving(ofCounts, place)), head.context);
+    const ofTokens = caveats.filter(({ lack }) => lack?.fact === "tokens");
+    expect(ofTokens).toMatchObject([{ text: expect.stringMatching(where), affectsSums: true }]);
+  });
+});
+
+test.each([
+  ["orders", "openai+genai-events", "log record"],
+  ["orders", "openai+genai-logs+retry", "log record"],
+  ["refunds", "strands", "event"],
+])("%s.%s with renamed events", async (scenario, name, holder) => {
+  const { head, contexts } = loadRecording({ scenario, name });
+  const conversation = await conversationIn(changed(contexts, renamingEvents), head.context);
+  expect(problemOf(conversation)).toContain(`the ${holder} acme.note`);
+  expect(linesOf(conversation.messages).join()).not.toContain("(not recorded)");
+});
+
+const inChat = { "session.id": "chat" };
+const bare = { ...inChat, "gen_ai.operation.name": "chat", "gen_ai.request.model": "small-1" };
+const usage = { "gen_ai.usage.input_tokens": 90, "gen_ai.usage.output_tokens": 4 };
+const talk = (answer: string, ...history: object[]): object => ({
+  "gen_ai.input.messages": JSON.stringify(history),
+  "gen_ai.output.messages": JSON.stringify([said("assistant", answer)]),
+});
+const call = (more: object = {}): WrittenSpan => ({
+  id: 2,
+  parent: 1,
+  attributes: { ...bare, ...usage, ...talk(forBike, said("user", bike)), ...more },
+});
+const root = (more: object = {}): WrittenSpan => ({ id: 1, end: 9, attributes: { ...inChat, ...more } });
+const beside = (attributes: Record<string, unknown>): WrittenSpan => ({ id: 3, parent: 1, attributes });
+const read = async (...spans: WrittenSpan[]): Promise<Conversation> =>
+  conversationIn(await storedSpans(spans), "otel/shop/chat");
+const tokensIn = (name: string): string => `tokens that arrived in the attribute ${name} are not in the sums`;
+const textIn = (name: string): string => `text that arrived in the attribute ${name} is not shown`;
+const embedding = { "gen_ai.operation.name": "embeddings", "gen_ai.request.model": "vectors-1" };
+
+test.each<[string, WrittenSpan[], string[]]>([
+  ["a further count", [root(), call({ "desk.draft_tokens": 31 })], [tokensIn("desk.draft_tokens")]],
+  ["a copy of a count", [root(), call({ "desk.spent_tokens": 94 })], []],
+  ["a setting", [root(), call({ "desk.max_tokens": 31 })], []],
+  ["the sum of a turn", [root({ "desk.total_tokens": 94 }), call()], []],
+  ["more than its calls have", [root({ "desk.total_tokens": 500 }), call()], [tokensIn("desk.total_tokens")]],
+  ["the size of a document", [root(), call(), beside({ "chunk.page_tokens": 31 })], []],
+  ["an embedding without tokens", [root(), call(), beside(embedding)], [uncountedCall.text]],
+  ["one with tokens", [root(), call(), beside({ ...embedding, "gen_ai.usage.input_tokens": 7 })], []],
+  ["a copy of the question", [root({ "desk.question": bike }), call()], []],
+  ["another answer", [root({ "desk.answer": forDog }), call()], [textIn("desk.answer")]],
+  ["a message", [root(), call({ kept: JSON.stringify([said("user", "Thanks")]) })], [textIn("kept")]],
+  ["a description", [root({ "desk.description": forDog, "desk.note": dog }), call()], []],
+  [
+    "a name that is no plain one",
+    [root({ "a; b: <i> answer": forDog }), call()],
+    ["text that arrived in an attribute is not shown"],
+  ],
+  [
+    "no text at all, beside a statement",
+    [root({ "db.statement": "select all from orders" }), { ...call(), attributes: { ...bare, ...usage } }],
+    [noText.text.split(": ")[0] ?? ""],
+  ],
+  [
+    "the result of a tool",
+    [
+      root(),
+      call(),
+      beside({
+        "gen_ai.operation.name": "execute_tool",
+        "gen_ai.tool.name": "price",
+        "desk.result": '{"eur":12}',
+      }),
+    ],
+    [textIn("desk.result")],
+  ],
+])("a chat with %s", async (_, spans, causes) => {
+  expect(causesOf(await read(...spans))).toEqual(causes);
+  const { bytes } = unpackedLimit;
+  unpackedLimit.bytes = 0;
+  try {
+    expect(causesOf(await read(...spans))).toEqual(causes);
+  } finally {
+    unpackedLimit.bytes = bytes;
+  }
+});
+
+test("evidence has the stand-in that released programs know", async () => {
+  const conversation = await read({ id: 1, attributes: { ...bare, ...usage, "desk.said": bike } });
+  const contextIds = new Set(conversation.members.map(({ contextId }) => contextId));
+  const { reading } = await readingFrom(conversation, { contextIds, missing: new Set() }, {});
+  expect(linesOf(conversation.messages)).toEqual(["notice: (not read)"]);
+  expect(reading.messages.flatMap(({ parts }) => parts.map(({ text }) => text))).toEqual(["(not recorded)"]);
+});
+
+describe("a trace without messages", () => {
+  const silent: WrittenSpan = { trace: 2, id: 20, name: "rate", attributes: inChat };
+  const history = [said("user", bike), said("assistant", forBike), said("user", dog)];
+  const later: WrittenSpan = {
+    trace: 3,
+    id: 30,
+    attributes: { ...bare, ...usage, ...talk(forDog, ...history) },
+  };
+
+  test("has a line between the turns, and no notice", async () => {
+    const conversation = await read(root(), call(), silent, later);
+    expect(linesOf(conversation.messages).slice(1, 4)).toEqual([
+      `assistant: ${forBike}`,
+      "notice: A trace without messages",
+      `user: ${dog}`,
+    ]);
+    expect(conversation.messages[2]?.contextId).toBe(traceContext(2));
+    expect(problemOf(conversation)).toBe("");
+  });
+
+  test("names the text that it has", async () => {
+    const withText = { ...silent, attributes: { ...inChat, "desk.output": forDog } };
+    expect(causesOf(await read(root(), call(), withText))).toEqual([textIn("desk.output")]);
+  });
+
+  test("is no conversation by itself", async () => {
+    const contexts = await storedSpans([silent]);
+    expect((await readConversation(portOf(contexts), "otel/shop/chat"))?.messages ?? []).toEqual([]);
+  });
+});
