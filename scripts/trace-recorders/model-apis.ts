@@ -1,5 +1,5 @@
 /**
- * A model's reply in the APIs of OpenAI, Anthropic and Gemini.
+ * A model's reply in the APIs of OpenAI, Anthropic, Gemini, Bedrock (Converse) and Ollama.
  *
  * @module
  */
@@ -28,7 +28,8 @@ export interface Reply {
   readonly isRefusal?: boolean;
 }
 
-export type ModelApi = "completions" | "responses" | "embeddings" | "anthropic" | "gemini";
+export type ModelApi =
+  "completions" | "responses" | "embeddings" | "anthropic" | "gemini" | "bedrock" | "ollama";
 
 const createdAt = 1_798_000_000;
 
@@ -37,17 +38,30 @@ export function apiOf(request: Request): ModelApi {
   if (pathname.endsWith("/embeddings")) return "embeddings";
   if (pathname.endsWith("/responses")) return "responses";
   if (pathname.endsWith("/messages")) return "anthropic";
+  if (pathname.endsWith("/converse")) return "bedrock";
+  if (pathname.endsWith("/api/chat")) return "ollama";
   return pathname.includes(":generateContent") ? "gemini" : "completions";
 }
 
-/** Gemini's replies cannot be streamed. */
+export function responseIdOf(api: ModelApi): string {
+  const prefixes: Partial<Record<ModelApi, string>> = {
+    completions: "chatcmpl-",
+    responses: "resp_",
+    anthropic: "msg_",
+  };
+  return (prefixes[api] ?? "") + crypto.getRandomValues(new Uint8Array(12)).toHex();
+}
+
+/** Only the replies of OpenAI and Anthropic can be streamed. */
 export function replyResponse(
   api: Exclude<ModelApi, "embeddings">,
   reply: Reply,
   isStream = false,
 ): Response {
-  if (!isStream) return Response.json({ completions, responses, anthropic, gemini }[api](reply));
-  if (api === "gemini") throw new Error("the stand-in for Gemini has no streams");
+  if (!isStream)
+    return Response.json({ completions, responses, anthropic, gemini, bedrock, ollama }[api](reply));
+  if (api === "gemini" || api === "bedrock" || api === "ollama")
+    throw new Error(`the stand-in for ${api} has no streams`);
   const events =
     api === "completions"
       ? [...completionChunks(reply).map((chunk) => JSON.stringify(chunk)), "[DONE]"].map(
@@ -57,6 +71,14 @@ export function replyResponse(
           (event) => `event: ${event.type}\ndata: ${JSON.stringify(event)}`,
         );
   return eventStream(events);
+}
+
+export function badRequestResponse(api: ModelApi, message: string): Response {
+  const status = 400;
+  if (api === "ollama") return Response.json({ error: message }, { status });
+  if (api === "bedrock")
+    return Response.json({ message }, { status, headers: { "x-amzn-errortype": "ValidationException" } });
+  return Response.json({ error: { type: "invalid_request_error", message } }, { status });
 }
 
 export function embeddingResponse(model: string, tokens: number): Response {
@@ -199,5 +221,41 @@ function gemini({ id, model, text, calls, usage, reason }: Reply): object {
       cachedContentTokenCount: usage.cached,
       totalTokenCount: usage.input + usage.output,
     },
+  };
+}
+
+/** Bedrock's input excludes the tokens of the cache, and its total includes them. */
+function bedrock({ text, calls, usage, reason }: Reply): object {
+  const { input, output, cached = 0, cacheWritten = 0 } = usage;
+  const content = [
+    ...(text === undefined ? [] : [{ text }]),
+    ...calls.map(({ id, name, args }) => ({ toolUse: { toolUseId: id, name, input: args } })),
+  ];
+  return {
+    output: { message: { role: "assistant", content } },
+    stopReason: reason ?? (calls.length > 0 ? "tool_use" : "end_turn"),
+    usage: {
+      inputTokens: input - cached - cacheWritten,
+      outputTokens: output,
+      totalTokens: input + output,
+      cacheReadInputTokens: cached,
+      cacheWriteInputTokens: cacheWritten,
+    },
+    metrics: { latencyMs: 5 },
+  };
+}
+
+/** Ollama's replies and tool calls have no ids. */
+function ollama({ model, text = "", calls, usage, reason }: Reply): object {
+  const toolCalls = calls.map(({ name, args }) => ({ function: { name, arguments: args } }));
+  return {
+    model,
+    created_at: new Date(createdAt * 1000).toISOString(),
+    message: { role: "assistant", content: text, ...(calls.length > 0 && { tool_calls: toolCalls }) },
+    done: true,
+    done_reason: reason ?? "stop",
+    total_duration: 5_000_000,
+    prompt_eval_count: usage.input,
+    eval_count: usage.output,
   };
 }

@@ -37,6 +37,11 @@ export async function runTraced(
     ANTHROPIC_API_KEY: "dummy",
     GOOGLE_GEMINI_BASE_URL: origin,
     GOOGLE_API_KEY: "dummy",
+    AWS_ENDPOINT_URL: origin,
+    AWS_ACCESS_KEY_ID: "dummy",
+    AWS_SECRET_ACCESS_KEY: "dummy",
+    AWS_EC2_METADATA_DISABLED: "true",
+    OLLAMA_HOST: origin,
     ...env,
   };
   const run = Bun.spawn([...command], { cwd: home.path, env: settings, stdout: "ignore", timeout: 400_000 });

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { apiOf, replyResponse } from "../model-apis.ts";
+import { apiOf, replyResponse, responseIdOf } from "../model-apis.ts";
 import turns from "./turns.json" with { type: "json" };
 
 /** By API and ending. Anthropic has one reason for its filter and for a refusal. */
@@ -25,10 +25,9 @@ export async function standIn(request: Request): Promise<Response> {
   // The application gives up first.
   await Bun.sleep(ending === "stopped" ? 8000 : 5);
   const { model = "gemini-2.5-flash", stream } = JSON.parse(body) as { model?: string; stream?: boolean };
-  const prefix = { completions: "chatcmpl-", responses: "resp_", anthropic: "msg_", gemini: "" }[api];
   calls += 1;
   const reply = {
-    id: prefix + crypto.getRandomValues(new Uint8Array(12)).toHex(),
+    id: responseIdOf(api),
     model,
     text,
     calls: [],

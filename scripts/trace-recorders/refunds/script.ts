@@ -9,6 +9,8 @@ export interface Line {
   readonly calls?: readonly { readonly name: string; readonly args: object }[];
   readonly error?: string;
   readonly isSummary?: boolean;
+  /** The call is the result of an extraction: no tool runs, and the model gets no reply. */
+  readonly isResult?: boolean;
 }
 
 /** The names of the parameters, by the name of the tool. */
@@ -30,6 +32,19 @@ const expertLines: readonly Line[] = [
   { text: "The policy grants a full refund." },
 ];
 
+/** For each question, the attempts to fill the form `Ticket`. The application rejects a ticket without an order. */
+const extractionLines: readonly (readonly Line[])[] = [
+  [ticket("delivery", [7, 8])],
+  [ticket("refund", [7])],
+  [ticket("consent", []), ticket("consent", [7])],
+  [{ error: "the model has refused the request" }],
+  [ticket("support", [7])],
+];
+
+function ticket(topic: string, orders: readonly number[]): Line {
+  return { calls: [{ name: "Ticket", args: { topic, orders } }], isResult: orders.length > 0 };
+}
+
 /** The lines of one turn. */
 export class TurnScript {
   readonly #turn: number;
@@ -43,6 +58,7 @@ export class TurnScript {
   next(prompt: string, tools: OfferedTools): Line {
     if (tools.has("find_order"))
       return lineAt(supportLines(tools)[this.#turn] ?? [], this.#supportCalls++, tools);
+    if (tools.has("Ticket")) return lineAt(extractionLines[this.#turn] ?? [], this.#supportCalls++, tools);
     if (tools.has("search_policy")) return lineAt(expertLines, this.#expertCalls++, tools);
     if (prompt.includes("Say whether this text")) return { text: asField("acceptable", prompt) };
     if (prompt.includes("Rewrite the question")) return { text: queries[this.#turn] ?? "" };

@@ -18,16 +18,24 @@ const untracedSummary = "The call that summarises the history has no span.";
 const noReasoning = "The spans of model calls have no reasoning tokens.";
 const noCacheWrites = "The spans of model calls have no tokens written to the cache.";
 const untracedTools = "Tools have no spans, and a request does not mark the result of a failed one.";
+const unmarkedRejection = "A request does not mark the reply to a rejected result as a failure.";
 
 const allShapes = ["subagent", "side call", "parallel tools", "failure", "shortened history", "retrieval"];
 const usualShapes = shapesWithout("retrieval");
 const sdkShapes = shapesWithout("subagent", "retrieval");
 const streamShapes = [...sdkShapes, "streaming"];
+const extractionShapes = ["extraction", "rejected result", "failure"];
 
 const anthropicContent = { ANTHROPIC_OPEN_TELEMETRY_TRACES_CONTENT_MODE: "content" };
 /** Logfire would name the machine. */
 const logfire = {
   OTEL_RESOURCE_ATTRIBUTES: "host.name=shop,host.id=0,os.version=0,process.runtime.description=CPython",
+};
+const genAiContent = { OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT: "true" };
+const langfuse = {
+  LANGFUSE_PUBLIC_KEY: "ledger",
+  LANGFUSE_SECRET_KEY: "none",
+  LANGFUSE_MEDIA_UPLOAD_ENABLED: "false",
 };
 const mlflow = { MLFLOW_DISABLE_TELEMETRY: "true", MLFLOW_MODEL_CATALOG_URI: "" };
 const mlflowGenAi = { ...mlflow, MLFLOW_ENABLE_OTEL_GENAI_SEMCONV: "true" };
@@ -102,11 +110,7 @@ export const setups: Readonly<Record<string, Setup>> = {
     library: "LangChain with Langfuse",
     packages: ["langchain", "langfuse"],
     shapes: allShapes,
-    env: {
-      LANGFUSE_PUBLIC_KEY: "ledger",
-      LANGFUSE_SECRET_KEY: "none",
-      LANGFUSE_MEDIA_UPLOAD_ENABLED: "false",
-    },
+    env: langfuse,
   },
   "langchain+langsmith": {
     library: "LangChain with LangSmith",
@@ -143,7 +147,7 @@ export const setups: Readonly<Record<string, Setup>> = {
     untoldSummary: "The span of a compaction has no model and no tokens.",
     packages: ["google-adk"],
     shapes: usualShapes,
-    env: { OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT: "true" },
+    env: genAiContent,
   },
   "ai-sdk": {
     library: "AI SDK",
@@ -275,6 +279,73 @@ export const setups: Readonly<Record<string, Setup>> = {
     untold: { toolFailures: untracedTools, modelCalls: "The span of a failed call has no attributes." },
     packages: ["anthropic", "openlit"],
     shapes: sdkShapes,
+  },
+  "google-genai-2+otel": {
+    library: "Google GenAI with OpenTelemetry's instrumentation",
+    packages: ["google-genai", "opentelemetry-instrumentation-google-genai"],
+    shapes: [...sdkShapes, "tool runner"],
+    env: { OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT: "SPAN_AND_EVENT" },
+  },
+  "google-genai-2+otel+loop": {
+    library: "Google GenAI with OpenTelemetry's instrumentation",
+    packages: ["google-genai", "opentelemetry-instrumentation-google-genai"],
+    shapes: sdkShapes,
+    env: { OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT: "EVENT_ONLY" },
+  },
+  "google-genai+openinference": {
+    library: "Google GenAI with OpenInference",
+    packages: ["google-genai", "openinference-instrumentation-google-genai"],
+    shapes: [...sdkShapes, "tool runner"],
+  },
+  "google-genai+openinference+loop": {
+    library: "Google GenAI with OpenInference",
+    packages: ["google-genai", "openinference-instrumentation-google-genai"],
+    shapes: sdkShapes,
+  },
+  "bedrock+otel": {
+    library: "Bedrock with OpenTelemetry's instrumentation",
+    packages: ["boto3", "opentelemetry-instrumentation-botocore"],
+    shapes: sdkShapes,
+    env: genAiContent,
+  },
+  "bedrock+openllmetry": {
+    library: "Bedrock with OpenLLMetry",
+    packages: ["boto3", "traceloop-sdk"],
+    shapes: sdkShapes,
+    env: openllmetry,
+  },
+  "bedrock+openinference": {
+    library: "Bedrock with OpenInference",
+    packages: ["boto3", "openinference-instrumentation-bedrock"],
+    shapes: sdkShapes,
+  },
+  "ollama+openllmetry": {
+    library: "Ollama with OpenLLMetry",
+    packages: ["ollama", "traceloop-sdk"],
+    shapes: sdkShapes,
+    env: openllmetry,
+  },
+  "ollama+openinference": {
+    library: "Ollama with OpenInference",
+    packages: ["ollama", "openinference-instrumentation-ollama"],
+    shapes: sdkShapes,
+  },
+  "instructor+langfuse": {
+    library: "Instructor with Langfuse",
+    untold: { toolFailures: unmarkedRejection },
+    packages: ["instructor", "langfuse"],
+    shapes: extractionShapes,
+    env: langfuse,
+  },
+  "instructor+openinference": {
+    library: "Instructor with OpenInference",
+    untold: { toolFailures: unmarkedRejection },
+    packages: [
+      "instructor",
+      "openinference-instrumentation-instructor",
+      "openinference-instrumentation-openai",
+    ],
+    shapes: extractionShapes,
   },
   ag2: {
     library: "AG2",

@@ -5,7 +5,14 @@
  */
 
 import type { TrueModelCall } from "../../../test/recordings/truth.ts";
-import { apiOf, embeddingResponse, type ModelApi, replyResponse } from "../model-apis.ts";
+import {
+  apiOf,
+  badRequestResponse,
+  embeddingResponse,
+  type ModelApi,
+  replyResponse,
+  responseIdOf,
+} from "../model-apis.ts";
 import { type OfferedTools, TurnScript } from "./script.ts";
 
 export interface RunLog {
@@ -25,6 +32,7 @@ interface ModelRequest {
   readonly instructions?: string;
   readonly stream?: boolean;
   readonly tools?: readonly Tool[];
+  readonly toolConfig?: { readonly tools?: readonly Tool[] };
   /** A request that continues a thread of Anthropic has only its new messages. */
   readonly thread?: { readonly previous_message_id?: string };
 }
@@ -37,10 +45,12 @@ interface Schema {
 interface Tool {
   readonly name?: string;
   readonly function?: Tool;
+  readonly toolSpec?: Tool;
   readonly functionDeclarations?: readonly Tool[];
   readonly parameters?: Schema;
   readonly parameters_json_schema?: Schema;
   readonly input_schema?: Schema;
+  readonly inputSchema?: { readonly json: Schema };
 }
 
 export class StandIn {
@@ -85,7 +95,7 @@ export class StandIn {
 
   #answer(api: ModelApi, request: ModelRequest): Response {
     const { modelCalls, toolCalls } = this.log;
-    // Only Gemini's requests have no model in their bodies.
+    // The requests of Gemini and Bedrock have no model in their bodies, and Bedrock's replies name none.
     const { model = "gemini-2.5-flash", instructions, stream } = request;
     const number = modelCalls.length + 1;
     if (api === "embeddings") {
@@ -93,16 +103,22 @@ export class StandIn {
       return embeddingResponse(model, number);
     }
     const tools = this.#toolsByResponse.get(request.thread?.previous_message_id) ?? offeredTools(request);
-    const { text, calls = [], error, isSummary } = this.#script.next(JSON.stringify(request), tools);
+    const {
+      text,
+      calls = [],
+      error,
+      isSummary,
+      isResult,
+    } = this.#script.next(JSON.stringify(request), tools);
     if (error !== undefined) {
       this.#hasFailedInTurn = true;
       modelCalls.push({ input: 0, output: 0, failed: true });
-      return Response.json({ error: { type: "invalid_request_error", message: error } }, { status: 400 });
+      return badRequestResponse(api, error);
     }
     const usage = usageOf(number, api);
     const untold = isSummary ? this.#untoldSummary : undefined;
     modelCalls.push(untold === undefined ? usage : { ...usage, untold });
-    toolCalls.push(...calls.map(({ name }) => ({ name, status: "ok" })));
+    if (isResult !== true) toolCalls.push(...calls.map(({ name }) => ({ name, status: "ok" })));
     const withIds = calls.map((call, index) => ({ id: `call_${number}_${index}`, ...call }));
     const reply = { id: responseIdOf(api), model, instructions, text, calls: withIds, usage };
     this.#toolsByResponse.set(reply.id, tools);
@@ -110,28 +126,24 @@ export class StandIn {
   }
 }
 
-function responseIdOf(api: Exclude<ModelApi, "embeddings">): string {
-  const prefix = { completions: "chatcmpl-", responses: "resp_", anthropic: "msg_", gemini: "" }[api];
-  return prefix + crypto.getRandomValues(new Uint8Array(12)).toHex();
-}
-
 /** No two calls have the same usage. */
 function usageOf(number: number, api: ModelApi): TrueModelCall {
   return {
     input: 1000 + 100 * number + number ** 2,
     output: 40 + 3 * number,
-    cached: 32 * number,
-    ...((api === "anthropic" || api === "responses") && { cacheWritten: 200 + number }),
-    ...(api !== "anthropic" && { reasoning: 10 + number }),
+    ...(api !== "ollama" && { cached: 32 * number }),
+    ...(["anthropic", "responses", "bedrock"].includes(api) && { cacheWritten: 200 + number }),
+    ...(["completions", "responses", "gemini"].includes(api) && { reasoning: 10 + number }),
   };
 }
 
-function offeredTools({ tools = [] }: ModelRequest): OfferedTools {
+function offeredTools({ toolConfig, tools = toolConfig?.tools ?? [] }: ModelRequest): OfferedTools {
   return new Map(
     tools
-      .flatMap((tool) => tool.functionDeclarations ?? tool.function ?? tool)
+      .flatMap((tool) => tool.functionDeclarations ?? tool.function ?? tool.toolSpec ?? tool)
       .map((tool) => {
-        const schema = tool.parameters ?? tool.input_schema ?? tool.parameters_json_schema;
+        const schema =
+          tool.parameters ?? tool.input_schema ?? tool.parameters_json_schema ?? tool.inputSchema?.json;
         return [tool.name ?? "", Object.keys(schema?.properties ?? {})];
       }),
   );

@@ -4,6 +4,7 @@ import atexit
 import os
 from collections.abc import Callable
 from dataclasses import dataclass
+from importlib import import_module
 from pathlib import Path
 from typing import Any
 
@@ -11,6 +12,14 @@ from shop import CHAT, OPTIONS, USER, export_traces
 
 Decorator = Callable[[Any], Any]
 IDS = {"session.id": CHAT, "user.id": USER}
+OPENINFERENCE_CLASSES = {
+    "anthropic": "AnthropicInstrumentor",
+    "bedrock": "BedrockInstrumentor",
+    "google_genai": "GoogleGenAIInstrumentor",
+    "instructor": "InstructorInstrumentor",
+    "ollama": "OllamaInstrumentor",
+    "openai": "OpenAIInstrumentor",
+}
 
 
 def unchanged(value: Any) -> Any:
@@ -25,13 +34,49 @@ class Tracer:
 
 
 def start_tracer(sdk: str) -> Tracer:
-    """`sdk` is `anthropic` or `openai`."""
-    starts = (langsmith, logfire, mlflow, openinference, openlit, openllmetry)
+    """`sdk` is a key of `OPENINFERENCE_CLASSES`."""
+    starts = (langfuse, langsmith, logfire, mlflow, openinference, openlit, openllmetry, otel)
     return next((start for start in starts if start.__name__ in OPTIONS), plain)(sdk)
 
 
 def plain(sdk: str) -> Tracer:
     return Tracer(export_traces().get_tracer("shop").start_as_current_span("turn", attributes=IDS))
+
+
+def otel(sdk: str) -> Tracer:
+    """OpenTelemetry's own instrumentations, which send messages as log records."""
+    from opentelemetry._logs import set_logger_provider
+    from opentelemetry.exporter.otlp.proto.http._log_exporter import OTLPLogExporter
+    from opentelemetry.sdk._logs import LoggerProvider
+    from opentelemetry.sdk._logs.export import BatchLogRecordProcessor
+
+    tracer = plain(sdk)
+    logs = LoggerProvider()
+    logs.add_log_record_processor(BatchLogRecordProcessor(OTLPLogExporter()))
+    set_logger_provider(logs)
+    if sdk == "bedrock":
+        from opentelemetry.instrumentation.botocore import BotocoreInstrumentor as Instrumentor
+    else:
+        from opentelemetry.instrumentation.google_genai import GoogleGenAiSdkInstrumentor as Instrumentor
+    Instrumentor().instrument()
+    return tracer
+
+
+def langfuse(sdk: str) -> Tracer:
+    """For OpenAI's SDK, which the import patches."""
+    import langfuse.openai
+    from langfuse import observe, propagate_attributes
+
+    def turn(function: Callable[[str], Any]) -> Callable[[str], Any]:
+        @observe(name="turn")
+        def traced(question: str) -> Any:
+            with propagate_attributes(session_id=CHAT, user_id=USER):
+                return function(question)
+
+        return traced
+
+    atexit.register(langfuse.get_client().flush)
+    return Tracer(turn, observe(as_type="tool"))
 
 
 def langsmith(sdk: str) -> Tracer:
@@ -89,10 +134,12 @@ def mlflow(sdk: str) -> Tracer:
 
 def openinference(sdk: str) -> Tracer:
     from openinference.instrumentation import OITracer, TraceConfig, using_attributes
-    from openinference.instrumentation.anthropic import AnthropicInstrumentor
 
     provider = export_traces()
-    AnthropicInstrumentor().instrument(tracer_provider=provider)
+    # The spans of Instructor have no tokens, so its guide adds those of the model's SDK.
+    for name in (sdk, "openai") if sdk == "instructor" else (sdk,):
+        instrumentor = getattr(import_module(f"openinference.instrumentation.{name}"), OPENINFERENCE_CLASSES[name])
+        instrumentor().instrument(tracer_provider=provider)
     tracer = OITracer(provider.get_tracer("shop"), TraceConfig())
     using_attributes(session_id=CHAT, user_id=USER).__enter__()
     return Tracer(tracer.chain, tracer.tool)
