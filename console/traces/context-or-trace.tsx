@@ -8,14 +8,15 @@ const ContextPage = lazy(async () => (await import("../context/context-page.tsx"
 
 const TracePage = lazy(async () => (await import("./trace-page.tsx")).TracePage);
 
-/** A context is a trace if its id says so, or once the page of its entries has found spans in them. */
+/** A context is a trace if its address says so, or once the page of its entries has found spans in them. */
 export function ContextOrTrace({ contextId }: { readonly contextId: string }): JSX.Element {
   const key = parameter("key");
   const [keyOfSpans, setKeyOfSpans] = useState<string>();
-  const hasSpans =
-    key === keyOfSpans || (key === "" && tracePrefixOf(contextId)?.endsWith(defaultPrefix) === true);
   const view = parameter("view");
-  const isChat = view === "conversation" && tracePrefixOf(contextId) !== undefined;
+  const prefix = tracePrefixOf(contextId);
+  const isTrace = prefix !== undefined && (prefix.endsWith(defaultPrefix) || view === "trace");
+  const hasSpans = key === keyOfSpans || (key === "" && isTrace);
+  const isChat = view === "conversation" && prefix !== undefined;
   const isWanted = view !== "table" && !isChat && parameter("search") === "";
   return hasSpans && isWanted ? (
     <TracePage contextId={contextId} />

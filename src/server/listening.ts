@@ -112,10 +112,10 @@ export function listenerParts(
 }
 
 async function startHttp(options: Parameters<typeof startHttpListener>[0]): Promise<Listener> {
-  const { host, port, tls, bound } = options;
+  const { host, port, tls, bound, log } = options;
   if (tls?.ca === undefined) return startHttpListener(options);
   const { startTlsFront } = await import("../api/rpc/http/tls-front.ts");
-  return await startTlsFront({ host, port, tls, bound }, (behind) =>
+  return await startTlsFront({ host, port, tls, bound, log }, (behind) =>
     startHttpListener({ ...options, ...behind }),
   );
 }

@@ -41,6 +41,64 @@ test("basic authentication opens no other path", async () => {
   expect(await send(headers, "/api/public/otel/v1/contexts")).toBe(404);
 });
 
+async function ask(
+  route: string,
+  headers: object = {},
+): Promise<[status: number, body: Record<string, unknown>]> {
+  const answer = await fetch(`${server.url}/api/public/${route}`, { headers: { ...headers } });
+  return [answer.status, (await answer.json()) as Record<string, unknown>];
+}
+
+/** Returns where the link leads that the SDKs build, when a stranger opens it. */
+async function targetOfLink(project: string, traceId: string): Promise<string> {
+  const link = `${server.url}/project/${project}/traces/${traceId}`;
+  const location = (await fetch(link, { redirect: "manual" })).headers.get("location") ?? "";
+  return decodeURIComponent(new URL(location, link).pathname);
+}
+
+test.each([
+  ["append:*", "", "otel/"],
+  ["append:otel/*", "", "otel/"],
+  ["append:acme/*", "acme/shop", "acme/shop/"],
+  ["append:*", "../a%2F?#/", "../a%2F?#/"],
+  ["append:acme/*", "", "acme/otel/"],
+  ["append:acme/otel/*", "", "acme/otel/"],
+  ["append:acme/traces/*", "", "acme/"],
+])("with %s and the prefix %j, the project's links lead below %s", async (scope, given, prefix) => {
+  const [status, { data }] = await ask("projects", {
+    ...basic(await server.issue(scope)),
+    "ledger-prefix": given,
+  });
+  const named = { id: expect.stringMatching(/^[\w-]+$/), name: expect.any(String) };
+  const [{ id }] = data as [{ id: string }];
+  expect([status, data]).toEqual([200, [{ ...named, organization: named, metadata: {} }]]);
+  const traceId = newId();
+  expect(await targetOfLink(id, traceId)).toBe(`/console/c/${prefix}traces/${traceId}`);
+});
+
+test("a link with the id of another project leads below the default prefix", async () => {
+  const traceId = newId();
+  expect(await targetOfLink("clx7", traceId.toUpperCase())).toBe(`/console/c/otel/traces/${traceId}`);
+  expect((await fetch(`${server.url}/project/otel/traces/7`)).status).toBe(404);
+});
+
+test("a key that cannot send traces has no project", async () => {
+  const tenant = basic(await server.issue("append:acme/*", "read:*"));
+  expect(await ask("projects", basic("sk-lf-1"))).toMatchObject([401, { reason: "TOKEN_MALFORMED" }]);
+  for (const headers of [basic(await server.issue("read:*")), { ...tenant, "ledger-prefix": "other/" }])
+    expect(await ask("projects", headers)).toMatchObject([403, { reason: "SCOPE_MISSING" }]);
+});
+
+test("health needs no key, and the rest of Langfuse's API is not found", async () => {
+  expect(await ask("health")).toEqual([200, { status: "OK", version: "converge-ledger" }]);
+  const headers = basic(await server.issue("append:otel/*"));
+  for (const route of ["v2/prompts/greeting", "v2/datasets/orders", `traces/${newId()}`])
+    expect(await ask(route, headers)).toMatchObject([
+      404,
+      { detail: expect.stringContaining("Langfuse's API") },
+    ]);
+});
+
 test("a score needs only the scope to append below its prefix", async () => {
   const headers = basic(await server.issue("append:acme/*"));
   const body = JSON.stringify([{ traceId: newId(), name: "relevance", value: 1 }]);

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { refused } from "../../src/core/reasons.ts";
 import { boundsOf } from "../../src/api/otel/bounds.ts";
 import { fromJson } from "../../src/api/otel/from-json.ts";
-import { LossLog } from "../../src/api/otel/loss-log.ts";
+import { LossLog } from "../../src/api/rpc/loss-log.ts";
 import { overSetting } from "../../src/api/otel/message.ts";
 import { logs } from "../../src/api/otel/schema.ts";
 import { bearer, type GuardedServer, startGuarded } from "../access/guarded-server.ts";
@@ -63,6 +63,6 @@ test("refusals that exporters do not retry are logged once a minute, with their 
   expect(lines).toEqual([
     expect.objectContaining({ requests: 1, limit: 5, remedy: expect.stringContaining("--otlp-request-mib") }),
     expect.objectContaining({ requests: 3 }),
-    { reason: "MESSAGE_MALFORMED", requests: 1 },
+    { reason: "MESSAGE_MALFORMED", requests: 1, remedy: expect.stringContaining("content-type") },
   ]);
 });

@@ -80,10 +80,31 @@ export async function runChat(
   return { log, printed };
 }
 
+/** Returns the outcomes of what a program asks Langfuse's SDK beside its spans. Media uploads are on, as by default. */
+export async function runLangfuseCalls(
+  server: ServerProcess,
+  token: string,
+): Promise<Record<string, unknown>> {
+  const env = {
+    PATH: process.env["PATH"],
+    LANGFUSE_BASE_URL: server.url,
+    LANGFUSE_PUBLIC_KEY: "ledger",
+    LANGFUSE_SECRET_KEY: token,
+  };
+  const command = [await python(), `${import.meta.dir}/langfuse_calls.py`];
+  const run = Bun.spawn(command, { env, stderr: "pipe", timeout: 240_000 });
+  const [outcomes, printed] = await Promise.all([run.stdout.text(), run.stderr.text()]);
+  if ((await run.exited) !== 0) throw new Error(`the calls have failed: ${printed}`);
+  return JSON.parse(outcomes) as Record<string, unknown>;
+}
+
+function python(): Promise<string> {
+  return environmentWith("tracers", [`${import.meta.dir}/requirements.txt`]);
+}
+
 async function programFor(words: readonly string[]): Promise<string[]> {
   const folder = import.meta.dir;
-  if (!words.includes("js"))
-    return [await environmentWith("tracers", [`${folder}/requirements.txt`]), `${folder}/chat.py`];
+  if (!words.includes("js")) return [await python(), `${folder}/chat.py`];
   await outputOf([bun, "install", "--frozen-lockfile"], { cwd: folder });
   return ["node", `${folder}/chat.mjs`];
 }

@@ -17,6 +17,7 @@ import type { LateRecordParts } from "../../record/erasure/late-record-parts.ts"
 import { segmentOf } from "./layout.ts";
 import { servicesUnder } from "./services.ts";
 import { nextTurn } from "../rpc/large/large-message.ts";
+import type { LossLog } from "../rpc/loss-log.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import {
   feedbackContextOf,
@@ -32,9 +33,11 @@ export interface ScoreCall {
   /** That of the sender's traces. */
   readonly prefix: string;
   readonly signal: AbortSignal;
+  readonly losses: LossLog;
 }
 
 const lanes = 16;
+const traceEvent = /^(?!score-).+-(?:create|update)$/;
 
 /** `POST /api/public/scores` has one score or a list. Rejects with LedgerError. */
 export async function answerScores(call: ScoreCall, body: Uint8Array): Promise<Response> {
@@ -57,6 +60,8 @@ export async function answerScores(call: ScoreCall, body: Uint8Array): Promise<R
 export async function answerIngestion(call: ScoreCall, body: Uint8Array): Promise<Response> {
   const { batch } = asObject(jsonOf(body));
   if (!Array.isArray(batch)) throw malformed("the body has no list named batch");
+  if (batch.some((event) => traceEvent.test(firstText(asObject(event)["type"]) ?? "")))
+    call.losses.lost("LANGFUSE_INGESTION", performance.now());
   const refusals = await new ScoreStore(call).addAll(batch, scoreOfEvent);
   const results = batch.map((event, at) => {
     const message = refusals.get(at);

@@ -7,18 +7,16 @@
 import { noNames } from "../../core/attribute-names.ts";
 import { onContext } from "../../record/access/scopes.ts";
 import { quote } from "../../core/errors.ts";
-import { limits } from "../../core/limits.ts";
 import { shares } from "../../core/memory-shares.ts";
 import type { Log } from "../../core/log.ts";
 import { refused } from "../../core/reasons.ts";
-import { utf8Length } from "../../core/utf8.ts";
-import { checkContextId } from "../../core/validate.ts";
 import type { LateRecordParts } from "../../record/erasure/late-record-parts.ts";
 import { type ByteAccount, ByteBudget } from "../rpc/byte-budget.ts";
 import { methodWrong } from "../rpc/http/refusals.ts";
-import { metadataHeader, textOf } from "../rpc/http/rest/append.ts";
-import { otlpEncoding, prefixHeader, type Receiver, scorePaths } from "../rpc/http/rest/otlp.ts";
+import { metadataHeader } from "../rpc/http/rest/append.ts";
+import { otlpEncoding, prefixHeader, prefixOf, type Receiver, scorePaths } from "../rpc/http/rest/otlp.ts";
 import { nextTurn } from "../rpc/large/large-message.ts";
+import { LossLog } from "../rpc/loss-log.ts";
 import { free, readBody } from "./body.ts";
 import { type Bounds, boundsOf } from "./bounds.ts";
 import { deliver } from "./delivery.ts";
@@ -26,7 +24,6 @@ import { fromJson } from "./from-json.ts";
 import { fromProtobuf } from "./from-protobuf.ts";
 import { LateRecords } from "./late-records.ts";
 import { type Destination, layOut, listsOf } from "./layout.ts";
-import { LossLog } from "./loss-log.ts";
 import type { Steps } from "./message.ts";
 import { Outcome } from "./outcome.ts";
 import { logs, type Signal, traces } from "./schema.ts";
@@ -52,13 +49,17 @@ export function createReceiver(requestMib: number, log: Pick<Log, "warn">, parts
     if (scorePaths.includes(path)) {
       const { answerIngestion, answerScores } = await import("./langfuse-receiver.ts");
       const answer = path.endsWith("/scores") ? answerScores : answerIngestion;
-      const call = { pass, unguarded: parts, prefix: prefixOf(request), signal: request.signal };
+      const call = { pass, unguarded: parts, prefix: prefixOf(request), signal: request.signal, losses };
       return await answer(call, await readBody(request, account, bounds.requestBytesMax));
     }
     const signal = path.endsWith("/logs") ? logs : traces;
     const outcome = new Outcome();
     try {
-      const destinations = await readDestinations(request, { signal, outcome, account, bounds }, parts);
+      const destinations = await readDestinations(
+        request,
+        { signal, outcome, account, bounds, losses },
+        parts,
+      );
       for (const destination of destinations)
         for (const id of [destination.contextId, ...listsOf(destination)])
           pass.demand(onContext("append", id));
@@ -77,6 +78,7 @@ interface Reading {
   readonly outcome: Outcome;
   readonly account: ByteAccount;
   readonly bounds: Bounds;
+  readonly losses: LossLog;
 }
 
 /** Only the payloads outlive this function, so the body and the decoded message can be collected during the appends. */
@@ -85,14 +87,16 @@ async function readDestinations(
   reading: Reading,
   { attributeNames }: LateRecordParts,
 ): Promise<Destination[]> {
-  const { signal, outcome, account, bounds } = reading;
+  const { signal, outcome, account, bounds, losses } = reading;
   const decode = decoderOf(request);
   const prefix = prefixOf(request);
   const body = await readBody(request, account, bounds.requestBytesMax);
   const message = await inTurns(decode(body, signal.request, bounds.storedBytesMax), account);
   const [resources] = signal.lists;
-  if (!(resources in message) && !isEmptyRequest(body))
+  if (!(resources in message) && !isEmptyRequest(body)) {
     outcome.reject(0, `nothing was stored, because the request has no ${resources}; check the path`);
+    losses.lost("OTLP_SIGNAL_WRONG", performance.now());
+  }
   // The payloads are counted as they are made, in place of their estimate.
   account.add(-body.length);
   free(body);
@@ -124,21 +128,6 @@ function decoderOf(request: Request): typeof fromJson {
     value: type.slice(0, 64),
     remedy: "send application/x-protobuf or application/json",
   });
-}
-
-function prefixOf({ headers }: Request): string {
-  const given = textOf(headers.get(prefixHeader) || "otel/");
-  const prefix = given.endsWith("/") ? given : `${given}/`;
-  const [value, limit] = [utf8Length(prefix), limits.otlpPrefixBytesMax];
-  if (value > limit)
-    throw refused("PARAMETER_INVALID", `${prefixHeader} has ${value} bytes, more than ${limit}`, {
-      field: prefixHeader,
-      value,
-      limit,
-      remedy: "choose a shorter prefix",
-    });
-  checkContextId(prefix);
-  return prefix;
 }
 
 async function inTurns<Result>(steps: Steps<Result>, account: ByteAccount): Promise<Result> {

@@ -190,6 +190,8 @@ const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   [/^\/v1\/(?:openapi\.json|session)$/, anyCaller],
   [/^(?:\/api\/public\/otel)?\/v1\/(?:traces|logs)$/, otlpRight],
   [/^\/api\/public\/(?:scores|ingestion)$/, otlpRight],
+  // It asks for the scope to append traces below its prefix.
+  [/^\/api\/public\/projects$/, anyCaller],
   [/^\/v1\/(?:feedback|titles)\//, onEach("read")],
   // It only says that metrics are not stored.
   [/^(?:\/api\/public\/otel)?\/v1\/metrics$/, anyCaller],
@@ -199,10 +201,12 @@ const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
   [/^\/v1\/overview\/installation$/, operate],
   // The page has no data, and asks for the token itself.
   [/^\/console(?:$|\/)/, open],
+  // A link of Langfuse's SDKs only leads to the console.
+  [/^\/project\//, open],
   // A witness believes nothing but the signature of a log, and what it has cosigned is public.
   [/^\/(?:add-checkpoint$|witness\/)/, open],
   // The details of /readyz need `operate`.
-  [/^\/(?:healthz|readyz|)$/, open],
+  [/^\/(?:healthz|readyz|api\/public\/health|)$/, open],
 ];
 
 export function rightOfRoute(path: string): Right | undefined {

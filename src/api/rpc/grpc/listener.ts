@@ -5,7 +5,7 @@
  */
 
 import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
+import { type AddressInfo, createServer, type Socket } from "node:net";
 import { createServer as createSecureServer } from "node:tls";
 import { limits } from "../../../core/limits.ts";
 import type { Log, Notices } from "../../../core/log.ts";
@@ -27,10 +27,12 @@ import type { Gate } from "../../../record/access/gate.ts";
 import { cutRecorder } from "../connection-cuts.ts";
 import { cutVanishedClients } from "../http/vanished-clients.ts";
 import { stopAccepting } from "../stop-accepting.ts";
+import { LossLog } from "../loss-log.ts";
+import { lossOfFirstBytes, lossOfHandshake, lossOfHost, lossOnGrpcPort } from "../stray-telemetry.ts";
 import { toConnectError } from "../connect-error.ts";
 import { codeToHttpStatus } from "@connectrpc/connect/protocol-connect";
 
-interface GrpcListenerOptions extends Omit<FastGrpcParts, "large" | "rooms">, OtlpParts {
+interface GrpcListenerOptions extends Omit<FastGrpcParts, "large" | "rooms">, Omit<OtlpParts, "losses"> {
   readonly gate: Gate;
   readonly answers: ByteBudget;
   /** For answers that clients have not taken; unless given, that of {@link roomsOf}. */
@@ -52,13 +54,18 @@ export async function startGrpcListener(options: GrpcListenerOptions): Promise<L
   const secure = tls && createSecureServer({ ...secureOptions(tls), ALPNProtocols: ["h2"] });
   const server = secure ?? createServer();
   const recordCut = cutRecorder("grpc", options);
+  const losses = new LossLog(log);
   const connections = new OpenConnections(server, secure !== undefined, {
-    stream: createDispatcher(options),
+    stream: createDispatcher(options, losses),
     cut: cutCall,
     failed: (error) => log.debug("a connection failed", { error }),
     dropped: (reason, { remoteAddress = "", remotePort = 0 }) => recordCut(reason, remoteAddress, remotePort),
   });
+  server.on(secure ? "secureConnection" : "connection", (socket: Socket) =>
+    socket.once("data", (bytes: Buffer) => losses.lost(lossOfFirstBytes(bytes), performance.now())),
+  );
   secure?.on("tlsClientError", (error, socket) => {
+    losses.lost(lossOfHandshake("grpc", error), performance.now());
     log.debug("a TLS handshake failed", { error });
     socket.destroy();
   });
@@ -86,11 +93,12 @@ export async function startGrpcListener(options: GrpcListenerOptions): Promise<L
   };
 }
 
-function createDispatcher(options: GrpcListenerOptions): (stream: Stream) => void {
+function createDispatcher(options: GrpcListenerOptions, losses: LossLog): (stream: Stream) => void {
   const { handlers, log } = options;
   const large = new LargeAnswers(options.metrics, log);
   const { rooms = roomsOf(options.answers) } = options;
   const serveFast = createFastGrpc({ ...options, large, rooms });
+  const otlp = { ...options, losses };
   const longStreams = new LongStreams<object>(limits.grpcConnectionStreamsMax);
   /** Returns whether a stream has a place on its connection; if not, it has been refused. */
   const hasPlace = (stream: Stream): boolean => {
@@ -104,7 +112,7 @@ function createDispatcher(options: GrpcListenerOptions): (stream: Stream) => voi
   };
   const answer = (handler: MethodHandler | OtlpMethod, stream: Stream, pass: Pass): void => {
     if ("route" in handler) {
-      serveOtlp(options, stream, handler.route, pass).catch(reportError);
+      serveOtlp(otlp, stream, handler.route, pass).catch(reportError);
       return;
     }
     if (handler.isStream && !hasPlace(stream)) return;
@@ -115,11 +123,18 @@ function createDispatcher(options: GrpcListenerOptions): (stream: Stream) => voi
   return (stream) => {
     // Proxies may send the one in the place of the other.
     const host = stream.head.authority ?? stream.header("host");
-    if (!options.isHostAllowed(host)) return refuse(stream, 421, hostRefused(":authority", host ?? ""));
-    if (!gauge.hasRoom(overheadBytes, "connection")) return refuse(stream, 503, gauge.exceeded());
     const path = pathOf(stream.head.path);
+    if (!options.isHostAllowed(host)) {
+      losses.lost(lossOfHost(path), performance.now());
+      return refuse(stream, 421, hostRefused(":authority", host ?? ""));
+    }
+    if (!gauge.hasRoom(overheadBytes, "connection")) return refuse(stream, 503, gauge.exceeded());
     const handler = handlers.get(path) ?? otlpMethods.get(path);
-    if (handler === undefined) return refuse(stream, 404, pathUnknown(path));
+    if (handler === undefined) {
+      const loss = lossOnGrpcPort(stream.head.method, path, (name) => stream.header(name));
+      losses.lost(loss, performance.now());
+      return refuse(stream, 404, pathUnknown(path));
+    }
     const admitted = options.gate.admit(stream, handler.right);
     if (!(admitted instanceof Promise)) return answer(handler, stream, admitted);
     admitted

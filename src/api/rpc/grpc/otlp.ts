@@ -14,6 +14,7 @@ import type { Stream } from "../../http2/stream.ts";
 import { callCode, toConnectError } from "../connect-error.ts";
 import { framed, frameHeaderBytes } from "../fast/plain-answers.ts";
 import { otlpMessage, otlpStatus, type Receiver, retriedStatuses } from "../http/rest/otlp.ts";
+import type { LossLog } from "../loss-log.ts";
 import { bodyOf, refuse, universalRequest } from "./general-stream.ts";
 import { endCall, grpcHeaders } from "./grpc-answer.ts";
 
@@ -42,6 +43,7 @@ const codes = new Map([
 export interface OtlpParts {
   readonly receiveOtlp: Receiver;
   readonly metrics: Metrics;
+  readonly losses: LossLog;
 }
 
 /** Never rejects. */
@@ -49,7 +51,11 @@ export async function serveOtlp(parts: OtlpParts, stream: Stream, route: string,
   const startMs = performance.now();
   let told: ConnectError | undefined;
   try {
-    const answer = await (await parts.receiveOtlp(await httpRequestOf(stream), route, pass)).bytes();
+    const request = await httpRequestOf(stream).catch((error: unknown) => {
+      parts.losses.refused(error, performance.now());
+      throw error;
+    });
+    const answer = await (await parts.receiveOtlp(request, route, pass)).bytes();
     if (stream.respond(grpcHeaders)) stream.write(framed(answer));
     endCall(stream);
   } catch (error) {

@@ -5,11 +5,15 @@
  */
 
 import { codeToHttpStatus } from "@connectrpc/connect/protocol-connect";
+import { quote } from "../../../core/errors.ts";
+import { refused } from "../../../core/reasons.ts";
 import type { Credentials } from "../../../record/access/gate.ts";
 import { toConnectError } from "../connect-error.ts";
+import { type Loss, losses } from "../loss-log.ts";
+import { notOffered } from "./langfuse-routes.ts";
 import { rawPath, refusal } from "./refusals.ts";
 import { problem } from "./rest/answers.ts";
-import { langfusePath, otlpPath, otlpRefusal, scorePaths } from "./rest/otlp.ts";
+import { langfuseApi, otlpPath, otlpRefusal, scorePaths } from "./rest/otlp.ts";
 import { browserCredential } from "./browser-credentials.ts";
 
 export class RequestCredentials implements Credentials {
@@ -28,8 +32,7 @@ export class RequestCredentials implements Credentials {
     const value = headers.get(name) ?? undefined;
     if (name !== "authorization" || value === undefined || !/^basic /i.test(value)) return value;
     // Langfuse's secret key is the token. Elsewhere, basic authentication is meant for a proxy, and browsers send it unasked.
-    const path = rawPath(url);
-    if (!path.startsWith(`${langfusePath}/`) && !scorePaths.includes(path)) return value;
+    if (!rawPath(url).startsWith(langfuseApi)) return value;
     const keys = Buffer.from(value.slice(6), "base64").toString();
     return `Bearer ${keys.slice(keys.indexOf(":") + 1)}`;
   }
@@ -37,9 +40,23 @@ export class RequestCredentials implements Credentials {
 
 /** Answers a request that the gate has refused, in its protocol. */
 export function refuseCaller(request: Request, error: unknown): Response {
-  if (otlpPath.test(rawPath(request.url))) return otlpRefusal(request, error);
-  if (rawPath(request.url).startsWith("/v1/")) return problem(error);
+  const path = rawPath(request.url);
+  if (otlpPath.test(path)) return otlpRefusal(request, error);
+  if (hasProblems(path)) return problem(error);
   return refusal(request, codeToHttpStatus(toConnectError(error).code), error);
+}
+
+/** Answers a tracer whose request no route takes, with the remedy. Returns undefined for other requests. */
+export function refuseTracer(request: Request, path: string, loss: Loss | undefined): Response | undefined {
+  if (loss === undefined) return path.startsWith(langfuseApi) ? problem(notOffered(path)) : undefined;
+  const { message, remedy } = losses[loss];
+  const error = refused("PATH_UNKNOWN", `nothing is at ${quote(path)}: ${message}`, { remedy });
+  return hasProblems(path) ? problem(error) : refusal(request, 404, error);
+}
+
+/** Langfuse's SDKs raise their usual errors only for JSON. The calls for scores get that of Connect. */
+function hasProblems(path: string): boolean {
+  return path.startsWith("/v1/") || (path.startsWith(langfuseApi) && !scorePaths.includes(path));
 }
 
 /** Keeps shared caches from giving what one caller may read to others. */

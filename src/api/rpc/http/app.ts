@@ -19,7 +19,8 @@ import { inWords, methodWrong, plainText, rawPath, refuseGrpc, refusePath, withA
 import { exportHeaders } from "./rest/export-routes.ts";
 import { problem } from "./rest/answers.ts";
 import { refuseForeignPage } from "./rest/append.ts";
-import { langfusePath, scorePaths } from "./rest/otlp.ts";
+import { answerHealth, answerProjects, toTrace } from "./langfuse-routes.ts";
+import { langfuseApi, langfusePath, scorePaths } from "./rest/otlp.ts";
 import { refusePacked, type Rest, toConsole } from "./rest/routes.ts";
 import { followOverSse } from "./sse-contexts.ts";
 import { eventStreamHeaders, type SseParts, watchOverSse } from "./sse.ts";
@@ -103,6 +104,9 @@ export function createHttpApp(parts: HttpAppParts): Hono<{ Bindings: { pass: Pas
   });
   app.get("/console", toConsole);
   app.get("/console/*", async ({ req }) => (await import("../../console/serve-page.ts")).servePage(req.raw));
+  app.get(`${langfuseApi}health`, answerHealth);
+  app.get(`${langfuseApi}projects`, ({ req, env }) => answerProjects(req.raw, env.pass));
+  app.get("/project/*", (context) => toTrace(rawPath(context.req.raw.url)) ?? context.notFound());
   app.all(sessionPath, ({ req, env }) => answerSession(req.raw, env.pass));
   app.all("/mcp", async ({ req, env }) =>
     afterBody(req.raw, await serveMcp(parts, req.raw, env.pass).catch(problem)),

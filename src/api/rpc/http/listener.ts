@@ -11,7 +11,7 @@ import type { Notices } from "../../../core/log.ts";
 import { type Listener, type Tls, LongStreams } from "../listeners.ts";
 import { gauge } from "../../../core/memory-gauge.ts";
 import { createHttpApp, createRefusingApp, type HttpAppParts, serveRpc, watchPath } from "./app.ts";
-import { rawPath, refusal, refuseHost, refusePath } from "./refusals.ts";
+import { rawPath, refusal, refuseGrpc, refuseHost, refusePath } from "./refusals.ts";
 import { afterBody, hasRoomForBody } from "./received-body.ts";
 import type { FromFront } from "./tls-front.ts";
 import { onceEnded } from "./event-stream.ts";
@@ -22,12 +22,14 @@ import type { Pass } from "../../../record/access/pass.ts";
 import type { Gate } from "../../../record/access/gate.ts";
 import { anonymous } from "../../../record/access/caller.ts";
 import { rightOfRoute } from "../../../record/access/rights.ts";
-import { privately, refuseCaller, RequestCredentials } from "./admission.ts";
+import { privately, refuseCaller, refuseTracer, RequestCredentials } from "./admission.ts";
 import { cutRecorder } from "../connection-cuts.ts";
 import type { LocalAddress } from "../linux-sockets.ts";
 import { acceptBeforeFirstBytes, mayHaveConnections, stopAccepting } from "../stop-accepting.ts";
 import type { ClientOf, ConnectionBound } from "./connection-bound.ts";
 import { requestSockets } from "../secure-connections.ts";
+import { type Loss, LossLog } from "../loss-log.ts";
+import { lossOfHost, lossOnHttpPort } from "../stray-telemetry.ts";
 import { sessionPath } from "./browser-credentials.ts";
 
 interface HttpListenerOptions
@@ -67,6 +69,7 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
     return serveRpc(handler, request, pass, body);
   };
   const fastAllowed = options.corsOrigins.length === 0;
+  const losses = new LossLog(log);
   const streams = new LongStreams<string>(limits.httpConnectionStreamsMax);
 
   const answer = (request: Request, path: string, pass: Pass): Response | Promise<Response> => {
@@ -92,13 +95,19 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
   const admit = (request: Request): Response | Promise<Response> => {
     if (options.front?.(request, servers.first.requestIP(request)) === false)
       return closing(new Response(null, { status: 421 }));
+    const path = rawPath(request.url);
     if (!options.isHostAllowed(request.headers.get("host") ?? undefined)) {
+      losses.lost(lossOfHost(path), performance.now());
       return afterBody(request, refuseHost(request), refusedStreamMs);
     }
     if (!hasRoomForBody(request)) return refuse(request, refuseCaller(request, gauge.exceeded()));
-    const path = rawPath(request.url);
     const right = options.handlers.get(path)?.right ?? rightOfRoute(path);
+    // Before the gate, because a stray tracer seldom shows a token in our way. People take the address of a page for the endpoint.
+    const loss = right === undefined || right.first === "public" ? noteLoss(request, path) : undefined;
     const enter = (pass: Pass): Response | Promise<Response> => {
+      if (loss === "GRPC_ON_HTTP_PORT") return refuse(request, refuseGrpc(request, options.grpcPort?.()));
+      const stray = right === undefined || loss !== undefined ? refuseTracer(request, path, loss) : undefined;
+      if (stray !== undefined) return refuse(request, stray);
       if (pass.caller === anonymous) return serve(request, path, pass);
       if (right === undefined) return refuse(request, refusePath(request));
       const response = serve(request, path, pass);
@@ -111,6 +120,12 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
       (pass) => (request.signal.aborted ? new Response(null, { status: 499 }) : enter(pass)),
       (error: unknown) => refuse(request, refuseCaller(request, error)),
     );
+  };
+
+  const noteLoss = ({ method, headers }: Request, path: string): Loss | undefined => {
+    const loss = lossOnHttpPort(method, path, (name) => headers.get(name));
+    losses.lost(loss, performance.now());
+    return loss;
   };
 
   const refuse = async (request: Request, refusal: Response): Promise<Response> =>

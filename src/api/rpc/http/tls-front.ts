@@ -8,9 +8,12 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { createServer, type TLSSocket } from "node:tls";
+import type { Log } from "../../../core/log.ts";
 import type { Listener, Tls } from "../listeners.ts";
+import { LossLog } from "../loss-log.ts";
 import { renewalOf, requestSockets, secureOptions } from "../secure-connections.ts";
 import { stopAccepting } from "../stop-accepting.ts";
+import { lossOfHandshake } from "../stray-telemetry.ts";
 import type { ConnectionBound } from "./connection-bound.ts";
 
 /** Gives a request the connection of its client. Returns false if it has not come through the front. */
@@ -21,6 +24,7 @@ interface TlsFrontOptions {
   readonly port: number;
   readonly tls: Tls;
   readonly bound: ConnectionBound;
+  readonly log: Log;
 }
 
 const loopback = "127.0.0.1";
@@ -31,7 +35,7 @@ const lastWordsMs = 250;
 
 /** Opens the port, and with `startBehind` the listener that answers. Rejects with the system's error. */
 export async function startTlsFront(
-  { host, port, tls, bound }: TlsFrontOptions,
+  { host, port, tls, bound, log }: TlsFrontOptions,
   startBehind: (place: { host: string; port: number; tls: undefined; front: FromFront }) => Listener,
 ): Promise<Listener> {
   const byPort = new Map<number, TLSSocket>();
@@ -63,7 +67,11 @@ export async function startTlsFront(
         inner.destroy();
       });
   });
-  server.on("tlsClientError", (_, socket) => socket.destroy());
+  const losses = new LossLog(log);
+  server.on("tlsClientError", (error, socket) => {
+    losses.lost(lossOfHandshake("http", error), performance.now());
+    socket.destroy();
+  });
   try {
     await once(server.listen(port, host), "listening");
   } catch (error) {

@@ -8,20 +8,26 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import type { Pass } from "../../../../record/access/pass.ts";
 import { LedgerError } from "../../../../core/errors.ts";
+import { limits } from "../../../../core/limits.ts";
 import type { Log } from "../../../../core/log.ts";
 import { prefixAdvice } from "../../../../core/parsed-sentences.ts";
-import { withoutControls } from "../../../../core/utf8.ts";
+import { refused } from "../../../../core/reasons.ts";
+import { utf8Length, withoutControls } from "../../../../core/utf8.ts";
+import { checkContextId } from "../../../../core/validate.ts";
 import type { LateRecordParts } from "../../../../record/erasure/late-record-parts.ts";
 import { StatusSchema } from "../../../../gen/google/rpc/status_pb.ts";
 import { toConnectError } from "../../connect-error.ts";
 import { problem } from "./answers.ts";
+import { textOf } from "./append.ts";
 
+export const langfuseApi = "/api/public/";
 /** The SDKs of Langfuse put this before the usual path. */
-export const langfusePath = "/api/public/otel";
+export const langfusePath = `${langfuseApi}otel`;
 export const otlpPath = new RegExp(`^(?:${langfusePath})?/v1/(?:traces|logs|metrics)$`);
 /** They send scores to one of these, depending on their version. */
 export const scorePaths: readonly string[] = ["/api/public/scores", "/api/public/ingestion"];
 export const prefixHeader = "Ledger-Prefix";
+export const defaultPrefix = "otel/";
 
 /** Reasons whose usual status would make exporters retry in vain, or drop their data without need. */
 const statuses = new Map([
@@ -44,6 +50,22 @@ export function lazyReceiver(requestMib: number, log: Pick<Log, "warn">, parts: 
     receiver ??= createReceiver(requestMib, log, parts);
     return await receiver(request, path, pass);
   };
+}
+
+/** Returns where a sender's contexts begin. Throws INVALID_ARGUMENT. */
+export function prefixOf({ headers }: Request): string {
+  const given = textOf(headers.get(prefixHeader) || defaultPrefix);
+  const prefix = given.endsWith("/") ? given : `${given}/`;
+  const [value, limit] = [utf8Length(prefix), limits.otlpPrefixBytesMax];
+  if (value > limit)
+    throw refused("PARAMETER_INVALID", `${prefixHeader} has ${value} bytes, more than ${limit}`, {
+      field: prefixHeader,
+      value,
+      limit,
+      remedy: "choose a shorter prefix",
+    });
+  checkContextId(prefix);
+  return prefix;
 }
 
 export function otlpStatus(error: unknown): number {
