@@ -68,5 +68,5 @@ function placesOf(places: readonly Place[]): Places {
 
 function placeText({ holder, name }: Place): string {
   if (plainName.test(name)) return `the ${holder} ${name}`;
-  return holder === "log record" ? "a log record" : `an ${holder}`;
+  return `${holder === "attribute" || holder === "event" ? "an" : "a"} ${holder}`;
 }

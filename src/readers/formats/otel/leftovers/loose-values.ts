@@ -23,7 +23,7 @@ import { type Ends, endsOf } from "./letters.ts";
 import { type TextName, textNamed } from "./text-names.ts";
 
 export interface Place {
-  readonly holder: "attribute" | "event" | "log record";
+  readonly holder: "attribute" | "event" | "log record" | "root span";
   readonly name: string;
 }
 

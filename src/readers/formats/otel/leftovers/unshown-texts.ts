@@ -12,7 +12,7 @@ import type { PlacedRecord, Span } from "../trace.ts";
 import { isSentence, textOf } from "../turns/wording.ts";
 import { type Arrival, sourcesOf } from "./arrival.ts";
 import { type Ends, endsOf, lettersOf } from "./letters.ts";
-import type { LooseText } from "./loose-values.ts";
+import type { LooseText, Place } from "./loose-values.ts";
 
 export interface UnshownText extends LooseText {
   /** True if it may be what the reading lacks. */
@@ -22,6 +22,7 @@ export interface UnshownText extends LooseText {
 /** Each search reads the whole conversation. */
 const searchesMax = 256;
 const valueDepthMax = 16;
+const turnKinds: ReadonlySet<string | undefined> = new Set(["agent", "chain", "other"]);
 
 /** `gaps` are the messages that stand for something that the reading lacks. */
 export function unshownTextsOf(
@@ -36,25 +37,28 @@ export function unshownTextsOf(
     const isNearGap = tracesWithGap.has(record.contextId) || (span === undefined && gaps.length > 0);
     const fillsGap = ({ nature }: LooseText): boolean =>
       nature === undefined && span !== undefined ? isOfGap(record) : isNearGap;
-    return [...(record.readLoose?.()?.texts ?? []), ...loggedTextsOf(record, span)]
+    return [...(record.readLoose?.()?.texts ?? []), ...unplacedTextsOf(record, span)]
       .filter((text) => (text.nature === "speech" || fillsGap(text)) && !shown.has(text))
       .map((text) => ({ ...text, fillsGap: fillsGap(text) }));
   });
 }
 
-/** The messages of a log record are understood, but only a model's call gives them a place. */
-function loggedTextsOf(record: PlacedRecord, span: Span | undefined): LooseText[] {
-  if (record === span || span?.kind === "llm" || record.loggedCall !== undefined) return [];
+/**
+ * Returns the newest messages of a record that is understood, but is no call: those of a log record, or of the span around a turn.
+ * They are shown only if the reader has found their place.
+ */
+function unplacedTextsOf(record: PlacedRecord, span: Span | undefined): LooseText[] {
+  const isSpan = record === span;
+  const isAroundTurn = span?.parent === undefined && turnKinds.has(span?.kind);
+  if (isSpan ? !isAroundTurn : span?.kind === "llm" || record.loggedCall !== undefined) return [];
   const { input, output } = record.readContents();
+  const place: Place = isSpan
+    ? { holder: "root span", name: "" }
+    : { holder: "log record", name: record.name };
   return [input.messages.at(-1), output.messages.at(-1)]
     .filter((message) => message !== undefined)
     .filter((message) => ["user", "assistant"].includes(message.role) && isSentence(message))
-    .map((message) => ({
-      holder: "log record",
-      name: record.name,
-      nature: "speech",
-      ...endsOf(textOf(message)),
-    }));
+    .map((message) => ({ ...place, nature: "speech", ...endsOf(textOf(message)) }));
 }
 
 class ShownTexts {
