@@ -4,7 +4,7 @@ import { expect, test } from "bun:test";
 import type { Conversation } from "../../src/readers/conversation.ts";
 import { stepsOf } from "../../src/readers/steps.ts";
 import { asking, type Asked, goingOn, tool } from "./called-tools.ts";
-import { failed, type Node, read, request } from "./span-trees.ts";
+import { failed, model, type Node, ofKind, read, request, rolesOf } from "./span-trees.ts";
 
 const decoder = new TextDecoder();
 const refund: Asked = ["refund", { order: 5 }];
@@ -109,4 +109,17 @@ test.each<[string, string, Node]>([
   ["other arguments under the same name", "invoker", tool("invoker", { account: 7 }, "paid")],
 ])("an inner tool with %s is a further call", async (_, name, inner) => {
   expect(await runsBetween([refund], tool(name, { order: 5 }, "paid", inner))).toHaveLength(2);
+});
+
+test("a subagent beside a span with a longer name comes before the one result", async () => {
+  const research: Asked = ["research", { task: "bike" }];
+  const span = tool("tool - research", { task: "bike" }, "3", { delayMs: 20 });
+  const subagent = {
+    ...ofKind("AGENT", { "gen_ai.agent.name": "research" }, model("", ["bike"], "3")),
+    delayMs: -15,
+  };
+  const conversation = await read(
+    request(asking(research), span, subagent, { ...goingOn([research], "3"), delayMs: 30 }),
+  );
+  expect(rolesOf(conversation)).toBe("user assistant task assistant tool assistant");
 });

@@ -121,6 +121,7 @@ function joinedQuestionOf({ run, opening }: MainLine, before: MainLine | undefin
   const isJoined = span.instrumentation.name?.startsWith("org.springframework.") === true;
   if (!isJoined || run.question !== undefined || request === undefined || readInput().length > 1)
     return undefined;
+  if (span.contents.input.lacksRoles === true) return undefined;
   const prompt = textOf(request).trim();
   const answer = before?.closing.last.answer;
   const boundary = answer === undefined || wordsOf(answer) === "" ? undefined : `\n${textOf(answer)}\n`;

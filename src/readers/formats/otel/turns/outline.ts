@@ -4,6 +4,7 @@
  * @module
  */
 
+import { areRelatedNames } from "../tool-likeness.ts";
 import type { Span } from "../trace.ts";
 import { askedToolsOf, completeFromTools } from "./asked-tools.ts";
 import { type Turn, turnsOf } from "./chat.ts";
@@ -132,12 +133,16 @@ function* exchangesOf(
   return all.flat();
 }
 
-function delegationsOf(exchanges: readonly Exchange[], { operations }: SpanTree): Operation[] {
-  const tracedTools = new Set(operations.map(({ span }) => span.tool));
+function delegationsOf(exchanges: readonly Exchange[], tree: SpanTree): Operation[] {
+  const toolSpans = tree.operations.flatMap(({ span }) => (span.kind === "tool" ? span : []));
+  const tracedTools = new Set(toolSpans.map(({ tool }) => tool));
+  const byParent = Map.groupBy(toolSpans, ({ parent }) => parent);
   const tools = new Map(exchanges.map(({ first, delegatedBy }) => [first.agent, delegatedBy]));
   return [...tools].flatMap(([agent, tool]) => {
     if (agent === undefined || tool === undefined || tracedTools.has(tool) || !isNamed(agent, tool))
       return [];
+    const beside = byParent.get(agent.parent)?.slice(0, neighboursMax) ?? [];
+    if (beside.some((span) => areRelatedNames(span.tool, tool))) return [];
     // Its result comes after the subagent's messages.
     return { ...operationOf([agent]), calledAs: tool, startNs: agent.endNs };
   });

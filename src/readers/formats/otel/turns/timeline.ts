@@ -5,6 +5,7 @@
  */
 
 import { firstIndexWhere } from "../../../../core/bisect.ts";
+import { areRelatedNames } from "../tool-likeness.ts";
 import type { Span } from "../trace.ts";
 import type { Turn } from "./chat.ts";
 import { type ModelCall, neighboursMax } from "./model-calls.ts";
@@ -74,7 +75,9 @@ function toolsBesideAgents({ tree, purposes }: Outline): Map<Span | undefined, O
       .slice(Math.max(0, end - neighboursMax), end)
       .findLast(
         ({ span }) =>
-          span.tool === delegatedBy && span.endNs >= agent.endNs && tree.around(span).agent !== agent,
+          areRelatedNames(span.tool, delegatedBy) &&
+          span.endNs >= agent.endNs &&
+          tree.around(span).agent !== agent,
       );
     if (tool !== undefined) tools.set(agent, tool);
   }
