@@ -90,3 +90,18 @@ test("a later history does not bring an answer back as a call", async () => {
   expect(chatOf(conversation)).toEqual([question, JSON.stringify(fields), "Thanks!", "Gladly."]);
   expect(conversation.messages).toHaveLength(4);
 });
+
+test("an attempt that the library has rejected is a failed call, unlike a tool before it", async () => {
+  const [search, attempt]: [Asked, Asked] = [
+    ["search", { number: 17 }],
+    ["Invoice", { vendor: "" }],
+  ];
+  for (const [earlier, failures] of [
+    [attempt, 1],
+    [search, 0],
+  ] as const) {
+    const history = [said("user", question), callsOf([earlier]), resultsOf([earlier], "Try again.")];
+    const conversation = await read(returning(fields, asking(earlier), chat(history, callsOf([invoice]))));
+    expect(summaryOf(conversation)).toMatchObject({ ...asAnswer, toolCalls: 1, failures });
+  }
+});

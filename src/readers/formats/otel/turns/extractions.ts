@@ -5,10 +5,12 @@
  * @module
  */
 
+import type { PlacedMessage } from "../../../conversation.ts";
 import type { Message, Part, ToolCall } from "../../../message.ts";
 import { Values } from "../tool-likeness.ts";
 import type { Span } from "../trace.ts";
 import { type ModelCall, neighboursMax } from "./model-calls.ts";
+import type { Request } from "./open-calls.ts";
 import type { SpanTree } from "./operations.ts";
 import type { Purpose } from "./outline.ts";
 import type { ToolFits } from "./tool-fits.ts";
@@ -38,6 +40,21 @@ export class Extractions {
       !around.some(({ isError }) => isError);
     if (!(isDemanded || areReturned(calls, around)) || this.#fits.runsAny(call, calls)) return undefined;
     return { ...answer, parts: answer.parts.map(asText) };
+  }
+}
+
+/** A library that rejects an extraction sends its reason as the result, and asks again. */
+export function markFailedAttempts(
+  messages: PlacedMessage[],
+  answer: Message,
+  earlier: readonly Request[],
+): void {
+  const names = new Set(answer.parts.flatMap((part) => (part.kind === "call" ? part.name : [])));
+  for (const { call, hasSpan, resultAt = -1 } of earlier) {
+    const message = messages[resultAt];
+    if (message === undefined || hasSpan === true || !names.has(call.name)) continue;
+    const parts = message.parts.map((part) => (part.kind === "result" ? { ...part, isError: true } : part));
+    messages[resultAt] = { ...message, parts };
   }
 }
 

@@ -11,7 +11,7 @@ import { stopped } from "../../ai-sdk/facts.ts";
 import type { Turn } from "./chat.ts";
 import { examplesOf } from "./examples.ts";
 import type { Exchange } from "./exchanges.ts";
-import { Extractions } from "./extractions.ts";
+import { Extractions, markFailedAttempts } from "./extractions.ts";
 import { Inputs, withoutResults } from "./inputs.ts";
 import { neighboursMax } from "./model-calls.ts";
 import type { Request } from "./open-calls.ts";
@@ -50,6 +50,8 @@ export class Narrator {
   readonly #running = new Map<Operation, RunningTool>();
   /** The tool calls in the latest answer of each exchange. */
   readonly #lastRequests = new Map<Exchange, readonly Request[]>();
+  /** Those in its earlier answers. */
+  readonly #passedRequests = new Map<Exchange, Request[]>();
   /** The tool calls that had no result when their model went on. */
   readonly #overdue: Request[] = [];
   readonly #runResults = new RunResults();
@@ -163,6 +165,7 @@ export class Narrator {
   #addOverdueResults({ call, exchange, speaker }: Purpose): void {
     for (const request of this.#lastRequests.get(exchange) ?? []) {
       request.isPassed = true;
+      this.#passedRequests.getOrInsert(exchange, []).push(request);
       if (request.resultAt !== undefined) continue;
       this.#overdue.push(request);
       const found = this.#runResults.find(request.call.id, call.span);
@@ -195,8 +198,11 @@ export class Narrator {
         ...(turn?.abandoned && onBranch),
       },
     );
-    // A later history has an extraction as a call again.
-    if (call.answer !== undefined && answer !== call.answer) transcript.remember(call.answer);
+    if (call.answer !== undefined && answer !== call.answer) {
+      // A later history has an extraction as a call again.
+      transcript.remember(call.answer);
+      markFailedAttempts(this.messages, call.answer, this.#passedRequests.get(exchange) ?? []);
+    }
     this.#lastRequests.set(exchange, requests);
     for (const choice of call.span.contents.otherChoices)
       this.messages.push({ ...choice, ...place, ...speaker, ...onBranch, hasNoCall: true });
@@ -237,6 +243,7 @@ export class Narrator {
     const request =
       asked?.request ?? own.add({ role: "tool", parts: [run.call] }, placeOf(operation.layers))[0];
     if (request === undefined) return;
+    request.hasSpan = true;
     transcript.take(request, run);
     this.#running.set(operation, { ...run, transcript, request });
   }

@@ -16,6 +16,7 @@ export interface Request {
   /** The indexes of the messages with the call and with its result. */
   readonly askedAt: number;
   resultAt?: number;
+  hasSpan?: true;
   /** Set once its model has gone on. */
   isPassed?: true;
 }
