@@ -30,8 +30,9 @@ export function lacksOfChat(
   messages: readonly Message[],
   known: readonly Caveat[],
 ): Caveat[] {
+  // An answer alone may be a greeting.
   const isAlone =
-    messages.some(({ fromHistory }) => fromHistory === "turn") &&
+    messages.some(({ role, fromHistory }) => fromHistory === "turn" && role !== "assistant") &&
     outline.tree.spans.every(({ conversation }) => conversation === undefined);
   return [
     ...(known.some(explainsText) ? [] : lacksOfText(outline, messages)),

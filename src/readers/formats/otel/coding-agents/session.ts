@@ -25,6 +25,8 @@ export interface SessionEvent {
   call?: SessionEvent | undefined;
 }
 
+const parallelToolsMax = 16;
+
 /** Returns the events in the order of their start. */
 export function sessionEventsOf(spans: readonly AgentSpan[]): SessionEvent[] {
   const events = joinedRecords(spans).sort((one, other) => Number(one.startNs - other.startNs));
@@ -45,10 +47,10 @@ export function sessionEventsOf(spans: readonly AgentSpan[]): SessionEvent[] {
   return events;
 }
 
-/** A record joins the latest event with its key, unless that has its layer already. */
+/** A record joins the latest event with its key, unless that has its layer already. Parallel tools without ids share a key. */
 function joinedRecords(spans: readonly AgentSpan[]): SessionEvent[] {
   const events: SessionEvent[] = [];
-  const open = new Map<string | undefined, SessionEvent>();
+  const open = new Map<string | undefined, SessionEvent[]>();
   let requestNs: bigint | undefined;
   let provider: string | undefined;
   for (const span of withoutCopies(spans).sort((one, other) => Number(timeOf(one) - timeOf(other)))) {
@@ -59,8 +61,11 @@ function joinedRecords(spans: readonly AgentSpan[]): SessionEvent[] {
       open.delete(failureKey);
     }
     if (kind === "start" || kind === "request" || kind === "other") continue;
-    const known = key === undefined ? undefined : open.get(key);
-    if (known?.kind === kind && known.layers.every(({ agentEvent }) => agentEvent.layer !== layer)) {
+    const alike = (key === undefined ? undefined : open.get(key)) ?? [];
+    const known = alike.findLast(
+      (event) => event.kind === kind && event.layers.every(({ agentEvent }) => agentEvent.layer !== layer),
+    );
+    if (known !== undefined) {
       known.layers.push(span);
       known.layers.sort((one, other) => rankOf(one) - rankOf(other));
       continue;
@@ -69,7 +74,7 @@ function joinedRecords(spans: readonly AgentSpan[]): SessionEvent[] {
     if (kind === "call") requestNs = undefined;
     const event: SessionEvent = { kind, layers: [span], startNs, provider, outputs: [] };
     events.push(event);
-    open.set(key, event);
+    open.set(key, kind === "tool" ? [...alike.slice(-parallelToolsMax), event] : [event]);
   }
   return events;
 }

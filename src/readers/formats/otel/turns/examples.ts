@@ -6,7 +6,7 @@
 
 import type { Message } from "../../../message.ts";
 import type { Turn } from "./chat.ts";
-import { contains, hasSameWords, keysOf } from "./wording.ts";
+import { contains, hasSameWords, isRequest, keysOf } from "./wording.ts";
 
 /** Returns the keys of the messages before the first question, if later turns show that they are examples. */
 export function examplesOf(turns: readonly Turn[]): Set<string> {
@@ -14,8 +14,9 @@ export function examplesOf(turns: readonly Turn[]): Set<string> {
   if (first === undefined || second === undefined || first.opening.first.error !== undefined)
     return new Set();
   const past = pastOf(first);
+  // An answer without a question is a greeting.
   const areExamples =
-    past.length > 0 &&
+    past.some(isRequest) &&
     ([second, turns.at(-1) ?? second].some((later) => staysWithout(first, later)) ||
       isNotPassed(first, second));
   return new Set(areExamples ? past.flatMap(keysOf) : []);

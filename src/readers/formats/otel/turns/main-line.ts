@@ -4,10 +4,13 @@
  * @module
  */
 
+import { asObject } from "../../../../core/json-values.ts";
+import type { Message } from "../../../message.ts";
+import { parseJson } from "../../values.ts";
 import { type Exchange, instructionsOf, isRepetition, templateOf, usesTools } from "./exchanges.ts";
 import { isStreamed, neighboursMax } from "./model-calls.ts";
 import type { Run } from "./runs.ts";
-import { hasPart, hasSameWords, quotes, wordsOf } from "./wording.ts";
+import { hasPart, hasSameWords, quotes, textOf, wordsOf } from "./wording.ts";
 
 /** The exchanges that answer the request of a run. */
 export interface MainLine {
@@ -47,8 +50,18 @@ function provenExchanges({ exchanges, answer }: Run): Exchange[] {
   const answering =
     continued.find(isExact) ??
     exchanges.find(isExact) ??
-    exchanges.findLast(({ last }) => quotes(last.answer, given) || quotes(given, last.answer));
+    exchanges.findLast(({ last }) => quotes(last.answer, given) || quotes(given, last.answer)) ??
+    exchanges.findLast(({ last }) => hasArgument(last.answer, given));
   return answering === undefined ? continued : [...continued, answering];
+}
+
+/** An agent may give its answer to a tool that ends the run. */
+function hasArgument(answer: Message | undefined, given: Message | undefined): boolean {
+  if (given === undefined || answer === undefined) return false;
+  return answer.parts.some(
+    (part) =>
+      part.kind === "call" && Object.values(asObject(parseJson(part.arguments))).includes(textOf(given)),
+  );
 }
 
 function likelyExchanges({ exchanges, question }: Run, { mainTemplates, sideTemplates }: Habits): Exchange[] {
