@@ -25,12 +25,12 @@ for (const name of wanted.length > 0 ? wanted : Object.keys(setups)) await recor
 async function record(name: string): Promise<void> {
   const setup = setups[name];
   if (setup === undefined) throw new Error(`${name} is none of ${Object.keys(setups).join(", ")}`);
-  const { packages, env, untoldSummary, ...description } = setup;
+  const { packages, env, untoldSummary, untoldRetry, chat = scenario.chat, ...description } = setup;
   const [application = "", ...options] = name.split("+");
   const { command, versions } = await installedApplication(application);
 
   await using server = await startServerProcess({ executable: process.env["LEDGER"] });
-  const model = new StandIn(untoldSummary);
+  const model = new StandIn(untoldSummary, untoldRetry);
   await runTraced([...command, ...options], {
     ledgerUrl: server.url,
     standIn: (request) => model.respond(request),
@@ -46,7 +46,7 @@ async function record(name: string): Promise<void> {
   const contexts = await contextsBelow(createLedgerClient({ url: server.url }), "otel/");
   await saveRecording(
     { scenario: "refunds", name },
-    { head: { context: `otel/shop/${scenario.chat}`, truth }, contexts },
+    { head: { context: `otel/shop/${chat}`, truth }, contexts },
   );
   const answers = truth.turns.filter(({ answer }) => answer !== undefined);
   console.log(

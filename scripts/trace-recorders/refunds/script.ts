@@ -55,7 +55,17 @@ export class TurnScript {
     this.#turn = turn;
   }
 
+  /** The name of a tool in an MCP server has a prefix, which the lines lack. */
   next(prompt: string, tools: OfferedTools): Line {
+    const plainTools = new Map(Array.from(tools, ([name, parameters]) => [plainName(name), parameters]));
+    const offeredName = (name: string): string =>
+      tools.keys().find((each) => plainName(each) === name) ?? name;
+    const line = this.#lineFor(prompt, plainTools);
+    const calls = line.calls?.map(({ name, args }) => ({ name: offeredName(name), args }));
+    return calls === undefined ? line : { ...line, calls };
+  }
+
+  #lineFor(prompt: string, tools: OfferedTools): Line {
     if (tools.has("find_order"))
       return lineAt(supportLines(tools)[this.#turn] ?? [], this.#supportCalls++, tools);
     if (tools.has("Ticket")) return lineAt(extractionLines[this.#turn] ?? [], this.#supportCalls++, tools);
@@ -69,6 +79,10 @@ export class TurnScript {
       };
     throw new Error(`the script has no line for ${prompt}`);
   }
+}
+
+export function plainName(tool: string): string {
+  return tool.replace(/^mcp__shop__/, "");
 }
 
 function supportLines(tools: OfferedTools): Line[][] {
@@ -95,6 +109,10 @@ function supportLines(tools: OfferedTools): Line[][] {
 function delegation(tools: OfferedTools): Line[] {
   for (const [name, [parameter = "input"]] of tools) {
     if (name.includes("expert")) return [{ calls: [{ name, args: { [parameter]: task } }] }];
+    if (name === "Agent") {
+      const args = { description: "Policy", prompt: task, subagent_type: "expert", run_in_background: false };
+      return [{ calls: [{ name, args }] }];
+    }
     if (name === "delegate_work_to_coworker")
       return [{ calls: [{ name, args: { task, context: "Order 7 is lost.", coworker: "expert" } }] }];
   }

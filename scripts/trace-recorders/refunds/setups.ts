@@ -12,6 +12,10 @@ export interface Setup extends Pick<Truth, "library" | "shapes" | "untold"> {
   readonly env?: Readonly<Record<string, string>>;
   /** Set if the traces lack the calls that summarise the history. */
   readonly untoldSummary?: string;
+  /** Set if the library repeats a failed call, and the traces have only one of the attempts. */
+  readonly untoldRetry?: string;
+  /** The id of the conversation, if the library cannot use that of scenario.json. */
+  readonly chat?: string;
 }
 
 const untracedSummary = "The call that summarises the history has no span.";
@@ -41,6 +45,26 @@ const mlflow = { MLFLOW_DISABLE_TELEMETRY: "true", MLFLOW_MODEL_CATALOG_URI: "" 
 const mlflowGenAi = { ...mlflow, MLFLOW_ENABLE_OTEL_GENAI_SEMCONV: "true" };
 const openllmetry = { TRACELOOP_TELEMETRY: "false", TRACELOOP_METRICS_ENABLED: "false" };
 const langsmith = { LANGSMITH_TRACING: "true", LANGSMITH_TRACING_MODE: "otel" };
+
+const claudeSession = "7c5e0a52-7d1b-4c7e-9a37-000000000007";
+const claudeAgent = {
+  library: "Claude Agent SDK",
+  untoldRetry: "A refused request is sent twice, and logged once.",
+  packages: ["@anthropic-ai/claude-agent-sdk"],
+  shapes: ["subagent", "parallel tools", "failure", "MCP"],
+  chat: claudeSession,
+  env: {
+    SHOP_SESSION: claudeSession,
+    CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC: "1",
+    DISABLE_AUTOUPDATER: "1",
+    DISABLE_TELEMETRY: "1",
+    CLAUDE_CODE_ENABLE_TELEMETRY: "1",
+    OTEL_LOGS_EXPORTER: "otlp",
+    OTEL_LOG_USER_PROMPTS: "1",
+    OTEL_LOG_TOOL_DETAILS: "1",
+    OTEL_RESOURCE_ATTRIBUTES: "enduser.id=user-42,os.version=0",
+  },
+} satisfies Setup;
 
 function shapesWithout(...missing: string[]): string[] {
   return allShapes.filter((shape) => !missing.includes(shape));
@@ -131,6 +155,27 @@ export const setups: Readonly<Record<string, Setup>> = {
     packages: ["langchain", "mlflow-skinny"],
     shapes: allShapes,
     env: mlflowGenAi,
+  },
+  "langchain-js+langfuse": {
+    library: "LangChain.js with Langfuse",
+    packages: ["langchain", "@langfuse/langchain", "@langfuse/otel"],
+    shapes: allShapes,
+    env: langfuse,
+  },
+  "langchain-js+openinference": {
+    library: "LangChain.js with OpenInference",
+    packages: ["langchain", "@arizeai/openinference-instrumentation-langchain"],
+    shapes: allShapes,
+  },
+  "claude-agent": claudeAgent,
+  "claude-agent+traces": {
+    ...claudeAgent,
+    env: {
+      ...claudeAgent.env,
+      CLAUDE_CODE_ENHANCED_TELEMETRY_BETA: "1",
+      OTEL_TRACES_EXPORTER: "otlp",
+      OTEL_LOG_TOOL_CONTENT: "1",
+    },
   },
   "openai-agents+openinference": {
     library: "OpenAI Agents with OpenInference",

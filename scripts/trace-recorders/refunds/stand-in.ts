@@ -13,7 +13,7 @@ import {
   replyResponse,
   responseIdOf,
 } from "../model-apis.ts";
-import { type OfferedTools, TurnScript } from "./script.ts";
+import { type OfferedTools, plainName, TurnScript } from "./script.ts";
 
 export interface RunLog {
   readonly turns: { question: string; answer?: string }[];
@@ -59,13 +59,17 @@ export class StandIn {
   #hasFailedInTurn = false;
   readonly #toolsByResponse = new Map<string | undefined, OfferedTools>();
   readonly #untoldSummary: string | undefined;
+  readonly #untoldRetry: string | undefined;
 
-  /** `untoldSummary` becomes the `untold` of each call that writes a summary. */
-  constructor(untoldSummary?: string) {
+  /** These become the `untold` of each call that writes a summary, and of each that repeats a failed call in vain. */
+  constructor(untoldSummary?: string, untoldRetry?: string) {
     this.#untoldSummary = untoldSummary;
+    this.#untoldRetry = untoldRetry;
   }
 
   async respond(request: Request): Promise<Response> {
+    // Claude Code opens its connection in advance.
+    if (request.method === "HEAD") return new Response();
     const body: unknown = await request.json();
     // Some tracers have times in milliseconds.
     await Bun.sleep(5);
@@ -89,7 +93,7 @@ export class StandIn {
         if (!this.#hasFailedInTurn) this.log.failedRuns++;
         break;
       case "failed tool":
-        Object.assign(toolCalls.findLast(({ name }) => name === text) ?? {}, { status: "error" });
+        Object.assign(toolCalls.findLast(({ name }) => plainName(name) === text) ?? {}, { status: "error" });
     }
   }
 
@@ -111,8 +115,9 @@ export class StandIn {
       isResult,
     } = this.#script.next(JSON.stringify(request), tools);
     if (error !== undefined) {
+      const untold = this.#hasFailedInTurn ? this.#untoldRetry : undefined;
       this.#hasFailedInTurn = true;
-      modelCalls.push({ input: 0, output: 0, failed: true });
+      modelCalls.push({ input: 0, output: 0, failed: true, ...(untold !== undefined && { untold }) });
       return badRequestResponse(api, error);
     }
     const usage = usageOf(number, api);
