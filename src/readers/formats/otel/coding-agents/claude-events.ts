@@ -126,10 +126,11 @@ function toolOf(stored: TelemetryRecord): EventDetails {
   const hasFailed = isFalse(rest["success"]) && !isRejected;
   const { output, content, diff } =
     eventsOf(stored).find((event) => event.name === "tool.output")?.attributes ?? {};
+  const tool = name === "mcp_tool" ? (mcpToolOf(tool_parameters) ?? name) : name;
   return {
     kind: "tool",
-    key: `tool ${firstText(id, name)}`,
-    conventional: toolAttributes(name === "mcp_tool" ? (mcpToolOf(tool_parameters) ?? name) : name, id),
+    key: `tool ${firstText(id, tool)}`,
+    conventional: toolAttributes(tool, id),
     input: decoded(tool_input ?? tool_parameters) ?? rest["full_command"] ?? rest["file_path"],
     output: output ?? content ?? diff,
     isRejected,
