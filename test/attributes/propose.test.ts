@@ -128,3 +128,13 @@ test("the attributes of other subjects, and names that a shell would read, are n
   };
   expect(proposed([[attributes]])).toEqual({});
 });
+
+test("the text that a model speaks is no question", () => {
+  const speech = { "gen_ai.operation.name": "tts", "gen_ai.request.model": "tts-1" };
+  const traces = twice((n) => [
+    { "conversation.id": `5f1c${n}a9e-77` },
+    knownCall,
+    { ...speech, text: `Order ${n} is late.` },
+  ]);
+  expect(proposed(traces)).toEqual({ conversation: "conversation.id" });
+});

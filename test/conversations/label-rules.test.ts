@@ -39,6 +39,7 @@ test.each([
     "db_password",
     "client-secret",
   ],
+  ...["haystack.component.name", "haystack.agent.step"],
   ...["langgraph_node", "ls_provider", "checkpoint_ns", "__pregel_task_id", "run_id", "temperature"],
 ])("the key %s gives no label", (key) => {
   expect(labelsOfMetadata({ [key]: "x" })).toBeUndefined();

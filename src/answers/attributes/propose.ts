@@ -9,15 +9,18 @@ import type { AttributeNames, NamedFact } from "../../core/attribute-names.ts";
 import { firstText, scalarText } from "../../core/json-values.ts";
 import { decoded, factName } from "../../readers/formats/otel/attributes.ts";
 import { conversationNameOf, valueOfFact } from "../../readers/formats/otel/own-dialect.ts";
+import { knownCountsIn } from "../../readers/formats/otel/sent-counts.ts";
+import { unknownDialect } from "../../readers/formats/otel/span-caveats.ts";
 import { contentsOf } from "../../readers/formats/otel/span-contents.ts";
-import { spanKindOf } from "../../readers/formats/otel/span-kind.ts";
+import { modelOf, namesKind, spanKindOf } from "../../readers/formats/otel/span-kind.ts";
 import { userOf } from "../../readers/formats/otel/span.ts";
 import type { TelemetryRecord } from "../../readers/formats/otel/telemetry-record.ts";
 import { isUnknownModelCall } from "../../readers/formats/otel/unknown-dialect.ts";
+import { countNamed, idEndings } from "../../readers/formats/otel/vocabulary.ts";
 import { tokensOf } from "../../readers/formats/usage.ts";
 import { type Attribute, ownAttributesOf, textsOf } from "./sampled-attributes.ts";
 import type { SampledRecord } from "./trace-sample.ts";
-import { counter, endings, modelName, tenantEndings } from "./usual-names.ts";
+import { type CountFact, counter, counts, endings, modelName } from "./usual-names.ts";
 
 export interface Evidence {
   readonly records: readonly SampledRecord[];
@@ -98,24 +101,20 @@ class Proposer {
   }
 
   #chooseForCalls(): void {
-    const lacks =
-      (fact: Parameters<typeof factName>[1]): Test =>
-      (attribute) =>
-        this.#someRecord(
-          attribute,
-          (record) => isUnknownModelCall(record) || factName(record.attributes, fact) === undefined,
-        );
+    const lacksTokens: Test = (attribute) =>
+      this.#someRecord(
+        attribute,
+        (record) => isUnknownModelCall(record) || knownCountsIn(record.attributes).input === undefined,
+      );
     const isOnSpansOfModels: Test = (attribute) =>
       this.#someRecord(attribute, (record) => ["llm", "embedding", "other"].includes(spanKindOf(record)));
-    for (const fact of [
-      "cachedTokens",
-      "cacheWriteTokens",
-      "reasoningTokens",
-      "inputTokens",
-      "outputTokens",
-    ] as const)
-      this.#choose(fact, isCount, isOnSpansOfModels, lacks("inputTokens"));
-    this.#choose("tokens", isUsage, isOnSpansOfModels, lacks("inputTokens"));
+    const tests = [isCount, isOnSpansOfModels, lacksTokens];
+    for (const [fact, count] of Object.entries(counts))
+      this.#take(
+        fact as CountFact,
+        this.#free.find((each) => countNamed(each.name) === count && tests.every((test) => test(each))),
+      );
+    this.#choose("tokens", isUsage, isOnSpansOfModels, lacksTokens);
     this.#chooseModel();
     this.#choose("cost", isAmount, (attribute) => this.#isOnCalls(attribute));
   }
@@ -162,14 +161,17 @@ class Proposer {
       (side: "input" | "output"): Test =>
       (attribute) =>
         this.#someRecord(attribute, (record) => {
+          const contents = contentsOf(record, []);
           const hasKnownSide =
-            !isUnknownModelCall(record) && contentsOf(record, [])[side].messages.length > 0;
+            contents[side].messages.length > 0 && !contents.caveats.includes(unknownDialect);
           return !hasKnownSide && ["llm", "agent", "chain", "other"].includes(spanKindOf(record));
         });
     // The name would make a call of every span that has it.
     const isOnCalls = onEachRecord((attribute) => this.#isOnCalls(attribute));
     this.#choose("prompt", isText, isOnCalls, lacks("input"));
     this.#choose("completion", isText, isOnCalls, lacks("output"));
+    // The text that a model speaks, or that it has drawn a picture of, is neither.
+    this.#free = this.#free.filter((attribute) => !this.#someRecord(attribute, callsOtherModel));
     this.#choose("answer", isProse, varies, lacks("output"));
     this.#choose("question", isProse, varies, lacks("input"));
     if (["question", "answer"].some((fact) => this.#has(fact as NamedFact))) return;
@@ -196,7 +198,7 @@ class Proposer {
     const valueIn = ({ record }: SampledRecord, name: string): string | undefined =>
       scalarText(valueOfFact(record, "user", name));
     const tenants = others.filter(
-      (each) => tenantEndings.some((ending) => ending.test(each.words)) && isId(each),
+      (each) => idEndings.tenant.some((ending) => ending.test(each.words)) && isId(each),
     );
     const isOnAll = (name: string): boolean =>
       name !== id && naming.every((each) => valueIn(each, name) !== undefined);
@@ -233,7 +235,7 @@ class Proposer {
     return undefined;
   }
 
-  #choose(fact: NamedFact, ...tests: Test[]): void {
+  #choose(fact: keyof typeof endings, ...tests: Test[]): void {
     const candidates = this.#free.toSorted((one, other) => Number(one.isPath) - Number(other.isPath));
     for (const ending of endings[fact])
       this.#take(
@@ -290,6 +292,11 @@ function onEachRecord(test: Test): Test {
       .keys()
       .take(recordsPerTest)
       .every((sampled) => test({ ...attribute, values: new Map([[sampled, ""]]) }));
+}
+
+function callsOtherModel(record: TelemetryRecord): boolean {
+  const { attributes } = record;
+  return spanKindOf(record) === "other" && namesKind(attributes) && modelOf(attributes) !== undefined;
 }
 
 function hasKnownModel(record: TelemetryRecord): boolean {

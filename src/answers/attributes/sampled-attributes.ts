@@ -7,6 +7,7 @@
 import { isJsonObject, type JsonObject, scalarText } from "../../core/json-values.ts";
 import { decoded } from "../../readers/formats/otel/attributes.ts";
 import { isDialectName } from "../../readers/formats/otel/dialects.ts";
+import { wordsOf } from "../../readers/formats/otel/vocabulary.ts";
 import type { SampledRecord } from "./trace-sample.ts";
 
 export interface Attribute {
@@ -61,8 +62,4 @@ function* valuesIn(
     const inner = typeof value === "string" && value.length > objectLengthMax ? undefined : decoded(value);
     if (depth < pathDepthMax && isJsonObject(inner)) yield* valuesIn(inner, `${name}.`, depth + 1);
   }
-}
-
-function wordsOf(name: string): string {
-  return ` ${name.replaceAll(/(?<=\p{Ll})(?=\p{Lu})|[^\p{L}\p{N}]+/gu, " ").trim()}`.toLowerCase();
 }

@@ -1,38 +1,27 @@
 /**
- * The words that teams use in the names of their own attributes, and the forms of some values.
+ * The words that teams use in the names of their own attributes, and the forms of some values. Those for counts and ids are the
+ * readers' vocabulary.
  *
  * @module
  */
 
 import type { NamedFact } from "../../core/attribute-names.ts";
+import { type Count, idEndings } from "../../readers/formats/otel/vocabulary.ts";
 
-const idWords = "(?: (?:id|uid|uuid|key|ref|number|no|nr|num|name|email|login|handle|slug))?$";
-const endingIn = (...subjects: string[]): RegExp[] =>
-  subjects.map((each) => new RegExp(` (?:${each})${idWords}`));
-const tokens = "(?:tokens?|tok|toks|token count)";
-const countOf = (side: string): RegExp[] => [
-  new RegExp(` (?:${side}) ${tokens}(?: (?:count|used))?$| (?:${tokens}|usage)(?: used)? (?:${side})$`),
-];
+export const counts = {
+  cachedTokens: "cached",
+  cacheWriteTokens: "cacheWritten",
+  reasoningTokens: "reasoning",
+  inputTokens: "input",
+  outputTokens: "output",
+} as const satisfies Partial<Record<NamedFact, Count>>;
+export type CountFact = keyof typeof counts;
 
 /** By fact: the endings of `Attribute.words`, the likeliest first. */
-export const endings: Readonly<Record<NamedFact, readonly RegExp[]>> = {
-  user: endingIn(
-    "end ?user|user(?:id|name)?|(?:asked|sent|created|requested|opened|written) by|author|requester",
-    "customer(?:id)?|cust|member|person|visitor|caller|shopper|guest|patient|student|employee",
-    "account|acct|client|uid|email",
-  ),
-  conversation: endingIn(
-    "conversation(?:id)?|conv|convo|dialog(?:ue)?",
-    "thread|chat",
-    "session(?:id)?|sess",
-    "ticket|case|room|visit",
-  ),
+export const endings: Readonly<Record<Exclude<NamedFact, CountFact>, readonly RegExp[]>> = {
+  user: idEndings.user,
+  conversation: idEndings.conversation,
   model: [/ (?:model|engine|deployment|llm)(?: (?:name|id|used))?$/],
-  cachedTokens: countOf("cached|cached input|cache read|cache read input|cache hit"),
-  cacheWriteTokens: countOf("cache write|cache creation|cache creation input"),
-  reasoningTokens: countOf("reasoning|thinking"),
-  inputTokens: countOf("prompt|input|in|sent|request"),
-  outputTokens: countOf("completion|output|out|received|generated|response|reply|answer"),
   tokens: [/ (?:usage|tokens)$/],
   cost: [/ (?:cost|price) (?:in )?usd$| usd(?: cost)?$/],
   tool: [/ (?:tool|function|fn|action)(?: name)?$/],
@@ -50,9 +39,6 @@ export const endings: Readonly<Record<NamedFact, readonly RegExp[]>> = {
   ],
 };
 
-export const tenantEndings: readonly RegExp[] = endingIn(
-  "tenant|project|workspace|organi[sz]ation|org|company|shop|store|customer|account",
-);
 export const modelName: RegExp =
   /^(?:[\w.-]+[/:.])?(?:gpt-|o\d\b|claude-|gemini-|llama|mistral-|deepseek-|qwen|command-|grok-)/i;
 /** Such an id may well be unique only for one customer. */

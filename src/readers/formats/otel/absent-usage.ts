@@ -7,6 +7,7 @@
 import { asObject, firstText, objectAt } from "../../../core/json-values.ts";
 import { factName, factValue } from "./attributes.ts";
 import { argumentsIn } from "./run-contents.ts";
+import { knownCountsIn } from "./sent-counts.ts";
 import { tokensOfSpan } from "./span-usage.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 
@@ -21,10 +22,7 @@ export function absentUsageOf(span: TelemetryRecord): AbsentUsage | undefined {
 
 /** OpenLLMetry leaves out a count of 0, and with it the answer and its reason. */
 function isWholeUsage({ attributes }: TelemetryRecord, tokens: number): boolean {
-  return (
-    Number(factValue(attributes, "totalTokens")) === tokens &&
-    factName(attributes, "responseId") !== undefined
-  );
+  return knownCountsIn(attributes).total === tokens && factName(attributes, "responseId") !== undefined;
 }
 
 /** Only the body of a request to OpenAI's chat API shows that the option is lacking. Other APIs always send the usage. */

@@ -6,6 +6,7 @@
  */
 
 import { metadataPrefixes, propertyPrefixes } from "../../../core/span-conversation.ts";
+import { cachedByName, type Count, countNamed } from "./vocabulary.ts";
 
 interface Dialect {
   readonly kind?: Names;
@@ -27,22 +28,15 @@ interface Dialect {
   readonly requestUser?: Names;
   /** A JSON object with the metadata of a run, which may have one of `runUserNames`. */
   readonly runMetadata?: Names;
+  /** The beginnings of its names for counts of tokens. `vocabulary.ts` reads the rest of such a name. */
+  readonly countPrefixes?: Names;
+  /** These come before the names that only have such a beginning. */
   readonly inputTokens?: Names;
   readonly outputTokens?: Names;
   readonly totalTokens?: Names;
   readonly cachedTokens?: Names;
   readonly cacheWrittenTokens?: Names;
   readonly reasoningTokens?: Names;
-  readonly hourCacheTokens?: Names;
-  readonly audioInputTokens?: Names;
-  readonly audioCachedTokens?: Names;
-  readonly audioOutputTokens?: Names;
-  readonly imageInputTokens?: Names;
-  readonly imageCachedTokens?: Names;
-  readonly imageOutputTokens?: Names;
-  readonly videoInputTokens?: Names;
-  readonly videoCachedTokens?: Names;
-  readonly videoOutputTokens?: Names;
   readonly webSearches?: Names;
   /** The tier that has served the call, and the one that was asked for. */
   readonly tier?: Names;
@@ -105,31 +99,13 @@ const dialects: Readonly<Record<string, Dialect>> = {
     toolCallId: ["gen_ai.tool.call.id"],
     user: ["user.id", "enduser.id"],
     pseudonym: ["enduser.pseudo.id"],
-    inputTokens: ["gen_ai.usage.input_tokens", "gen_ai.usage.prompt_tokens"],
-    outputTokens: ["gen_ai.usage.output_tokens", "gen_ai.usage.completion_tokens"],
+    countPrefixes: ["gen_ai.usage.", "gen_ai.response."],
+    inputTokens: ["gen_ai.usage.input_tokens"],
+    outputTokens: ["gen_ai.usage.output_tokens"],
     totalTokens: ["gen_ai.usage.total_tokens"],
-    cachedTokens: [
-      "gen_ai.usage.cache_read.input_tokens",
-      "gen_ai.usage.cache_read_input_tokens",
-      "gen_ai.usage.cached_input_tokens",
-    ],
-    cacheWrittenTokens: [
-      "gen_ai.usage.cache_creation.input_tokens",
-      "gen_ai.usage.cache_creation_input_tokens",
-      "gen_ai.usage.cache_write.input_tokens",
-      "gen_ai.usage.cache_write_input_tokens",
-    ],
-    reasoningTokens: [
-      "gen_ai.usage.reasoning.output_tokens",
-      "gen_ai.usage.reasoning_tokens",
-      "gen_ai.usage.thinking_tokens",
-    ],
-    audioInputTokens: ["gen_ai.usage.audio.input_tokens"],
-    audioCachedTokens: ["gen_ai.usage.audio.cache_read.input_tokens"],
-    audioOutputTokens: ["gen_ai.usage.audio.output_tokens"],
-    imageInputTokens: ["gen_ai.usage.image.input_tokens"],
-    imageCachedTokens: ["gen_ai.usage.image.cache_read.input_tokens"],
-    imageOutputTokens: ["gen_ai.usage.image.output_tokens"],
+    cachedTokens: ["gen_ai.usage.cache_read.input_tokens"],
+    cacheWrittenTokens: ["gen_ai.usage.cache_creation.input_tokens"],
+    reasoningTokens: ["gen_ai.usage.reasoning.output_tokens"],
     tier: [
       "openai.response.service_tier",
       "gen_ai.openai.response.service_tier",
@@ -168,12 +144,8 @@ const dialects: Readonly<Record<string, Dialect>> = {
     responseId: ["ai.response.id"],
     tool: ["ai.toolCall.name"],
     toolCallId: ["ai.toolCall.id"],
-    inputTokens: ["ai.usage.inputTokens", "ai.usage.promptTokens", "ai.usage.tokens"],
-    outputTokens: ["ai.usage.outputTokens", "ai.usage.completionTokens"],
-    totalTokens: ["ai.usage.totalTokens"],
-    cachedTokens: ["ai.usage.inputTokenDetails.cacheReadTokens", "ai.usage.cachedInputTokens"],
-    cacheWrittenTokens: ["ai.usage.inputTokenDetails.cacheWriteTokens"],
-    reasoningTokens: ["ai.usage.outputTokenDetails.reasoningTokens", "ai.usage.reasoningTokens"],
+    countPrefixes: ["ai.usage."],
+    inputTokens: ["ai.usage.tokens"],
     finish: ["ai.response.finishReason"],
     providerMetadata: ["ai.response.providerMetadata"],
     inputMessages: ["ai.prompt.messages"],
@@ -182,33 +154,7 @@ const dialects: Readonly<Record<string, Dialect>> = {
   },
   "Pydantic AI and Logfire": {
     agent: ["agent_name"],
-    inputTokens: ["gen_ai.aggregated_usage.input_tokens"],
-    outputTokens: ["gen_ai.aggregated_usage.output_tokens"],
-    cachedTokens: [
-      "gen_ai.usage.details.cache_read_tokens",
-      "gen_ai.aggregated_usage.cache_read.input_tokens",
-    ],
-    cacheWrittenTokens: [
-      "gen_ai.usage.details.cache_write_tokens",
-      "gen_ai.aggregated_usage.cache_creation.input_tokens",
-    ],
-    reasoningTokens: ["gen_ai.usage.details.reasoning_tokens", "gen_ai.usage.details.thoughts_tokens"],
-    hourCacheTokens: ["gen_ai.usage.details.ephemeral_1h_input_tokens"],
-    audioInputTokens: ["gen_ai.usage.details.input_audio_tokens", "gen_ai.usage.details.audio_prompt_tokens"],
-    audioCachedTokens: [
-      "gen_ai.usage.details.cache_audio_read_tokens",
-      "gen_ai.usage.details.audio_cache_tokens",
-    ],
-    audioOutputTokens: [
-      "gen_ai.usage.details.output_audio_tokens",
-      "gen_ai.usage.details.audio_candidates_tokens",
-    ],
-    imageInputTokens: ["gen_ai.usage.details.image_prompt_tokens"],
-    imageCachedTokens: ["gen_ai.usage.details.image_cache_tokens"],
-    imageOutputTokens: ["gen_ai.usage.details.image_candidates_tokens"],
-    videoInputTokens: ["gen_ai.usage.details.video_prompt_tokens"],
-    videoCachedTokens: ["gen_ai.usage.details.video_cache_tokens"],
-    videoOutputTokens: ["gen_ai.usage.details.video_candidates_tokens"],
+    countPrefixes: ["gen_ai.aggregated_usage."],
     webSearches: ["gen_ai.usage.details.web_search_requests"],
     cost: ["operation.cost"],
     history: ["pydantic_ai.all_messages", "all_messages_events"],
@@ -224,14 +170,7 @@ const dialects: Readonly<Record<string, Dialect>> = {
     tool: ["tool.name"],
     toolCallId: ["tool.id"],
     runMetadata: ["metadata"],
-    inputTokens: ["llm.token_count.prompt"],
-    outputTokens: ["llm.token_count.completion"],
-    totalTokens: ["llm.token_count.total"],
-    cachedTokens: ["llm.token_count.prompt_details.cache_read"],
-    cacheWrittenTokens: ["llm.token_count.prompt_details.cache_write"],
-    reasoningTokens: ["llm.token_count.completion_details.reasoning"],
-    audioInputTokens: ["llm.token_count.prompt_details.audio"],
-    audioOutputTokens: ["llm.token_count.completion_details.audio"],
+    countPrefixes: ["llm.token_count."],
     finish: ["llm.finish_reason"],
     parameters: ["llm.invocation_parameters"],
     cost: ["llm.cost.total"],
@@ -300,7 +239,7 @@ const dialects: Readonly<Record<string, Dialect>> = {
     output: ["mlflow.spanOutputs"],
   },
   "Anthropic's SDK": {
-    hourCacheTokens: ["anthropic.usage.cache_creation.ephemeral_1h_input_tokens"],
+    countPrefixes: ["anthropic.usage.cache_creation."],
     tier: ["anthropic.response.service_tier"],
     output: ["anthropic.tool_result.content"],
   },
@@ -342,10 +281,49 @@ for (const dialect of Object.values(dialects))
   for (const [fact, names] of Object.entries<Names>({ ...dialect }))
     namesByFact.set(fact, [...(namesByFact.get(fact) ?? []), ...names]);
 
-const allNames: ReadonlySet<string> = new Set([...namesByFact.values()].flat());
+const factsByName: ReadonlyMap<string, Fact> = new Map(
+  [...namesByFact].flatMap(([fact, names]) => names.map((name) => [name, fact as Fact] as const)),
+);
+
+const countsByFact: Partial<Record<Fact, Count>> = {
+  inputTokens: "input",
+  outputTokens: "output",
+  totalTokens: "total",
+  cachedTokens: "cached",
+  cacheWrittenTokens: "cacheWritten",
+  reasoningTokens: "reasoning",
+};
+
+export interface KnownCount {
+  readonly count: Count;
+  /** The lowest wins among the names of one count. */
+  readonly rank: number;
+}
+
+/** Returns undefined unless a dialect has the name for a count of tokens. */
+export const knownCountOf: (attribute: string) => KnownCount | undefined = cachedByName((attribute) => {
+  const fact = factNamed(attribute);
+  if (fact !== undefined) {
+    const count = countsByFact[fact];
+    return count && { count, rank: namesOf(fact).indexOf(attribute) / namesOf(fact).length };
+  }
+  const prefixes = namesOf("countPrefixes");
+  const at = prefixes.findIndex((prefix) => attribute.startsWith(prefix));
+  const prefix = prefixes[at];
+  if (prefix === undefined) return undefined;
+  const rest = attribute.slice(prefix.length);
+  const count = countNamed(prefix.includes("usage") ? `usage.${rest}` : attribute);
+  // Pydantic AI has the provider's own counts under `details`, beside its sums.
+  return count && { count, rank: 1 + at + (rest.startsWith("details.") ? prefixes.length : 0) };
+});
+
+/** Of two facts that share a name, it returns one. */
+export function factNamed(attribute: string): Fact | undefined {
+  return factsByName.get(attribute);
+}
 
 export function isDialectName(attribute: string): boolean {
-  return allNames.has(attribute);
+  return factsByName.has(attribute) || knownCountOf(attribute) !== undefined;
 }
 
 export function namesOf(fact: Fact): Names {

@@ -5,31 +5,50 @@
  * @module
  */
 
-import { isJsonObject, type JsonObject, scalarText } from "../../../core/json-values.ts";
+import { asObject, type JsonObject, scalarText } from "../../../core/json-values.ts";
 import { decodedAttribute } from "./attributes.ts";
+import { type Counts, noCounts } from "./sent-counts.ts";
+import { type Count, countNamed, isNamedWhole, type Side, sideNamed } from "./vocabulary.ts";
+
+type Member = readonly [name: string, amount: number];
 
 const names = { usage: "langfuse.observation.usage_details", cost: "langfuse.observation.cost_details" };
 
-const members = {
-  input: /input|^prompt_?tokens$/i,
-  output: /output|^completion_?tokens$/i,
-  total: /^total(?:_?tokens)?$/i,
-  cached: /cache_?read|cached/i,
-  cacheWritten: /cache_?(?:creation|write)/i,
-  reasoning: /reasoning/i,
-};
+export function langfuseCountsOf(attributes: JsonObject): Counts {
+  if (attributes[names.usage] === undefined) return noCounts;
+  const members = membersOf(attributes, "usage");
+  const counts: Partial<Record<Count, number>> = {};
+  const firstNames: Partial<Record<Count, string>> = {};
+  for (const [name, amount] of members) {
+    const count = countNamed(`usage.${name}`);
+    if (count === undefined) continue;
+    counts[count] ||= amount;
+    firstNames[count] ??= name;
+  }
+  const { input = 0, output = 0, total } = counts;
+  if (total === input + output || isNamedWhole(firstNames.input ?? "")) return counts;
+  for (const side of ["input", "output"] as const) {
+    const sum = sumOfSide(members, side);
+    if (sum !== undefined) counts[side] = sum;
+  }
+  return counts;
+}
 
 /** Returns undefined if the span has no member of that part. */
-export function langfuseSum(
-  attributes: JsonObject,
-  details: "usage" | "cost",
-  part: keyof typeof members,
-): number | undefined {
-  const all = decodedAttribute(attributes, names[details]);
-  if (!isJsonObject(all)) return undefined;
-  const amounts = Object.entries(all).flatMap(([name, value]) => {
-    const amount = members[part].test(name) ? Number(scalarText(value)) : Number.NaN;
-    return amount >= 0 && amount < 1e15 ? [amount] : [];
-  });
-  return amounts.length === 0 ? undefined : amounts.reduce((sum, amount) => sum + amount);
+export function langfuseCostOf(attributes: JsonObject, part: Side | "total"): number | undefined {
+  if (attributes[names.cost] === undefined) return undefined;
+  const members = membersOf(attributes, "cost");
+  if (part !== "total") return sumOfSide(members, part);
+  return members.find(([name]) => countNamed(`usage.${name}`) === "total")?.[1];
+}
+
+function membersOf(attributes: JsonObject, details: keyof typeof names): Member[] {
+  return Object.entries(asObject(decodedAttribute(attributes, names[details])))
+    .map(([name, value]): Member => [name, Number(scalarText(value))])
+    .filter(([, amount]) => amount >= 0 && amount < 1e15);
+}
+
+function sumOfSide(members: readonly Member[], side: Side): number | undefined {
+  const amounts = members.filter(([name]) => sideNamed(name) === side);
+  return amounts.length === 0 ? undefined : amounts.reduce((sum, [, amount]) => sum + amount, 0);
 }

@@ -4,26 +4,36 @@
  * @module
  */
 
+import { asObject } from "../../../core/json-values.ts";
 import { conversationOf, genAiConversationAttribute } from "../../../core/span-conversation.ts";
 import { programOf } from "../../../core/telemetry-program.ts";
 import { hashMark, segmentStartOf, serviceSegmentOf } from "../../../core/trace-contexts.ts";
 import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
-import type { Source } from "../../message.ts";
+import type { Source, Tokens } from "../../message.ts";
 import { parseJson } from "../values.ts";
 import { agentEventOf } from "./coding-agents/records.ts";
-import { eventOf } from "./span-events.ts";
+import { furtherCountsOf, hasSide, knownCountsIn } from "./sent-counts.ts";
+import { eventOf, messageEventsOf } from "./span-events.ts";
+import { modelOf, spanKindOf } from "./span-kind.ts";
 import { factsOf, type SpanFacts } from "./span.ts";
 import { nanosecondsOf, recordIn, type TelemetryRecord } from "./telemetry-record.ts";
 
-const detailsEvent = "gen_ai.client.inference.operation.details";
+/** The tokens in a log record of any kind. `token-layers.ts` finds their call. */
+export interface LoggedUsage {
+  readonly tokens: Tokens;
+  readonly isGuessed: boolean;
+  readonly callId: string | undefined;
+}
+
+export const detailsEvent = "gen_ai.client.inference.operation.details";
 
 /** Returns the facts of the span that such a record stands for, as a child of the span that it names. */
 export function loggedCallOf(log: TelemetryRecord, { sequence, timeNs }: Source): SpanFacts | undefined {
   const { record } = log;
   const isOfAgent = (agentEventOf(log)?.kind ?? "other") !== "other";
-  if (!isOfAgent && eventOf(record).name !== detailsEvent) return undefined;
+  if (!isOfAgent && eventOf(record).name !== detailsEvent && !hasKnownCall(log)) return undefined;
   const facts = factsOf(
-    log,
+    isOfAgent ? log : asCall(log),
     nanosecondsOf(record["timeUnixNano"]) || nanosecondsOf(record["observedTimeUnixNano"]) || timeNs,
   );
   const id = `log ${sequence}`;
@@ -34,6 +44,35 @@ export function loggedCallOf(log: TelemetryRecord, { sequence, timeNs }: Source)
     id,
     parentId: facts.id,
   };
+}
+
+export function loggedUsageOf(log: TelemetryRecord): LoggedUsage | undefined {
+  const hasCounts =
+    hasSide(knownCountsIn(log.attributes)) || furtherCountsOf(log).some(({ counts }) => hasSide(counts));
+  // A history may have the usage of earlier answers.
+  if (
+    !hasCounts ||
+    agentEventOf(log) !== undefined ||
+    messageEventsOf([eventOf(log.record)], "input").length > 0
+  )
+    return undefined;
+  const { kind, tokens, hasGuessedTokens = false, callId } = factsOf(asCall(log), 0n);
+  return kind === "llm" && tokens !== undefined ? { tokens, isGuessed: hasGuessedTokens, callId } : undefined;
+}
+
+function hasKnownCall(log: TelemetryRecord): boolean {
+  return (
+    hasSide(knownCountsIn(log.attributes)) &&
+    modelOf(log.attributes) !== undefined &&
+    spanKindOf(log) === "llm"
+  );
+}
+
+/** The body may have the attributes, and the operation need not be named. */
+function asCall(log: TelemetryRecord): TelemetryRecord {
+  const call = { ...log, attributes: { ...asObject(log.record["body"]), ...log.attributes } };
+  if (spanKindOf(call) !== "other") return call;
+  return { ...call, attributes: { ...call.attributes, "gen_ai.operation.name": "chat" } };
 }
 
 /** True for a log record that makes its context a conversation: such a call without a trace, or any event of a coding agent's session. */

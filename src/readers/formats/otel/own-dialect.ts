@@ -21,6 +21,7 @@ import { attributeValue, conversationOf } from "../../../core/span-conversation.
 import { linkScopeName, tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { decoded, factList, factName } from "./attributes.ts";
 import { type Fact, namesOf } from "./dialects.ts";
+import { guessedCountsIn, knownCountsIn } from "./sent-counts.ts";
 import { spanKindOf } from "./span-kind.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 import { guessOf, isUnknownModelCall } from "./unknown-dialect.ts";
@@ -46,8 +47,6 @@ const factsOfCalls = {
 
 const factsOfGuess = {
   model: "model",
-  inputTokens: "inputTokens",
-  outputTokens: "outputTokens",
   input: "prompt",
   output: "completion",
 } as const satisfies Record<string, NamedFact>;
@@ -117,14 +116,15 @@ function withFacts(record: TelemetryRecord, names: AttributeNames): TelemetryRec
   for (const [fact, name] of namedIn(names)) values[fact] = valueOfFact(record, fact, name);
   if (Object.values(values).every((value) => value === undefined)) return record;
   const guessed = guessedValuesOf(record, names);
+  const hasGuessedCounts = guessesCounts(record, names);
   const attributes = withoutReplacedLists(record.attributes, values);
-  for (const [fact, value] of factsFrom(record, { ...values, ...guessed }))
+  for (const [fact, value] of factsFrom(record, { ...values, ...guessed }, hasGuessedCounts))
     if (value !== undefined) attributes[namesOf(fact)[0] ?? ""] = value;
   return {
     ...record,
     attributes,
     hasOwnUser: values.user !== undefined,
-    isGuessed: Object.keys(guessed).length > 0,
+    isGuessed: hasGuessedCounts || Object.keys(guessed).length > 0,
   };
 }
 
@@ -157,9 +157,22 @@ function guessedValuesOf(record: TelemetryRecord, names: AttributeNames): Values
   return values;
 }
 
-function* factsFrom(record: TelemetryRecord, values: Values): Generator<[Fact, unknown], void> {
+function guessesCounts(record: TelemetryRecord, names: AttributeNames): boolean {
+  if (names.tokens !== undefined || !isUnknownModelCall(record)) return false;
+  const { input, output } = { ...guessedCountsIn(record.attributes), ...knownCountsIn(record.attributes) };
+  return (
+    (input !== undefined && names.inputTokens === undefined) ||
+    (output !== undefined && names.outputTokens === undefined)
+  );
+}
+
+function* factsFrom(
+  record: TelemetryRecord,
+  values: Values,
+  hasGuessedCounts: boolean,
+): Generator<[Fact, unknown], void> {
   const told = spanKindOf(record);
-  const kind = told === "other" ? kindBy(values) : told;
+  const kind = told !== "other" ? told : hasGuessedCounts ? "llm" : kindBy(values);
   yield ["user", values.user];
   if (kind !== told) yield ["operation", kind];
   if (kind === "tool") {

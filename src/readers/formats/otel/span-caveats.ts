@@ -59,3 +59,9 @@ export const spansOfPhases: Caveat = {
   text: "the instrumentation writes one span for the start of a call and others for its end, so calls count several times: use one that writes a span for each call",
   affectsSums: true,
 };
+
+export const runningTotals: Caveat = {
+  kind: "unknown",
+  text: "after a tool, Spring AI may add the tokens of earlier calls to those of a call, so the sums may be too high: call the model through a ChatClient, whose spans show this",
+  affectsSums: true,
+};

@@ -10,15 +10,16 @@ import { lastResult } from "../../../core/last-result.ts";
 import { conversationOf } from "../../../core/span-conversation.ts";
 import { type JsonObject, scalarText } from "../../../core/json-values.ts";
 import { factText } from "./attributes.ts";
+import type { Counts } from "./sent-counts.ts";
 import { modelOf, spanKindOf } from "./span-kind.ts";
 import { hasFailed } from "./span-status.ts";
-import { enclosingKinds, type Usage, usageOf } from "./span-usage.ts";
+import { enclosingKinds, usageOf } from "./span-usage.ts";
 import { attributeText, nanosecondsOf, type TelemetryRecord, telemetryRecordOf } from "./telemetry-record.ts";
 
 /** The name is that of `FieldFilter.field`. The value is a string as it is; a number, `true`, `false` and `null` as JSON writes them. */
 export type Field = readonly [name: string, value: string];
 
-type FieldReader = (span: TelemetryRecord, kind: string, usage: Usage | undefined) => string | undefined;
+type FieldReader = (span: TelemetryRecord, kind: string, usage: Counts | undefined) => string | undefined;
 
 /** The name of a tool's span may also have the operation, or the method that runs the tool. */
 const aroundToolName = /^execute_tool (?=.)|(?<=.)\.(?:__call__|_?a?(?:call|run|invoke|forward)(?:_async)?)$/;
@@ -52,7 +53,8 @@ export const spanFieldsOf: (entry: Entry) => readonly Field[] = lastResult((entr
 /** The console shows the same values as searches and counts. */
 export function fieldsOfSpan(span: TelemetryRecord): Field[] {
   const kind = spanKindOf(span);
-  const usage = enclosingKinds.has(kind) ? undefined : usageOf(span);
+  const isCounted = !enclosingKinds.has(kind) && !(kind === "other" && usageOf(span).isGuessed);
+  const usage = isCounted ? usageOf(span) : undefined;
   const fields: Field[] = [];
   for (const [name, read] of namedReaders) {
     const value = read(span, kind, usage);

@@ -9,6 +9,7 @@ import { lastResult } from "../../../core/last-result.ts";
 import { attributeValue } from "../../../core/span-conversation.ts";
 import { decodedAttribute, factName, factText } from "./attributes.ts";
 import { namesOf } from "./dialects.ts";
+import { hasSide, knownCountsIn } from "./sent-counts.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 
 const kindNames = [...namesOf("kind"), ...namesOf("operation")];
@@ -40,7 +41,9 @@ export function namesKind(attributes: JsonObject): boolean {
 
 export function modelOf(attributes: JsonObject): string | undefined {
   if (attributes["genkit:metadata:subtype"] === "model") return firstText(attributes["genkit:name"]);
-  return factText(attributes, "model") ?? requestedModelOf(attributes);
+  const model = factText(attributes, "model");
+  // Micrometer writes `none` for a value that it lacks, as after a failed call.
+  return model === undefined || model === "none" ? requestedModelOf(attributes) : model;
 }
 
 export function requestedModelOf(attributes: JsonObject): string | undefined {
@@ -70,8 +73,9 @@ function impliedKindOf(attributes: JsonObject): string {
   if (factName(attributes, "history") !== undefined) return "agent";
   if (modelOf(attributes) === undefined)
     return "gen_ai.tool.name" in attributes && !("gen_ai.operation.name" in attributes) ? "tool" : "other";
-  const facts = ["inputTokens", "outputTokens", "inputMessages", "outputMessages"] as const;
-  const hasCalled = facts.some((fact) => factName(attributes, fact) !== undefined);
+  const lists = ["inputMessages", "outputMessages"] as const;
+  const hasCalled =
+    hasSide(knownCountsIn(attributes)) || lists.some((fact) => factName(attributes, fact) !== undefined);
   // The current conventions name the operation of each call. Anthropic's SDK also has spans for requests that only count tokens.
   const wouldNameKind =
     namesKind(attributes) || ("gen_ai.provider.name" in attributes && "http.route" in attributes);

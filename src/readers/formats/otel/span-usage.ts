@@ -4,6 +4,7 @@
  * @module
  */
 
+import { defined } from "../../../core/defined.ts";
 import {
   asList,
   asObject,
@@ -14,7 +15,7 @@ import {
 } from "../../../core/json-values.ts";
 import { lastResult } from "../../../core/last-result.ts";
 import { attributeValue } from "../../../core/span-conversation.ts";
-import type { ExtraCounts, Finish, TokenKind, Tokens } from "../../message.ts";
+import type { ExtraCounts, Finish, Tokens } from "../../message.ts";
 import { providerOf } from "../providers.ts";
 import { estimateIn } from "../response/cost.ts";
 import { finishIn, finishNamed } from "../response/finish.ts";
@@ -23,13 +24,20 @@ import { tierIn } from "../response/tier.ts";
 import { extrasOf, joinedExtras } from "../usage.ts";
 import { factName, factText, factValue } from "./attributes.ts";
 import { type Fact, namesOf } from "./dialects.ts";
-import { langfuseSum } from "./langfuse-usage.ts";
+import { langfuseCostOf, langfuseCountsOf } from "./langfuse-usage.ts";
 import { parsedRepr, printedValueOf } from "./python-repr.ts";
+import {
+  countIn,
+  type Counts,
+  countsInResponse,
+  furtherCountsOf,
+  knownCountsIn,
+  noCounts,
+} from "./sent-counts.ts";
 import { modelOf, spanKindOf } from "./span-kind.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
-
-/** As in {@link Tokens}, but a span may lack any of them. */
-export type Usage = Readonly<Record<TokenKind | "total", number | undefined>>;
+import { isUnknownModelCall } from "./unknown-dialect.ts";
+import { type WholeUsage, wholeUsageOf } from "./whole-usage.ts";
 
 /** The usage on such a span is the sum of its children's. */
 export const enclosingKinds: ReadonlySet<string> = new Set(["agent", "chain", "tool"]);
@@ -43,34 +51,27 @@ const scopesWithCacheApart: ReadonlySet<unknown> = new Set([
 ]);
 
 /** Some senders leave the cache out of the input, or reasoning out of the output. The result includes them. */
-export function usageOf(span: TelemetryRecord): Usage {
-  return wholeUsageOf(span, responseOf(span).tokens);
-}
-
-function wholeUsageOf(span: TelemetryRecord, told: Tokens | undefined): Usage {
-  const usage = reportedUsageOf(span, told);
-  const { input, output, total, cached = 0, cacheWritten = 0, reasoning = 0 } = usage;
-  if (input === undefined && output === undefined) return usage;
-  const sum = (input ?? 0) + (output ?? 0);
-  const leftOut = (part: number, whole = 0): number => (part > whole || total === sum + part ? part : 0);
-  const cache = cached + cacheWritten;
-  const cacheApart = scopesWithCacheApart.has(objectAt(span.record, "scope")["name"])
-    ? cache
-    : leftOut(cache, input);
-  const reasoningApart = leftOut(reasoning, output);
-  return {
-    ...usage,
-    input: input === undefined ? undefined : input + cacheApart,
-    output: output === undefined ? undefined : output + reasoningApart,
-    total: Math.max(total ?? 0, sum + cacheApart + reasoningApart),
-  };
-}
+export const usageOf: (span: TelemetryRecord) => WholeUsage = lastResult((span: TelemetryRecord) => {
+  const { record, attributes } = span;
+  const kind = spanKindOf(span);
+  const told = responseOf(span).tokens;
+  const main = [knownCountsIn(attributes), langfuseCountsOf(attributes), countsOfTokens(told)];
+  // Away from a call, an application also measures its documents and histories in tokens.
+  const isCall = kind === "llm" || kind === "embedding" || isUnknownModelCall(span);
+  const further = isCall ? furtherCountsOf(span) : [];
+  if (kind === "llm" && told === undefined)
+    further.push({ counts: countsInResponse(factValue(attributes, "output")), isKnown: false });
+  const usage = wholeUsageOf(main, further, scopesWithCacheApart.has(objectAt(record, "scope")["name"]));
+  const hasOnlyTotal = kind === "embedding" && usage.input === undefined && usage.total !== undefined;
+  return hasOnlyTotal ? { ...usage, input: usage.total } : usage;
+});
 
 export function tokensOfSpan(span: TelemetryRecord): Tokens | undefined {
   const told = responseOf(span);
-  const { input, output, cached, cacheWritten, reasoning } = wholeUsageOf(span, told.tokens);
+  const usage = usageOf(span);
+  const { input, output, cached, cacheWritten, reasoning } = usage;
   if (input === undefined && output === undefined) return undefined;
-  const extras = joinedExtras(extrasOfSpan(span), told.tokens?.extras);
+  const extras = joinedExtras(extrasOfSpan(span, usage), told.tokens?.extras);
   const counts = { input: input ?? 0, output: output ?? 0, cached, cacheWritten, reasoning, extras };
   return billedTokens(counts, { tier: tierOfSpan(span), bill: told.bill }, providerOfSpan(span));
 }
@@ -111,33 +112,21 @@ function requestedTierOf(attributes: JsonObject): string | undefined {
 }
 
 function calculatedCostOf({ record, attributes }: TelemetryRecord): number | undefined {
-  const input = amountOf(attributes, "inputCost") ?? langfuseSum(attributes, "cost", "input");
-  const output = amountOf(attributes, "outputCost") ?? langfuseSum(attributes, "cost", "output");
+  const input = amountOf(attributes, "inputCost") ?? langfuseCostOf(attributes, "input");
+  const output = amountOf(attributes, "outputCost") ?? langfuseCostOf(attributes, "output");
   const calculated = amountOf(attributes, "cost");
   // OpenLIT writes 0 for a model that its own list lacks.
   if (calculated === 0 && scalarText(objectAt(record, "scope")["name"])?.startsWith("openlit."))
     return undefined;
   const total =
     calculated ??
-    langfuseSum(attributes, "cost", "total") ??
+    langfuseCostOf(attributes, "total") ??
     estimateIn({ cost: asObject(factValue(attributes, "costs"))["total_cost"] });
   return total ?? (input === undefined ? output : input + (output ?? 0));
 }
 
-function extrasOfSpan({ attributes }: TelemetryRecord): ExtraCounts | undefined {
-  return extrasOf({
-    writtenForAnHour: countOf(attributes, "hourCacheTokens"),
-    audioInput: countOf(attributes, "audioInputTokens"),
-    audioCached: countOf(attributes, "audioCachedTokens"),
-    audioOutput: countOf(attributes, "audioOutputTokens"),
-    imageInput: countOf(attributes, "imageInputTokens"),
-    imageCached: countOf(attributes, "imageCachedTokens"),
-    imageOutput: countOf(attributes, "imageOutputTokens"),
-    videoInput: countOf(attributes, "videoInputTokens"),
-    videoCached: countOf(attributes, "videoCachedTokens"),
-    videoOutput: countOf(attributes, "videoOutputTokens"),
-    webSearches: countOf(attributes, "webSearches"),
-  });
+function extrasOfSpan({ attributes }: TelemetryRecord, counts: Counts): ExtraCounts | undefined {
+  return extrasOf({ ...counts, webSearches: countIn(factText(attributes, "webSearches")) });
 }
 
 /** One attribute may name the framework, and another the provider. */
@@ -155,28 +144,25 @@ const responseOf = lastResult((span: TelemetryRecord): ResponseFacts => {
   const usage = printedValueOf(factValue(attributes, "usage"));
   if (spanKindOf(span) !== "llm") return readResponse({ usage });
   const providerMetadata = factValue(attributes, "providerMetadata");
-  return readResponse({ usage, response: factValue(attributes, "output"), providerMetadata }, parsedRepr);
+  const response = factValue(attributes, "output");
+  const message = answerInInput(attributes, response);
+  return readResponse({ usage, response, message, providerMetadata }, parsedRepr);
 });
 
-function reportedUsageOf({ attributes }: TelemetryRecord, told: Tokens | undefined): Usage {
-  const count = (part: keyof Usage, fact: Fact): number | undefined =>
-    countOf(attributes, fact) ?? langfuseSum(attributes, "usage", part);
-  return {
-    input: count("input", "inputTokens") ?? told?.input,
-    output: count("output", "outputTokens") ?? told?.output,
-    total: count("total", "totalTokens"),
-    cached: count("cached", "cachedTokens") ?? told?.cached,
-    cacheWritten: count("cacheWritten", "cacheWrittenTokens") ?? told?.cacheWritten,
-    reasoning: count("reasoning", "reasoningTokens") ?? told?.reasoning,
-  };
+/** An application may record the bare words of an answer, and its history when that has the whole message already. */
+function answerInInput(attributes: JsonObject, words: unknown): JsonObject | undefined {
+  const input = typeof words === "string" ? attributes[factName(attributes, "input") ?? ""] : undefined;
+  // Most spans are spared the parsing.
+  if (typeof input !== "string" || !input.includes('"usage"')) return undefined;
+  const value = factValue(attributes, "input");
+  const last = asObject(asList(asObject(value)["messages"] ?? value).at(-1));
+  return last["role"] === "assistant" && last["content"] === words ? last : undefined;
 }
 
-function countOf(attributes: JsonObject, fact: Fact): number | undefined {
-  for (const name of namesOf(fact)) {
-    const value = attributes[name];
-    if (value !== undefined && /^\d{1,15}$/.test(scalarText(value) ?? "")) return Number(value);
-  }
-  return undefined;
+function countsOfTokens(tokens: Tokens | undefined): Counts {
+  if (tokens === undefined) return noCounts;
+  const { input, output, cached, cacheWritten, reasoning } = tokens;
+  return { input, output, ...defined({ cached, cacheWritten, reasoning }) };
 }
 
 function amountOf(attributes: JsonObject, fact: Fact): number | undefined {

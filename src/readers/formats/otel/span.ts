@@ -7,17 +7,17 @@
 import { asObject, firstText, type JsonObject, objectAt } from "../../../core/json-values.ts";
 import type { Finish, Tokens } from "../../message.ts";
 import { idText } from "../message-of.ts";
-import { tokensOf } from "../usage.ts";
 import { decodedAttribute, factText, factValue } from "./attributes.ts";
 import type { AgentEvent } from "./coding-agents/event.ts";
 import { personOf } from "./coding-agents/person.ts";
 import { agentFactsOf } from "./coding-agents/records.ts";
 import { namesOf, runUserNames } from "./dialects.ts";
 import { resultIn, toolResultIn } from "./run-contents.ts";
+import { type LoopPart, loopPartOf } from "./running-totals.ts";
 import { toolOf } from "./span-fields.ts";
 import { modelOf, requestedModelOf, spanKindOf } from "./span-kind.ts";
 import { hasFailed, isWaiting } from "./span-status.ts";
-import { costOfSpan, enclosingKinds, finishOfSpan, tokensOfSpan } from "./span-usage.ts";
+import { costOfSpan, enclosingKinds, finishOfSpan, tokensOfSpan, usageOf } from "./span-usage.ts";
 import { asksForApproval, isRefusal } from "./stock-texts.ts";
 import { type StreamHalf, withStreamHalf } from "./stream-halves.ts";
 import { nanosecondsOf, type TelemetryRecord } from "./telemetry-record.ts";
@@ -44,6 +44,8 @@ export interface SpanFacts {
   /** The name that was asked for, if it is another one. */
   readonly requestedModel?: string;
   readonly tokens: Tokens | undefined;
+  /** Set if no known name has told them. */
+  readonly hasGuessedTokens?: true;
   /** The usage that the span of an agent or chain reports. It includes that of the calls below it, if they are traced. */
   readonly ownUsage: Tokens | undefined;
   readonly cost: number | undefined;
@@ -56,6 +58,7 @@ export interface SpanFacts {
   readonly callId: string | undefined;
   /** Set for a call of a model that the AI SDK has streamed. */
   readonly isStreamed?: true;
+  readonly loopPart?: LoopPart;
   readonly half?: StreamHalf;
   /** Set for the records of Claude Code and Codex. */
   readonly agentEvent?: AgentEvent;
@@ -78,6 +81,7 @@ function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
   const startNs = nanosecondsOf(record["startTimeUnixNano"]) ?? endNs ?? timeNs;
   const model = modelOf(attributes);
   const requestedModel = kind === "llm" ? requestedModelOf(attributes) : undefined;
+  const loopPart = loopPartOf(attributes);
   const facts: SpanFacts = {
     traceId: firstText(record["traceId"]) ?? "",
     id: firstText(record["spanId"]) ?? "",
@@ -93,12 +97,14 @@ function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
     model,
     ...(requestedModel !== undefined && requestedModel !== model && { requestedModel }),
     tokens: enclosingKinds.has(kind) ? undefined : tokens,
+    ...(usageOf(span).isGuessed && { hasGuessedTokens: true }),
     ownUsage: kind === "agent" || kind === "chain" ? tokens : undefined,
     cost: costOfSpan(span),
     finish: finishOfSpan(span),
     agentName: factText(attributes, "agent"),
     project: firstText(span.resourceAttributes["openinference.project.name"]),
     callId: callIdOf(kind, attributes),
+    ...(loopPart && { loopPart }),
     ...(isStreamed(attributes) && { isStreamed: true }),
   };
   if (isUnknownModelCall(span)) return asGuessedCall(facts, attributes);
@@ -140,19 +146,8 @@ function userInRunMetadata(attributes: JsonObject): string | undefined {
 }
 
 function asGuessedCall(facts: SpanFacts, attributes: JsonObject): SpanFacts {
-  const { model = "", inputTokens = "", outputTokens = "" } = guessOf(attributes);
-  const usage = {
-    inputTokens: Number(attributes[inputTokens]),
-    outputTokens: Number(attributes[outputTokens]),
-  };
-  const tokens = facts.tokens ?? tokensOf(usage);
-  return {
-    ...facts,
-    kind: "llm",
-    isGuessed: true,
-    model: facts.model ?? firstText(attributes[model]),
-    tokens,
-  };
+  const model = facts.model ?? firstText(attributes[guessOf(attributes).model ?? ""]);
+  return { ...facts, kind: "llm", isGuessed: true, model };
 }
 
 /** A framework may catch an error and mark only the result, or report a refusal as an error. */

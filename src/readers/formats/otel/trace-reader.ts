@@ -14,7 +14,7 @@ import { parseJson } from "../values.ts";
 import { agentEventOf } from "./coding-agents/records.ts";
 import { type LooseValues, looseValuesOf } from "./leftovers/loose-values.ts";
 import { contentsOfLog } from "./log-contents.ts";
-import { loggedCallOf } from "./logged-calls.ts";
+import { loggedCallOf, type LoggedUsage, loggedUsageOf } from "./logged-calls.ts";
 import { conversationNameOf, noOwnDialect, type OwnDialect } from "./own-dialect.ts";
 import { copyOfData, sizeOfData } from "./plain-data.ts";
 import { withRepeatedItems } from "./repeated-items.ts";
@@ -31,6 +31,7 @@ export interface ParsedRecord extends Source {
   readonly facts?: SpanFacts | undefined;
   /** Of a log record that tells a whole call of a model. */
   readonly loggedCall?: SpanFacts | undefined;
+  readonly loggedUsage?: LoggedUsage;
   /** The results of evaluations among a span's events, or the one that a log record is. */
   readonly evaluations?: readonly FeedbackRecord[] | undefined;
   /** The id of the span, or of the span that a log record belongs to. */
@@ -211,6 +212,7 @@ function headOf(stored: TelemetryRecord, { key, sequence, alsoIn, timeNs }: Stor
   const scope = objectAt(record, "scope");
   const isSpan = key === "span";
   const requestUser = isSpan ? requestUserOf(stored) : undefined;
+  const loggedUsage = isSpan ? undefined : loggedUsageOf(stored);
   const conversationName = conversationNameOf(stored);
   const isNamedByOperator = stored.ownConversation?.name !== undefined;
   return {
@@ -219,6 +221,7 @@ function headOf(stored: TelemetryRecord, { key, sequence, alsoIn, timeNs }: Stor
     timeNs,
     facts: isSpan ? factsOf(stored, timeNs) : undefined,
     loggedCall: isSpan ? undefined : loggedCallOf(stored, { sequence, timeNs }),
+    ...(loggedUsage && { loggedUsage }),
     evaluations: evaluationsIn(record, isSpan),
     spanId: firstText(record["spanId"]) ?? "",
     name: isSpan ? (scalarText(record["name"]) ?? "") : eventOf(record).name,
@@ -271,8 +274,8 @@ function keeping(loose: LooseValues): () => LooseValues {
   return () => loose;
 }
 
-function isPlainLog({ facts, loggedCall, alsoIn }: RecordHead): boolean {
-  return (facts ?? loggedCall ?? alsoIn) === undefined;
+function isPlainLog({ facts, loggedCall, loggedUsage, alsoIn }: RecordHead): boolean {
+  return (facts ?? loggedCall ?? loggedUsage ?? alsoIn) === undefined;
 }
 
 function wordingOf({ record }: TelemetryRecord): string {

@@ -9,9 +9,12 @@ import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { treeOf } from "./calls.ts";
 import { encloseInWholeTrace } from "./imported-traces.ts";
 import { withLogs } from "./log-contents.ts";
+import { detailsEvent } from "./logged-calls.ts";
 import { assignConversations, SpanUsers } from "./ownership.ts";
+import { undoRunningTotals } from "./running-totals.ts";
 import type { SpanContents } from "./span-contents.ts";
 import type { SpanFacts } from "./span.ts";
+import { settleTokens } from "./token-layers.ts";
 import type { ParsedRecord } from "./trace-reader.ts";
 
 export interface PlacedRecord extends ParsedRecord {
@@ -66,6 +69,8 @@ export function traceOf(contextId: string, stored: readonly PlacedRecord[], apar
   encloseInWholeTrace(parsed);
   const spans = Array.from(treeOf(parsed), ([span, parent]) => Object.assign(span, { parent }));
   dropUsersBelowOwn(spans);
+  settleTokens(spans, logs);
+  undoRunningTotals(spans);
   const prefix = tracePrefixOf(contextId);
   const listed = new Map<string, string>();
   for (const { service, named } of prefix === undefined ? [] : [...spans, ...logs])
@@ -98,11 +103,13 @@ function withLoggedCalls(records: readonly PlacedRecord[]): readonly PlacedRecor
   if (records.every(({ facts, loggedCall }) => facts === undefined && isStartOrNothing(loggedCall)))
     return records;
   const hasCalls = records.some(({ facts }) => facts?.kind === "llm");
-  return records.map((record) =>
-    record.loggedCall === undefined || (hasCalls && record.loggedCall.agentEvent === undefined)
-      ? record
-      : { ...record, facts: record.loggedCall },
-  );
+  // Events of another name may repeat the tokens of a call, or add up those of a run.
+  const logged = records.filter(({ loggedCall }) => loggedCall && loggedCall.agentEvent === undefined);
+  const hasUsage = records.some(({ facts }) => facts?.ownUsage !== undefined);
+  const event = hasUsage || logged.some(({ name }) => name === detailsEvent) ? detailsEvent : logged[0]?.name;
+  const standsIn = ({ loggedCall, name }: PlacedRecord): boolean =>
+    loggedCall !== undefined && (loggedCall.agentEvent !== undefined || (!hasCalls && name === event));
+  return records.map((record) => (standsIn(record) ? { ...record, facts: record.loggedCall } : record));
 }
 
 function isStartOrNothing(loggedCall: SpanFacts | undefined): boolean {
@@ -118,6 +125,7 @@ function contentsWithLogs(this: Span): SpanContents {
   return withLogs(
     this.readContents(),
     this.logs.map((log) => log.readContents()),
+    this.isGuessed,
   );
 }
 

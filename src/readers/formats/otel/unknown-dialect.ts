@@ -4,10 +4,12 @@
  * @module
  */
 
-import { asList, asObject, type JsonObject, scalarText } from "../../../core/json-values.ts";
+import { asList, asObject, type JsonObject } from "../../../core/json-values.ts";
 import { lastResult } from "../../../core/last-result.ts";
 import { decoded, factName } from "./attributes.ts";
 import { namesOf } from "./dialects.ts";
+import { type Fact, factNamed } from "./dialects.ts";
+import { guessedCountsIn, hasSide, knownCountsIn } from "./sent-counts.ts";
 import { namesKind, spanKindOf } from "./span-kind.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 
@@ -15,13 +17,17 @@ import type { TelemetryRecord } from "./telemetry-record.ts";
 type Guess = Partial<Record<keyof typeof endings, string>>;
 
 const endings = {
-  inputTokens: /(?:prompt|input)[._]?tokens$|tokens[._](?:prompt|in(?:put)?)$/i,
-  outputTokens: /(?:completion|output)[._]?tokens$|tokens[._](?:completion|out(?:put)?)$/i,
   model: /model(?:[._]?(?:name|id))?$/i,
   output: /(?:completion|answer|reply|response|outputs?)(?:[._]?(?:text|body|content|messages?))?$/i,
   input: /(?<!system[._]?)(?:prompt|question|messages|request|inputs?)(?:[._]?(?:text|body|content))?$/i,
 };
 const guessedFacts = Object.keys(endings) as (keyof Guess)[];
+/** A known name is never guessed to be something else. */
+const knownAs: Readonly<Record<keyof Guess, readonly Fact[]>> = {
+  model: ["model", "requestedModel"],
+  input: ["input", "inputMessages"],
+  output: ["output", "outputMessages"],
+};
 /** A `model` may also be that of a device or a database. */
 const languageModelWord = /llm|prompt|completion|question|(?:^|[._])(?:gen_?|open)?ai[._]/i;
 const roleMember = /"role":\s*"(?:user|assistant|system|model)"/;
@@ -35,10 +41,13 @@ export const guessOf: (attributes: JsonObject) => Guess = lastResult((attributes
   const byName: Guess = {};
   const byShape: Guess = {};
   for (const [name, value] of Object.entries(attributes)) {
-    const fact = guessedFacts.find((each) => endings[each].test(name));
+    const byWords = guessedFacts.find((each) => endings[each].test(name));
     const roles = rolesIn(value);
-    if (roles.length > 0) byShape[knownSides.get(name) ?? sideOf(roles, fact)] ??= name;
-    else if (fact !== undefined && suits(fact, value)) byName[fact] ??= name;
+    const fact = roles.length === 0 ? byWords : sideOf(roles, byWords);
+    const known = factNamed(name);
+    if (fact === undefined || (known !== undefined && !knownAs[fact].includes(known))) continue;
+    if (roles.length > 0) byShape[fact] ??= name;
+    else if (isText(value)) byName[fact] ??= name;
   }
   return { ...byName, ...byShape };
 });
@@ -47,16 +56,15 @@ export function isUnknownModelCall(span: TelemetryRecord): boolean {
   const { attributes, isGuessed } = span;
   if (isGuessed !== undefined) return isGuessed;
   if (spanKindOf(span) !== "other" || namesKind(attributes)) return false;
-  const { input, output, model, inputTokens, outputTokens } = guessOf(attributes);
-  const hasTokens = (inputTokens ?? outputTokens) !== undefined;
+  const { input, output, model } = guessOf(attributes);
+  const hasTokens = hasSide(knownCountsIn(attributes)) || hasSide(guessedCountsIn(attributes));
   if (hasTokens && (model ?? input) !== undefined) return true;
   if (input === undefined || factName(attributes, "input") !== undefined) return false;
   if (rolesIn(attributes[input]).length > 0) return true;
   return (model ?? output) !== undefined && languageModelWord.test(`${input}.${output}.${model}`);
 }
 
-function suits(fact: keyof Guess, value: unknown): boolean {
-  if (fact.endsWith("Tokens")) return /^\d{1,15}$/.test(scalarText(value) ?? "");
+function isText(value: unknown): boolean {
   return typeof value === "string" && !/^(?:[\d.]*|true|false)$/i.test(value);
 }
 

@@ -26,8 +26,6 @@ export type Count =
   /** It counts tokens, but its words do not tell which. */
   | "unknown";
 
-export type Id = "conversation" | "user";
-
 const wordsByMeaning = {
   tokens: "tokens tok toks tokencount",
   token: "token",
@@ -56,8 +54,9 @@ const wordsByMeaning = {
     cumulative accumulated aggregated aggregate running session conversation`,
   setting: `max maximum min minimum limit limits ratelimit budget quota remaining left available reset window threshold
     per rate ratio percent pct avg average time ms sec second seconds latency duration first
-    cost costs price prices usd id ids type auth access refresh expires expiry memory cpu disk`,
-  filler: "details detail metadata content used use consumed billed native ephemeral llm of from value",
+    cost costs price prices usd id ids type auth access refresh expires expiry memory cpu disk network bytes`,
+  details: "details detail",
+  filler: "metadata content used use consumed billed native ephemeral priority flex llm of from value",
 };
 type Meaning = keyof typeof wordsByMeaning;
 /** The meanings of the words between two dots. */
@@ -74,8 +73,8 @@ const idWords = "(?: (?:id|uid|uuid|key|ref|number|no|nr|num|name|email|login|ha
 const endingIn = (...subjects: string[]): RegExp[] =>
   subjects.map((each) => new RegExp(` (?:${each})${idWords}`));
 
-/** The endings of `wordsOf`, the likeliest first. */
-export const idEndings: Readonly<Record<Id | "tenant", readonly RegExp[]>> = {
+/** The endings of `wordsOf`, the likeliest first. They are only proposed: nothing is grouped or erased by them. */
+export const idEndings: Readonly<Record<"conversation" | "user" | "tenant", readonly RegExp[]>> = {
   conversation: endingIn(
     "conversation(?:id)?|conv|convo|dialog(?:ue)?",
     "thread|chat",
@@ -96,11 +95,22 @@ const cachedNamesMax = 4096;
 /** Returns undefined for any other name, also for a setting such as `max_tokens`. The caller checks that the value is a count. */
 export const countNamed: (name: string) => Count | undefined = cachedByName(readCount);
 
-/** Nothing is grouped by the result, which is a guess. The caller checks that the value looks like an id. */
-export const idNamed: (name: string) => Id | undefined = cachedByName((name) => {
-  const words = wordsOf(name);
-  return (["conversation", "user"] as const).find((id) => idEndings[id].some((ending) => ending.test(words)));
-});
+/** Returns the side of which a member of a usage or a cost is the whole or a part. */
+export const sideNamed: (name: string) => Side | undefined = cachedByName((name) =>
+  meaningsOf(name).findLast(isSide),
+);
+
+/** True for the names under which Anthropic, Bedrock and Gemini count a part beside the input or the output. */
+export function isNamedApart(name: string): boolean {
+  return / (?:cache (?:read|creation|write) input tokens|(?:thoughts|tool|tool use prompt) token count)$/.test(
+    wordsOf(name),
+  );
+}
+
+/** True for OpenAI's name of the input, which includes the cache also where a gateway puts Anthropic's counts beside it. */
+export function isNamedWhole(name: string): boolean {
+  return wordsOf(name).endsWith(" prompt tokens");
+}
 
 /** Returns the words in lower case, each after a space. */
 export function wordsOf(name: string): string {
@@ -127,26 +137,38 @@ function readCount(name: string): Count | undefined {
   const has = (meaning: Meaning): boolean => all.includes(meaning);
   if (all.length === 0 || has("setting")) return undefined;
   const namesTokens = has("tokens") || has("token");
-  // An application may put its own name first.
-  const isUnderstood = !all.slice(all.findIndex(Boolean)).includes(undefined);
+  const isUnderstood = !all.slice(all.findIndex(beginsCount)).includes(undefined);
   if (has("detail")) return namesTokens || isUnderstood ? "detail" : undefined;
   if (!isUnderstood) return has("tokens") ? "unknown" : undefined;
   const count = countOf(steps, has);
   if (count !== undefined) return count;
   // A `token` alone may be a secret, and a `usage` that of anything.
   if (!has("tokens") && !(has("token") && (has("count") || has("usage")))) return undefined;
-  return all[0] === undefined ? "unknown" : "total";
+  return all.includes(undefined) ? "unknown" : "total";
+}
+
+/** An application may put any words of its own before these. */
+function beginsCount(meaning: Meaning | undefined): boolean {
+  return meaning !== undefined && !["filler", "inward", "outward", "count"].includes(meaning);
+}
+
+function meaningsOf(name: string): Step {
+  return wordsOf(name)
+    .split(" ")
+    .slice(1)
+    .map((word) => meanings.get(word));
+}
+
+function isSide(meaning: Meaning | undefined): meaning is Side {
+  return meaning === "input" || meaning === "output";
 }
 
 /** Returns the end of the name that tells the count, without the names of what holds it. */
 function stepsOfCount(name: string): Step[] {
-  const steps = name.split(/[.:/]/).map((step): Step => {
-    const words = wordsOf(step).split(" ").slice(1);
-    return words.map((word) => meanings.get(word));
-  });
+  const steps = name.split(/[.:/]/).map(meaningsOf);
   const namesTokens = (step: Step): boolean => step.includes("tokens") || step.includes("token");
   // Ollama has `prompt_eval_count` and `eval_count`.
-  const isOfOllama = (step: Step): boolean => step.at(-2) === "eval" && step.at(-1) === "count";
+  const isOfOllama = (step: Step): boolean => step.includes("eval") && step.at(-1) === "count";
   let from = steps.findLastIndex((step) => namesTokens(step) || step.includes("usage") || isOfOllama(step));
   if (from < 0) return [];
   const goesOn = (step: Step, before: Step): boolean =>
@@ -170,7 +192,7 @@ function countOf(steps: readonly Step[], has: (meaning: Meaning) => boolean): Co
   if (has("minutes")) return "writtenForMinutes";
   if (has("cache") && has("write")) return medium ? "detail" : "cacheWritten";
   if (has("cache")) return medium ? `${medium}Cached` : "cached";
-  if (has("reasoning")) return "reasoning";
+  if (has("reasoning")) return side === "input" ? "unknown" : "reasoning";
   if (has("tool")) return side === "output" || medium ? "detail" : "toolInput";
   if (has("not") || has("read") || has("write")) return "unknown";
   if (medium) return side ? `${medium}${side === "input" ? "Input" : "Output"}` : "unknown";
@@ -183,7 +205,7 @@ function sideOf(steps: readonly Step[]): Side | undefined {
   const last = steps.at(-1) ?? [];
   // `output.total_tokens` is the total in a response, and `outputTokens.total` all of the output.
   const isTotal = last.includes("total") && last.length > 1;
-  const named = (isTotal ? last : steps.flat()).findLast((each) => each === "input" || each === "output");
+  const named = (isTotal ? last : steps.flat()).findLast(isSide);
   if (named !== undefined) return named;
   if (last.includes("inward")) return "input";
   if (last.includes("outward")) return "output";
