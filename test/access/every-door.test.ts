@@ -99,7 +99,7 @@ const routeNeeds: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "GET /v1/export": { "GET /v1/export?user=u": "read:*" },
   "GET /v1/usage": { "GET /v1/usage": "read:*" },
   "GET /api/public/health": { "GET /api/public/health": "public" },
-  "GET /api/public/projects": { "GET /api/public/projects": "caller" },
+  "GET /api/public/projects": { "GET /api/public/projects": "append:otel/*" },
   "GET /project/*": { [`GET /project/otel/traces/${"a".repeat(32)}`]: "public" },
   "ALL /api/public/scores": { "POST /api/public/scores": "caller" },
   "ALL /api/public/ingestion": { "POST /api/public/ingestion": "caller" },
@@ -172,7 +172,7 @@ beforeAll(async () => {
     invalid.map(([token]) => [token, "allowed"]),
   );
   cases.set("caller", [...invalid, [await server.issue("append:other"), "allowed"]]);
-  for (const need of Object.keys(methodNeeds).filter((name) => !cases.has(name))) {
+  for (const need of [...Object.keys(methodNeeds), "append:otel/*"].filter((name) => !cases.has(name))) {
     const others = all.filter((scope) => scope.split(":")[0] !== need.split(":")[0]);
     const narrow = await server.issue(...others, ...(need.endsWith(":c") ? [`${need}/*`, `${need}c`] : []));
     // A consumer must read its prefix besides.
