@@ -103,6 +103,8 @@ describe("a sender", () => {
 
   test.each([
     ["opentelemetry.util.genai.handler", "CONTENT=SPAN_ONLY"],
+    ["opentelemetry.instrumentation.google_genai", "CONTENT=SPAN_ONLY"],
+    ["opentelemetry.instrumentation.bedrock", "TRACELOOP_METRICS_ENABLED"],
     ["opentelemetry.instrumentation.openai_v2", "CONTENT=true and export logs"],
     ["opentelemetry.instrumentation.openai.v1", "set TRACELOOP_TRACE_CONTENT"],
     ["openinference.instrumentation.openai", "OPENINFERENCE_HIDE_INPUTS"],

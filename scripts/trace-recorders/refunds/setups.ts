@@ -22,7 +22,8 @@ const untracedSummary = "The call that summarises the history has no span.";
 const noReasoning = "The spans of model calls have no reasoning tokens.";
 const noCacheWrites = "The spans of model calls have no tokens written to the cache.";
 const untracedTools = "Tools have no spans, and a request does not mark the result of a failed one.";
-const unmarkedRejection = "A request does not mark the reply to a rejected result as a failure.";
+const bareConverse =
+  "With `TRACELOOP_METRICS_ENABLED=false`, the spans of model calls have no messages and no tokens.";
 
 const allShapes = ["subagent", "side call", "parallel tools", "failure", "shortened history", "retrieval"];
 const usualShapes = shapesWithout("retrieval");
@@ -357,6 +358,13 @@ export const setups: Readonly<Record<string, Setup>> = {
     library: "Bedrock with OpenLLMetry",
     packages: ["boto3", "traceloop-sdk"],
     shapes: sdkShapes,
+    env: { ...openllmetry, TRACELOOP_METRICS_ENABLED: "true" },
+  },
+  "bedrock+openllmetry+no-metrics": {
+    library: "Bedrock with OpenLLMetry, without metrics",
+    untold: { tokens: bareConverse, cached: bareConverse, cacheWritten: bareConverse },
+    packages: ["boto3", "traceloop-sdk"],
+    shapes: sdkShapes,
     env: openllmetry,
   },
   "bedrock+openinference": {
@@ -377,14 +385,12 @@ export const setups: Readonly<Record<string, Setup>> = {
   },
   "instructor+langfuse": {
     library: "Instructor with Langfuse",
-    untold: { toolFailures: unmarkedRejection },
     packages: ["instructor", "langfuse"],
     shapes: extractionShapes,
     env: langfuse,
   },
   "instructor+openinference": {
     library: "Instructor with OpenInference",
-    untold: { toolFailures: unmarkedRejection },
     packages: [
       "instructor",
       "openinference-instrumentation-instructor",

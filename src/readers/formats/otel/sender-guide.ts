@@ -102,7 +102,20 @@ const byScope: readonly (readonly [RegExp, Remedies])[] = [
     },
   ],
   [
-    /^opentelemetry\.instrumentation\.(?:google_genai|botocore)|^@opentelemetry\/instrumentation-/,
+    /^opentelemetry\.instrumentation\.google_genai/,
+    {
+      text: `set ${capture}=SPAN_ONLY; earlier versions also need OTEL_SEMCONV_STABILITY_OPT_IN=gen_ai_latest_experimental`,
+    },
+  ],
+  [
+    /^opentelemetry\.instrumentation\.bedrock$/,
+    {
+      text: "with OpenLLMetry leave TRACELOOP_TRACE_CONTENT and TRACELOOP_METRICS_ENABLED on",
+      tokens: "with OpenLLMetry leave TRACELOOP_METRICS_ENABLED on, or the spans of Converse have no tokens",
+    },
+  ],
+  [
+    /^opentelemetry\.instrumentation\.botocore|^@opentelemetry\/instrumentation-/,
     {
       text: `set ${capture}=true and export logs too; with OTEL_SEMCONV_STABILITY_OPT_IN=gen_ai_latest_experimental the value is SPAN_ONLY`,
     },

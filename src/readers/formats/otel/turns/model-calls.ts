@@ -18,7 +18,7 @@ import {
   tokensOf,
 } from "./operations.ts";
 import { isStoppedCall } from "./stopped-runs.ts";
-import { keysOf, openRequestOf, openRequestsOf, wordsOf } from "./wording.ts";
+import { hasPart, keysOf, openRequestOf, openRequestsOf, wordsOf } from "./wording.ts";
 
 export interface ModelCall extends Operation, Surroundings {
   /** The histories of all calls together may be too large to keep. */
@@ -99,7 +99,7 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
 function endsWithAnswer(input: readonly Message[], answer: Message | undefined): boolean {
   const last = input.at(-1);
   if (answer === undefined || last?.role !== "assistant" || input.at(-2)?.role === "assistant") return false;
-  return input.length > 1 && keysOf(last).some((key) => keysOf(answer).includes(key));
+  return input.length > 1 && sharesKey(last, answer);
 }
 
 /** The instructions of a run may stand apart from its messages. */
@@ -121,10 +121,14 @@ function requestOf(input: readonly Message[]): Message | undefined {
   return openRequestOf(isPrefill ? input.slice(0, -1) : input);
 }
 
-/** A layer that records no contents may still have the roles and the names of tools. */
+/** A layer that records no contents may still have the roles and the names of tools. A guess counts only if no other has contents. */
 function fullestLayer(layers: Call<Span>, side: "input" | "output"): Span {
   if (layers.length === 1) return layers[0];
-  const weighed = layers.map((layer) => ({
+  const isKnown = ({ isGuessed, contents }: Span): boolean =>
+    !isGuessed && contents[side].messages.some(({ role, parts }) => role !== "system" && parts.length > 0);
+  const hasGuess = layers.some(({ isGuessed }) => isGuessed);
+  const candidates = hasGuess && layers.some(isKnown) ? layers.filter(isKnown) : layers;
+  const weighed = candidates.map((layer) => ({
     layer,
     weight: layer.contents[side].messages.reduce((sum, { parts }) => sum + 1 + parts.length, 0),
   }));
@@ -182,9 +186,7 @@ export function completeFromAncestors({ spans }: SpanTree, below: ReadonlyMap<Sp
 
 function idOfSameAnswer({ answer }: ModelCall, outer: Message | undefined): string | undefined {
   if (outer?.messageId === undefined) return undefined;
-  return answer === undefined || keysOf(answer).some((key) => keysOf(outer).includes(key))
-    ? outer.messageId
-    : undefined;
+  return answer === undefined || sharesKey(answer, outer) ? outer.messageId : undefined;
 }
 
 /** A text that stands for the answer of such a call is the application's. */
@@ -194,8 +196,8 @@ function wasStopped({ isBlank, finish }: ModelCall): boolean {
 
 /** Takes an answer that was not recorded from the next history that goes on after the call's input. */
 export function completeFromHistory(call: ModelCall, later: readonly ModelCall[]): void {
-  if (call.answer !== undefined || call.error !== undefined || call.lastInput === undefined || call.isCut)
-    return;
+  if (call.error !== undefined || call.lastInput === undefined || call.isCut) return;
+  if (call.answer !== undefined) return completeHalfAnswer(call, call.answer, later);
   const [key] = keysOf(call.lastInput);
   if (key === undefined || wasStopped(call)) return;
   for (const next of later) {
@@ -216,6 +218,30 @@ export function completeFromHistory(call: ModelCall, later: readonly ModelCall[]
       next.span.contextId === call.span.contextId ? [...call.answerIn, ...next.layers] : next.layers;
     return;
   }
+}
+
+/** Of an answer with a text and tool calls, a span may have only one half. The request that brings the results has both. */
+function completeHalfAnswer(call: ModelCall, half: Message, later: readonly ModelCall[]): void {
+  const hasCalls = hasPart(half, "call");
+  if (hasCalls === (wordsOf(half) !== "")) return;
+  const next = later.find(
+    ({ span, lastInput }) => span.contextId === call.span.contextId && hasPart(lastInput, "result"),
+  );
+  if (next === undefined) return;
+  const history = next.readInput();
+  const at = history.findLastIndex(({ role }) => role === "assistant");
+  const whole = history[at];
+  if (whole === undefined || wordsOf(whole) === "" || !hasPart(whole, "call")) return;
+  if (!sharesKey(whole, half) || !sharesKey(history[at - 1], call.lastInput)) return;
+  const lacking = whole.parts.filter(({ kind }) => kind === (hasCalls ? "text" : "call"));
+  const end = hasCalls ? half.parts.findIndex(({ kind }) => kind === "call") : half.parts.length;
+  call.answer = { ...half, parts: [...half.parts.slice(0, end), ...lacking, ...half.parts.slice(end)] };
+  call.answerIn = [...call.answerIn, ...next.layers];
+}
+
+function sharesKey(one: Message | undefined, other: Message | undefined): boolean {
+  if (one === undefined || other === undefined) return false;
+  return !new Set(keysOf(one)).isDisjointFrom(new Set(keysOf(other)));
 }
 
 /** A side call, such as a guardrail, may get the same request too, but with other instructions or without the history. */

@@ -28,6 +28,8 @@ export class Transcript {
   readonly #answered = new Set<string>();
   readonly #withoutSpan = new OpenCalls();
   readonly #withoutValue = new OpenCalls();
+  /** By their ids, the calls of the latest answer whose results an input has brought without the mark of a failure. */
+  readonly #unmarked = new Map<string, Request>();
 
   constructor(messages: PlacedMessage[], speaker: Speaker) {
     this.#messages = messages;
@@ -49,6 +51,7 @@ export class Transcript {
     const requests: Request[] = [];
     // A tool that the provider runs has its result in the same answer.
     const answered = new Set(message.parts.flatMap((part) => (part.kind === "result" ? part.callId : [])));
+    if (role === "assistant") this.#unmarked.clear();
     if (role === "assistant") for (const id of answered) this.#answered.add(id);
     const parts = message.parts.map((part, nth): Part => {
       if (part.kind !== "call" || answered.has(part.id)) return part;
@@ -113,7 +116,8 @@ export class Transcript {
   /** Returns false if no call waits for the result. If the tool has a span without a value, that keeps its place and its status. */
   addResultOfInput(result: ToolResult, place: Place): boolean {
     const request = this.#withoutValue.takeFor(result);
-    if (request === undefined) return false;
+    if (request === undefined) return this.#markFailure(result);
+    if (!result.isError && result.callId !== "") this.#unmarked.set(result.callId, request);
     const ofSpan = this.#messages[request.resultAt ?? -1];
     const [told, ...details] = ofSpan?.parts ?? [];
     if (ofSpan === undefined || told?.kind !== "result") {
@@ -126,6 +130,17 @@ export class Transcript {
         : ofSpan.alsoIn;
     const status = told.isError || told.isRejected ? told : result;
     this.addResultOfSpan(request, { ...status, value: result.value }, { ...ofSpan, alsoIn }, details);
+    return true;
+  }
+
+  /** An input may have a result twice, in the conventions' form and in the provider's, and only one says that it is a failure. */
+  #markFailure({ callId, isError }: ToolResult): boolean {
+    const request = isError ? this.#unmarked.get(callId) : undefined;
+    const known = this.#messages[request?.resultAt ?? -1];
+    const [told, ...details] = known?.parts ?? [];
+    if (request === undefined || known === undefined || told?.kind !== "result" || told.isRejected)
+      return false;
+    this.addResultOfSpan(request, { ...told, isError }, known, details);
     return true;
   }
 }
