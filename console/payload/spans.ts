@@ -6,7 +6,7 @@
 
 import { roughly } from "../shell/format.ts";
 import type { Json } from "../../src/core/json-view.ts";
-import { fieldsOf, itemsOf, lineOf } from "./json.ts";
+import { fieldsOf, itemsOf, lineOf, membersOf } from "./json.ts";
 
 export interface Span {
   readonly json: Json;
@@ -51,9 +51,7 @@ export function spansOf(json: Json): Span[] {
 
 function spanOf(json: Json): Span | undefined {
   const { traceId, spanId, parentSpanId, name, startTimeUnixNano, endTimeUnixNano, status } = fieldsOf(json);
-  const [start, end = -1n] = [startTimeUnixNano, endTimeUnixNano]
-    .map(lineOf)
-    .map((digits) => (/^\d{1,20}$/.test(digits) ? BigInt(digits) : undefined));
+  const [start, end = -1n] = [startTimeUnixNano, endTimeUnixNano].map(nanosecondsIn);
   if (!spanId || start === undefined) return undefined;
   return {
     json,
@@ -65,6 +63,30 @@ function spanOf(json: Json): Span | undefined {
     length: end < start ? undefined : Number(end - start),
     isError: /^2$|ERROR/.test(lineOf(fieldsOf(status).code)),
   };
+}
+
+export function nanosecondsIn(json: Json | undefined): bigint | undefined {
+  const digits = lineOf(json);
+  return /^\d{1,20}$/.test(digits) ? BigInt(digits) : undefined;
+}
+
+/** Like `membersOf`, for attributes: an object, or the list of keys and typed values that OTLP JSON has. */
+export function attributesIn(json: Json | undefined, from: number, to: number): [[string, Json][], number] {
+  const [members, total] = json ? membersOf(json, from, to) : [[], 0];
+  const pairs = members.map(([name, item]): [string, Json] => {
+    if (name) return [lineOf(name), item];
+    const { key, value = item } = fieldsOf(item);
+    const [only = value, more] = key ? Object.values(fieldsOf(value)) : [item];
+    return [lineOf(key) || "attributes", more ? value : only];
+  });
+  return [pairs, total];
+}
+
+/** Returns the list of a span's events, and their number. */
+export function eventsIn({ json }: Span): { readonly list: Json; readonly count: number } | undefined {
+  const { events: list } = fieldsOf(json);
+  const [, count = 0] = list ? membersOf(list, 0, 0) : [];
+  return list && count > 0 ? { list, count } : undefined;
 }
 
 /** Returns each span once: the newest trace first, and children after their parent in the order of their start. */

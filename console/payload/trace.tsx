@@ -2,8 +2,9 @@ import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { Badge, Text, Time } from "../shell/parts.tsx";
 import { Fold, Paged } from "./bounded.tsx";
-import { fieldsOf, itemsOf, lineOf } from "./json.ts";
-import { duration, type Row, rowsOf, type Span } from "./spans.ts";
+import { fieldsOf } from "./json.ts";
+import { SpanEvents } from "./span-events.tsx";
+import { attributesIn, duration, eventsIn, type Row, rowsOf, type Span } from "./spans.ts";
 import { Branch } from "./tree.tsx";
 
 const indentMax = 8;
@@ -80,14 +81,17 @@ function Attributes({ of }: { readonly of: Span }): JSX.Element {
   return useMemo(() => {
     const { attributes, status } = fieldsOf(of.json);
     const { message } = fieldsOf(status);
+    const [pairs, total] = attributesIn(attributes, 0, attributesMax);
+    const events = eventsIn(of);
     return (
       <>
         {message && <Branch name="status" of={message} />}
-        {itemsOf(attributes, attributesMax).map((item) => {
-          const { key, value = item } = fieldsOf(item);
-          const [only = value, more] = key ? Object.values(fieldsOf(value)) : [item];
-          return <Branch name={lineOf(key) || "attributes"} of={more ? value : only} />;
-        })}
+        {attributes && total > attributesMax ? (
+          <Branch name="attributes" of={attributes} />
+        ) : (
+          pairs.map(([name, value]) => <Branch name={name} of={value} />)
+        )}
+        {events && <SpanEvents of={events.list} startNs={of.start} />}
         <Branch name="JSON" of={of.json} />
       </>
     );

@@ -7,7 +7,8 @@ import { jsonOf } from "../../src/readers/message.ts";
 import { Messages } from "../conversation/messages.tsx";
 import { FinishMark } from "../conversation/turn.tsx";
 import { Fold, LongText } from "../payload/bounded.tsx";
-import { duration } from "../payload/spans.ts";
+import { SpanEvents } from "../payload/span-events.tsx";
+import { duration, eventsIn } from "../payload/spans.ts";
 import { Tree } from "../payload/tree.tsx";
 import { ProofBadge, useProofs } from "../proof/proofs.tsx";
 import { count } from "../shell/format.ts";
@@ -26,6 +27,7 @@ interface DetailProps {
 }
 
 const earlierShownMax = 1;
+const openEventsMax = 5;
 
 export function SpanDetail({ contextId, span, logs }: DetailProps): JSX.Element {
   const own = logs.filter(({ spanId }) => spanId === span.id);
@@ -79,6 +81,7 @@ export function SpanDetail({ contextId, span, logs }: DetailProps): JSX.Element 
           <Logs contextId={contextId} logs={own} />
         </section>
       )}
+      <Events span={span} areFolded={hasContents} />
       {attributeCount > 0 &&
         (hasContents ? (
           <Fold head={`All attributes (${count(attributeCount)})`}>{tree}</Fold>
@@ -88,7 +91,7 @@ export function SpanDetail({ contextId, span, logs }: DetailProps): JSX.Element 
             {tree}
           </section>
         ))}
-      <Fold head="As stored, with events and resource">
+      <Fold head="As stored, with resource">
         <Tree of={span.json} />
       </Fold>
     </>
@@ -113,6 +116,25 @@ export function EntrySource({
       )}
       <a href={whyLink(contextId, entry.sequence)}>Why</a> <ProofBadge state={proofOf(entry)} />
     </span>
+  );
+}
+
+/** The input and the output may have been read from events, which then need not be open too. */
+function Events({
+  span,
+  areFolded,
+}: {
+  readonly span: TraceSpan;
+  readonly areFolded: boolean;
+}): JSX.Element | null {
+  const events = useMemo(() => eventsIn(span), [span]);
+  if (events === undefined) return null;
+  const opens = !areFolded && events.count <= openEventsMax;
+  return (
+    <section aria-label="Events">
+      <h3>Events ({count(events.count)})</h3>
+      <SpanEvents of={events.list} startNs={span.start} opens={opens} />
+    </section>
   );
 }
 

@@ -10,6 +10,7 @@ import { scalarText } from "../../src/core/json-values.ts";
 import { silentNodesGap } from "../../src/core/parsed-sentences.ts";
 import { segmentOf, tracePrefixOf } from "./links.ts";
 import { recordOf } from "./records.ts";
+import { costOf } from "./trace-cost.ts";
 import { summaryOf, type TraceSummary } from "./trace-summary.ts";
 
 /** Empty means any. */
@@ -20,6 +21,8 @@ export type TraceFilter = Readonly<
 export interface Listing {
   /** In the order in which they were found. */
   readonly traces: readonly TraceSummary[];
+  /** The number of first traces that have their cost. */
+  readonly costed: number;
   /** Also those that were left out for their status. */
   readonly seen: ReadonlySet<string>;
   /** Found, and not yet summed up. */
@@ -37,9 +40,17 @@ interface Found {
   readonly gaps: readonly string[];
 }
 
-export const emptyListing: Listing = { traces: [], seen: new Set(), waiting: [], pageToken: "", gaps: [] };
+export const emptyListing: Listing = {
+  traces: [],
+  costed: 0,
+  seen: new Set(),
+  waiting: [],
+  pageToken: "",
+  gaps: [],
+};
 
 const pageSize = 100;
+const batchSize = 25;
 /** Counts that run at once: a browser has six connections. */
 const lanes = 3;
 /** Bounds the work of one request for more, as a multiple of the traces that it asks for. */
@@ -49,7 +60,7 @@ export function hasMore({ waiting, pageToken }: Listing): boolean {
   return waiting.length > 0 || pageToken !== undefined;
 }
 
-/** Yields ever longer listings, until `amount` traces have been added, there are no more, or the effort is spent. */
+/** Yields ever longer listings, until `amount` traces have been added, there are no more, or the effort is spent. Then it adds their costs. */
 export async function* extend(
   ledger: Ledger,
   filter: TraceFilter,
@@ -66,7 +77,7 @@ export async function* extend(
         listing.seen,
       );
       listing = {
-        traces: listing.traces,
+        ...listing,
         seen: fresh.union(listing.seen),
         waiting: [...fresh],
         pageToken: nextPageToken || undefined,
@@ -74,25 +85,38 @@ export async function* extend(
       };
       effort += pageSize / 4;
     } else {
-      const ids = listing.waiting.slice(0, Math.min(lacking(), 25));
-      const found = await summariesOf(ledger, ids, signal);
+      const ids = listing.waiting.slice(0, Math.min(lacking(), batchSize));
+      const found = await inLanes(ids, (id) => summaryOf(ledger, id, signal));
       const traces = [...listing.traces, ...found.filter((trace) => hasStatus(trace, filter.status))];
       listing = { ...listing, traces, waiting: listing.waiting.slice(ids.length) };
       effort += ids.length;
     }
     yield listing;
   }
+  // A cost may have to wait for the catalog, and the rows should not.
+  while (listing.costed < listing.traces.length) {
+    const { traces, costed } = listing;
+    const batch = await inLanes(traces.slice(costed, costed + batchSize), async (trace) => {
+      const { cost, hasGaps } = await costOf(ledger, trace.contextId, signal);
+      return { ...trace, cost, hasGaps: trace.hasGaps || hasGaps };
+    });
+    listing = {
+      ...listing,
+      traces: traces.toSpliced(costed, batch.length, ...batch),
+      costed: costed + batch.length,
+    };
+    yield listing;
+  }
 }
 
-async function summariesOf(
-  ledger: Ledger,
-  ids: readonly string[],
-  signal: AbortSignal,
+async function inLanes<Item>(
+  items: readonly Item[],
+  summarize: (item: Item) => Promise<TraceSummary>,
 ): Promise<TraceSummary[]> {
   const summaries: TraceSummary[] = [];
-  const work = ids.entries();
+  const work = items.entries();
   const lane = async (): Promise<void> => {
-    for (const [at, id] of work) summaries[at] = await summaryOf(ledger, id, signal);
+    for (const [at, item] of work) summaries[at] = await summarize(item);
   };
   await Promise.all(Array.from({ length: lanes }, lane));
   return summaries;

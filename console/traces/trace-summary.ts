@@ -8,12 +8,15 @@ import type { LedgerClient } from "../../src/client/ledger-client.ts";
 import type { CountGroup } from "../../src/core/counts.ts";
 import { shortened } from "../../src/core/json-view.ts";
 import { nanosecondsOf } from "../../src/readers/formats/otel/telemetry-record.ts";
+import type { TraceCost } from "./trace-cost.ts";
 
 export interface TraceSummary {
   readonly contextId: string;
   readonly spans: number;
   readonly failed: number;
   readonly tokens: number | undefined;
+  /** Counted later than the rest. */
+  readonly cost?: TraceCost | undefined;
   /** Name, service and start are those of the root span or, without a root, of an early span. */
   readonly name: string;
   readonly service: string;

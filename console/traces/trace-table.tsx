@@ -1,9 +1,13 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
+import { spendNote } from "../../src/core/money.ts";
 import { duration } from "../payload/spans.ts";
+import { costText } from "../shell/cost-text.ts";
 import { count } from "../shell/format.ts";
 import { Badge, Text, Time } from "../shell/parts.tsx";
 import { contextLink, conversationLink, tracesLink } from "../shell/router.ts";
+import { ExcerptRow } from "./excerpt-row.tsx";
+import type { TraceCost } from "./trace-cost.ts";
 import type { TraceFilter } from "./trace-listing.ts";
 import type { TraceSummary } from "./trace-summary.ts";
 
@@ -27,6 +31,7 @@ const columns: readonly Column[] = [
   { name: "status", title: "Status", isNumber: false, valueOf: (trace) => trace.failed },
   { name: "duration", title: "Duration", isNumber: true, valueOf: (trace) => trace.durationMs },
   { name: "tokens", title: "Tokens", isNumber: true, valueOf: (trace) => trace.tokens },
+  { name: "cost", title: "Cost", isNumber: true, valueOf: (trace) => trace.cost?.total },
   { name: "spans", title: "Spans", isNumber: true, valueOf: (trace) => trace.spans },
 ];
 
@@ -97,37 +102,53 @@ function TraceRow({
   const { contextId, name, service, startNs, durationMs, tokens, spans, failed, hasRoot, hasGaps } = trace;
   return useMemo(
     () => (
-      <tr class={failed > 0 ? "failed-trace" : ""}>
-        <th scope="row">
-          <a href={contextLink(contextId)}>
-            <Text of={name || contextId.slice(-32)} />
-          </a>
-        </th>
-        <td>
-          {service && (
-            <a href={tracesLink({ ...query, service })}>
-              <Text of={service} />
+      <>
+        <tr class={failed > 0 ? "failed-trace" : ""}>
+          <th scope="row">
+            <a href={contextLink(contextId)}>
+              <Text of={name || contextId.slice(-32)} />
             </a>
-          )}
-        </td>
-        <td class="muted">{startNs !== undefined && <Time ns={startNs} />}</td>
-        <td>
-          {failed > 0 && <Badge tone="bad">{count(failed)} failed</Badge>}
-          {spans === 0 && <Badge tone="warn">erased, or no spans</Badge>}
-          {spans > 0 && !hasRoot && <Badge tone="warn">root missing</Badge>}
-          {hasGaps && <Badge tone="warn">partly unreadable</Badge>}
-          {failed === 0 && hasRoot && !hasGaps && <Badge tone="good">ok</Badge>}
-        </td>
-        <td class="number">{durationMs !== undefined && duration(durationMs * 1e6)}</td>
-        <td class="number" data-unit="tokens">
-          {tokens !== undefined && count(tokens)}
-        </td>
-        <td class="number" data-unit="spans">
-          {count(spans)}
-        </td>
-        <td class="to-conversation">{spans > 0 && <a href={conversationLink(contextId)}>Conversation</a>}</td>
-      </tr>
+          </th>
+          <td>
+            {service && (
+              <a href={tracesLink({ ...query, service })}>
+                <Text of={service} />
+              </a>
+            )}
+          </td>
+          <td class="muted">{startNs !== undefined && <Time ns={startNs} />}</td>
+          <td>
+            {failed > 0 && <Badge tone="bad">{count(failed)} failed</Badge>}
+            {spans === 0 && <Badge tone="warn">erased, or no spans</Badge>}
+            {spans > 0 && !hasRoot && <Badge tone="warn">root missing</Badge>}
+            {hasGaps && <Badge tone="warn">partly unreadable</Badge>}
+            {failed === 0 && hasRoot && !hasGaps && <Badge tone="good">ok</Badge>}
+          </td>
+          <td class="number">{durationMs !== undefined && duration(durationMs * 1e6)}</td>
+          <td class="number" data-unit="tokens">
+            {tokens !== undefined && count(tokens)}
+          </td>
+          <td class="number">{trace.cost && <Cost of={trace.cost} />}</td>
+          <td class="number" data-unit="spans">
+            {count(spans)}
+          </td>
+          <td class="to-conversation">
+            {spans > 0 && <a href={conversationLink(contextId)}>Conversation</a>}
+          </td>
+        </tr>
+        <ExcerptRow trace={trace} columns={columns.length + 1} />
+      </>
     ),
     [trace],
+  );
+}
+
+/** A count does not tell whose prices it has used, so the note names only the calls without one. */
+function Cost({ of: cost }: { readonly of: TraceCost }): JSX.Element {
+  const spend = { ...cost, listDate: "" };
+  return (
+    <span class={cost.total === undefined ? "muted" : ""} title={spendNote({ ...spend, estimatedCalls: 0 })}>
+      {cost.total === undefined ? "no price" : costText(spend)}
+    </span>
   );
 }

@@ -39,7 +39,7 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await choose(page, "Show traces");
     await shows(page, "[role=status]", "All 2 traces of this filter, 1 failed.");
     expect(new URL(page.url()).search).toBe("?service=ai7&conversation=chat-7");
-    await shows(page, ".failed-trace", /^invoke_agent small-1ai7.+1 failed[\d.]+ ms306Conversation$/);
+    await shows(page, ".failed-trace", /^invoke_agent small-1ai7.+1 failed[\d.]+ ms30no price6Conversation$/);
     for (const id of ["openai/chat-7", "langgraph/chat-70"]) await client.append(id, "note", "Hello");
     await page.reload();
     await shows(page, ".conversation-links", /conversation:otel\/ai7\/chat-7openai\/chat-7$/);
@@ -68,6 +68,50 @@ describe.skipIf(lacksChromium)("traces in the console (needs Chromium)", () => {
     await page.getByRole("link", { name: "Show as trace" }).click();
     await page.getByRole("tree").waitFor();
     expect(page.url()).toContain(encodeURIComponent(failedTrace));
+  });
+
+  test("a trace that is no chat has its input, output, error and cost in the list, and its events", async () => {
+    const [failed = {}, handled = {}, root = {}] = longRun("4".repeat(32), 3);
+    const timeUnixNano = `${BigInt(root["startTimeUnixNano"] as string) + 2_000_000n}`;
+    const call = { "gen_ai.operation.name": "chat", "gen_ai.request.model": "house-reader" };
+    const tokens = { "gen_ai.usage.input_tokens": 1_000_000, "gen_ai.usage.output_tokens": 0 };
+    const exception = {
+      "exception.type": "KeyError",
+      "exception.message": "total",
+      "exception.stacktrace": "Traceback\n  in read_total",
+    };
+    const events = [
+      { name: "<i>cache</i> miss", timeUnixNano, attributes: { key: "<b>17</b>" } },
+      { name: "exception", timeUnixNano, attributes: exception },
+    ];
+    const spans = [
+      { ...failed, attributes: call, status: { code: 2, message: "overloaded" } },
+      { ...handled, attributes: { ...call, ...tokens } },
+      { ...root, attributes: { "input.value": "<b>17</b>.pdf", "output.value": '{"total":118.5}' }, events },
+    ];
+    await send(server.url, spans, "jobs/otel/");
+    await using tab = await open(`${server.url}/console/traces?prefix=jobs/otel/`);
+    const { page } = tab;
+    await shows(
+      page,
+      ".trace-excerpts",
+      'Input <b>17</b>.pdfOutput {"total": 118.5}Error call 1: overloaded',
+    );
+    await shows(page, ".failed-trace", "no price");
+    await client.prices.set("house-reader", { input: 2, output: 8 });
+    await page.reload();
+    await shows(page, ".failed-trace [title='1 of 2 calls has no price']", "about $2.00 or more");
+    await page.locator(".trace-error").waitFor();
+    await expectAccessible(page, "trace-excerpts");
+
+    await page.locator(".trace-error").click();
+    await shows(page, selected, "call 1");
+    await page.locator(".span-row", { hasText: "long run" }).click();
+    await page.locator(".span-event summary", { hasText: "+2 ms <i>cache</i> miss" }).click();
+    await shows(page, ".span-event", 'key: "<b>17</b>"');
+    await page.locator(".span-event summary", { hasText: "exception KeyError: total" }).click();
+    expect(await page.locator(".event-stack").innerText()).toBe("Traceback\n  in read_total");
+    await expectAccessible(page, "span-events");
   });
 
   releaseTest("a trace of 10,000 spans is whole, and has few rows in the page", async () => {

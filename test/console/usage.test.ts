@@ -3,6 +3,7 @@ import type { Locator, Page } from "playwright-core";
 import { barsOf } from "../../console/usage/day-bars.ts";
 import type { JsonObject } from "../../src/core/json-values.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
+import { modelCalls } from "../usage/model-calls.ts";
 import { expectAccessible, lacksChromium, useChromium } from "./browser.ts";
 import { send, spanIdOf } from "./recorded-traces.ts";
 
@@ -195,3 +196,22 @@ test.each([
     ...bars.map(({ until }) => until),
   ]);
 });
+
+test.skipIf(lacksChromium)(
+  "each name of a model's row leads to its conversations (needs Chromium)",
+  async () => {
+    await using other = await startInProcessServer(
+      new URL("../../src/server/store-writer.ts", import.meta.url),
+    );
+    const dated = "gpt-4o-mini-2024-07-18";
+    await send(other.url, modelCalls("names", [["gpt-4o-mini"], ["gpt-4o-mini", dated]]));
+    await using tab = await open(`${other.url}/console/usage?during=all`);
+    const { page } = tab;
+    const row = page.locator("tr", { has: page.locator(".joined-names") });
+    expect(await row.innerText()).toMatch(/^gpt-4o-mini-2024-07-18\s+with gpt-4o-mini\s+2\s+1\s/);
+    expect(await row.getByRole("link", { name: dated }).getAttribute("href")).toContain(`model=${dated}`);
+    await row.getByRole("link", { name: "gpt-4o-mini", exact: true }).click();
+    await page.getByText(/^Question \d+$/).waitFor();
+    expect(new URL(page.url()).searchParams.get("model")).toBe("gpt-4o-mini");
+  },
+);
