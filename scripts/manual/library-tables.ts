@@ -1,11 +1,12 @@
 /**
- * The table of docs/reference/libraries.md, from the truth of the recordings. test/recordings/truth.test.ts checks that each is read so.
+ * The tables of docs/reference/libraries.md, from the truth of the recordings. test/recordings/truth.test.ts checks that each is read so.
  *
  * @module
  */
 
 import { loadRecording, recordingFiles } from "../../test/recordings/recordings.ts";
 import { type Facts, toldFacts, type Truth } from "../../test/recordings/truth.ts";
+import { sendersTable } from "./listed-senders.ts";
 import { code, literal, table } from "./markdown.ts";
 
 const factLabels: Readonly<Record<keyof Facts, string>> = {
@@ -23,16 +24,19 @@ const factLabels: Readonly<Record<keyof Facts, string>> = {
 };
 
 export function libraryTables(): Record<string, string> {
-  const truths = recordingFiles()
-    .flatMap((file) => {
-      const { context, truth } = loadRecording(file).head;
-      if (truth === undefined) return [];
-      return context.startsWith("otel/") ? { ...truth, library: `${truth.library} (traces)` } : truth;
-    })
+  const recordings = recordingFiles().flatMap((file) => {
+    const { context, truth } = loadRecording(file).head;
+    return truth === undefined ? [] : { truth, isTraced: context.startsWith("otel/") };
+  });
+  const truths = recordings
+    .map(({ truth, isTraced }) => (isTraced ? { ...truth, library: `${truth.library} (traces)` } : truth))
     .toSorted((one, other) => one.library.localeCompare(other.library, "en"));
   const byLibrary = Map.groupBy(truths, ({ library }) => library);
   const rows = Array.from(byLibrary, ([library, runs]) => [library, ...cellsOf(runs)]);
-  return { libraries: table(["library", "versions", "recorded with", "yields", "lacks"], rows) };
+  return {
+    senders: sendersTable(recordings.flatMap(({ truth, isTraced }) => (isTraced ? truth.library : []))),
+    libraries: table(["library", "versions", "recorded with", "yields", "lacks"], rows),
+  };
 }
 
 /** A run without failures or cached tokens does not show that they are read. */
