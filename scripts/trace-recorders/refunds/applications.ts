@@ -1,9 +1,11 @@
 /**
- * An application is `with_NAME.py` with the packages of `requirements/NAME.txt`, or `with-NAME.mjs` with those of package.json.
+ * An application is `with_NAME.py` with the packages of `requirements/NAME.txt`, `with-NAME.mjs` with those of package.json, or
+ * `with-NAME/Shop.java` with those of the pom.xml beside it.
  *
  * @module
  */
 
+import { temporaryDirectory } from "../../../test/store/temporary-directory.ts";
 import { bun } from "../../steps/project.ts";
 import { environmentWith } from "../../steps/python-environment.ts";
 import { outputOf } from "../../steps/run.ts";
@@ -24,6 +26,8 @@ export async function installedApplication(name: string): Promise<Application> {
     await outputOf([bun, "install", "--frozen-lockfile"], { cwd: folder });
     return { command: [process.execPath, script], versions: new Map(Object.entries(manifest.dependencies)) };
   }
+  const project = `${folder}/with-${name}`;
+  if (await Bun.file(`${project}/pom.xml`).exists()) return await javaApplication(project);
   const lockFile = `${folder}/requirements/${name}.txt`;
   const pins = (await Bun.file(lockFile).text()).matchAll(/^(\S+)==(\S+)/gm);
   return {
@@ -32,5 +36,21 @@ export async function installedApplication(name: string): Promise<Application> {
       `${folder}/with_${name.replaceAll("-", "_")}.py`,
     ],
     versions: new Map(pins.map(([, pinned = "", version = ""]) => [pinned, version])),
+  };
+}
+
+async function javaApplication(project: string): Promise<Application> {
+  const java = Bun.which("java");
+  if (java === null) throw new Error(`${project} needs a JDK 17 or later, and Maven`);
+  using scratch = temporaryDirectory();
+  const list = `${scratch.path}/class-path.txt`;
+  await outputOf(["mvn", "--batch-mode", "dependency:build-classpath", `-Dmdep.outputFile=${list}`], {
+    cwd: project,
+  });
+  const classPath = await Bun.file(list).text();
+  const jars = classPath.matchAll(/([^/]+)\/([^/]+)\/\1-\2\.jar/g);
+  return {
+    command: [java, "--class-path", classPath, `${project}/Shop.java`, `${folder}/scenario.json`],
+    versions: new Map(jars.map(([, artifact = "", version = ""]) => [artifact, version])),
   };
 }

@@ -67,6 +67,11 @@ const claudeAgent = {
   },
 } satisfies Setup;
 
+const springGaps = {
+  reasoning: noReasoning,
+  toolFailures: "The span of a failed tool has the error as a plain result.",
+};
+
 function shapesWithout(...missing: string[]): string[] {
   return allShapes.filter((shape) => !missing.includes(shape));
 }
@@ -402,6 +407,18 @@ export const setups: Readonly<Record<string, Setup>> = {
     library: "AG2",
     packages: ["ag2"],
     shapes: ["parallel tools", "failure"],
+  },
+  "spring-ai": {
+    library: "Spring AI",
+    untold: springGaps,
+    packages: ["spring-ai-model"],
+    shapes: usualShapes,
+  },
+  "spring-ai+stream": {
+    library: "Spring AI",
+    untold: { ...springGaps, cached: "The span of a stream has no tokens read from the cache." },
+    packages: ["spring-ai-model"],
+    shapes: [...usualShapes, "streaming"],
   },
   "haystack+openinference": {
     library: "Haystack with OpenInference",

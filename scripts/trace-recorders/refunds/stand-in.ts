@@ -68,8 +68,6 @@ export class StandIn {
   }
 
   async respond(request: Request): Promise<Response> {
-    // Claude Code opens its connection in advance.
-    if (request.method === "HEAD") return new Response();
     const body: unknown = await request.json();
     // Some tracers have times in milliseconds.
     await Bun.sleep(5);
