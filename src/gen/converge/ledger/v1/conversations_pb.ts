@@ -1722,7 +1722,7 @@ export const InstrumentationSchema: GenMessage<Instrumentation> = /*@__PURE__*/
  */
 export type SenderLack = Message<"converge.ledger.v1.SenderLack"> & {
   /**
-   * text, user, conversation-id, tokens, model, format, messages, access, cut, encrypted, missing or shared.
+   * text, user, conversation-id, tokens, cache, model, format, messages, access, cut, encrypted, missing or shared.
    *
    * @generated from field: string kind = 1;
    */

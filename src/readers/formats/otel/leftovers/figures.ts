@@ -2,7 +2,7 @@ import type { Tokens } from "../../../message.ts";
 
 /** Returns each number by which a sender may tell these tokens: senders differ in whether a count includes its parts. */
 export function figuresOf(tokens: Tokens): number[] {
-  const { input, output, cached = 0, cacheWritten = 0, reasoning = 0, extras = {} } = tokens;
+  const { input, output, cached = 0, cacheWritten = 0, reasoning = 0, extras } = tokens;
   const inputs = [input, input - cached, input - cacheWritten, input - cached - cacheWritten];
   const outputs = [output, output - reasoning];
   return [
@@ -12,8 +12,8 @@ export function figuresOf(tokens: Tokens): number[] {
     cached,
     cacheWritten,
     cached + cacheWritten,
-    cacheWritten - (extras.writtenForAnHour ?? 0),
+    cacheWritten - (extras?.writtenForAnHour ?? 0),
     reasoning,
-    ...Object.values<number | undefined>(extras).filter((count) => count !== undefined),
+    ...Object.values<number | undefined>({ ...extras }).filter((count) => count !== undefined),
   ];
 }

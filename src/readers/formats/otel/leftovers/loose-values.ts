@@ -6,7 +6,7 @@
  */
 
 import { asList, isJsonObject, type JsonObject, scalarText } from "../../../../core/json-values.ts";
-import { decoded } from "../attributes.ts";
+import { decoded, factName } from "../attributes.ts";
 import { agentEventOf } from "../coding-agents/records.ts";
 import { type Fact, isDialectName, namesOf } from "../dialects.ts";
 import { printedValueOf } from "../python-repr.ts";
@@ -68,7 +68,15 @@ const printedObject = /^<[\w.]+ /;
 const firstIndex = /\.\d+(?:\.|$)/;
 
 /** These bound the work and the memory for one record. The newest messages are at the end of a list. */
-const bounds = { depth: 8, items: 3, values: 2048, parsedLength: 8192, ofOneNature: 6, counts: 6 };
+const bounds = {
+  depth: 8,
+  items: 3,
+  values: 2048,
+  parsedLength: 8192,
+  nameLength: 80,
+  ofOneNature: 6,
+  counts: 6,
+};
 
 /** `facts` is missing for a log record, unless it tells a whole call. Returns undefined if there are none. */
 export function looseValuesOf(
@@ -131,14 +139,20 @@ class Finder {
   }
 
   addAttributes(attributes: JsonObject): void {
-    for (const name in attributes) this.#addAttribute(name, attributes[name]);
+    // Some instrumentations write an input or output under a second name too.
+    const read = directions
+      .filter((side) => !this.#lacking.includes(side))
+      .map((side) => attributes[factName(attributes, side) ?? ""]);
+    for (const name in attributes)
+      if (!read.includes(attributes[name])) this.#addAttribute(name, attributes[name]);
   }
 
-  addEvent(event: SpanEvent, holder: Place["holder"]): void {
-    const { name, attributes, body } = event;
-    const side = directions.find((each) => messageEventsOf([event], each).length > 0);
+  addEvent({ name, attributes, body }: SpanEvent, holder: Place["holder"]): void {
+    const side = directions.find(
+      (each) => messageEventsOf([{ name, attributes: {}, body: undefined }], each).length > 0,
+    );
     if (side !== undefined && !this.#lacking.includes(side)) return;
-    const place = { holder, name: listNameOf(name) };
+    const place = placeOf(holder, listNameOf(name));
     const path: Path = { place, name, depth: 0, nature: textNamed(name), isInList: false };
     if (path.nature === "aside") return;
     for (const key in attributes) this.#addAttribute(key, attributes[key], path);
@@ -153,7 +167,7 @@ class Finder {
     const isOpen = isKnown && this.#lacking.some((side) => namesContents(list, side));
     if (isKnown && !isOpen && (list !== name || countNamed(name) === undefined)) return;
     const own = isOpen && list === name ? "contents" : textNamed(name);
-    const place = event?.place ?? { holder: "attribute", name: list };
+    const place = event?.place ?? placeOf("attribute", list);
     const nature = isKnown && !isOpen ? "aside" : (own ?? event?.nature);
     const path: Path = { place, name, depth: 0, nature, isInList: false };
     // The result of a tool need not have a sentence.
@@ -208,6 +222,10 @@ class Finder {
     texts.push({ ...place, ...ends, nature });
     if (texts.length > bounds.ofOneNature) texts.shift();
   }
+}
+
+function placeOf(holder: Place["holder"], name: string): Place {
+  return { holder, name: name.length > bounds.nameLength ? "" : name };
 }
 
 /** Returns the name of the list if the attribute is a member of a spread one. */
