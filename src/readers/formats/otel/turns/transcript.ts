@@ -28,7 +28,7 @@ export class Transcript {
   readonly #answered = new Set<string>();
   readonly #withoutSpan = new OpenCalls();
   readonly #withoutValue = new OpenCalls();
-  /** By their ids, the calls of the latest answer whose results an input has brought without the mark of a failure. */
+  /** By their results, the calls of the latest answer whose results an input has brought without the mark of a failure. */
   readonly #unmarked = new Map<string, Request>();
 
   constructor(messages: PlacedMessage[], speaker: Speaker) {
@@ -117,7 +117,7 @@ export class Transcript {
   addResultOfInput(result: ToolResult, place: Place): boolean {
     const request = this.#withoutValue.takeFor(result);
     if (request === undefined) return this.#markFailure(result);
-    if (!result.isError && result.callId !== "") this.#unmarked.set(result.callId, request);
+    if (!result.isError) this.#unmarked.set(resultKeyOf(result), request);
     const ofSpan = this.#messages[request.resultAt ?? -1];
     const [told, ...details] = ofSpan?.parts ?? [];
     if (ofSpan === undefined || told?.kind !== "result") {
@@ -134,8 +134,9 @@ export class Transcript {
   }
 
   /** An input may have a result twice, in the conventions' form and in the provider's, and only one says that it is a failure. */
-  #markFailure({ callId, isError }: ToolResult): boolean {
-    const request = isError ? this.#unmarked.get(callId) : undefined;
+  #markFailure(result: ToolResult): boolean {
+    const { isError } = result;
+    const request = isError ? this.#unmarked.get(resultKeyOf(result)) : undefined;
     const known = this.#messages[request?.resultAt ?? -1];
     const [told, ...details] = known?.parts ?? [];
     if (request === undefined || known === undefined || told?.kind !== "result" || told.isRejected)
@@ -143,4 +144,8 @@ export class Transcript {
     this.addResultOfSpan(request, { ...told, isError }, known, details);
     return true;
   }
+}
+
+function resultKeyOf({ callId, value }: ToolResult): string {
+  return callId === "" ? `value ${value.toBase64()}` : `id ${callId}`;
 }
