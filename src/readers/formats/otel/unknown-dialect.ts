@@ -7,7 +7,6 @@
 import { asList, asObject, type JsonObject } from "../../../core/json-values.ts";
 import { lastResult } from "../../../core/last-result.ts";
 import { decoded, factName } from "./attributes.ts";
-import { namesOf } from "./dialects.ts";
 import { type Fact, factNamed } from "./dialects.ts";
 import { guessedCountsIn, hasSide, knownCountsIn } from "./sent-counts.ts";
 import { namesKind, spanKindOf } from "./span-kind.ts";
@@ -31,11 +30,6 @@ const knownAs: Readonly<Record<keyof Guess, readonly Fact[]>> = {
 /** A `model` may also be that of a device or a database. */
 const languageModelWord = /llm|prompt|completion|question|(?:^|[._])(?:gen_?|open)?ai[._]/i;
 const roleMember = /"role":\s*"(?:user|assistant|system|model)"/;
-const knownSides: ReadonlyMap<string, "input" | "output"> = new Map(
-  (["input", "output"] as const).flatMap((side) =>
-    [...namesOf(side), ...namesOf(`${side}Messages`)].map((name) => [name, side] as const),
-  ),
-);
 
 export const guessOf: (attributes: JsonObject) => Guess = lastResult((attributes: JsonObject): Guess => {
   const byName: Guess = {};
