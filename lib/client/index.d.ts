@@ -30,7 +30,7 @@ export type { ListRecentOptions, RecentContexts } from "./list-recent.js";
 export type { FoundEntry, SearchHit, SearchOptions, SearchResult } from "./search.js";
 export { type Embedding, vectorMetadata } from "./vector.js";
 export type { FieldValue, PointInTime, SelectionOptions } from "./selection.js";
-export type { CallUsage, DayUsage, Durations, FailureGroup, LabelComparison, LabelValueUsage, Outcomes, Spender, UsageInterval, UsageOptions, UsageReport, UsageTotals, } from "./usage.js";
+export type { CallUsage, DayUsage, Durations, FailureGroup, LabelComparison, LabelValueUsage, ModelNameUsage, Outcomes, Spender, UsageInterval, UsageOptions, UsageReport, UsageTotals, } from "./usage.js";
 export type { ScannedEntry, ScanOptions } from "./scan.js";
 export type { LatestOptions, LatestPage } from "./latest.js";
 export type { CountOptions } from "./count.js";

@@ -24,6 +24,7 @@ export type Durations = Readable<wire.Durations>;
 export type DayUsage = Readable<wire.DayUsage>;
 export type FailureGroup = Readable<wire.FailureGroup>;
 export type CallUsage = Readable<wire.CallUsage>;
+export type ModelNameUsage = Readable<wire.ModelNameUsage>;
 export type Spender = Readable<wire.Spender>;
 export interface UsageCalls {
     /** Reports the failures, cost and durations of `during`, or else of all time. Throws UNIMPLEMENTED up to version 0.4.0. */

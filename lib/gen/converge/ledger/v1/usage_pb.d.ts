@@ -630,12 +630,59 @@ export type CallUsage = Message<"converge.ledger.v1.CallUsage"> & {
      * @generated from field: repeated string needed_rates = 7;
      */
     neededRates: string[];
+    /**
+     * Set if a model's calls have failed under one name and were answered under others: the figures of each exact name, by which
+     * prices and the filter model go. They add up to this row. Servers up to version 0.6.0 give each name a row.
+     *
+     * @generated from field: repeated converge.ledger.v1.ModelNameUsage parts = 8;
+     */
+    parts: ModelNameUsage[];
 };
 /**
  * Describes the message converge.ledger.v1.CallUsage.
  * Use `create(CallUsageSchema)` to create a new message.
  */
 export declare const CallUsageSchema: GenMessage<CallUsage>;
+/**
+ * The calls of a model under one exact name. The fields are as in CallUsage.
+ *
+ * @generated from message converge.ledger.v1.ModelNameUsage
+ */
+export type ModelNameUsage = Message<"converge.ledger.v1.ModelNameUsage"> & {
+    /**
+     * @generated from field: string name = 1;
+     */
+    name: string;
+    /**
+     * @generated from field: uint32 calls = 2;
+     */
+    calls: number;
+    /**
+     * @generated from field: uint32 failures = 3;
+     */
+    failures: number;
+    /**
+     * @generated from field: converge.ledger.v1.Durations durations = 4;
+     */
+    durations?: Durations | undefined;
+    /**
+     * @generated from field: converge.ledger.v1.Spend spend = 5;
+     */
+    spend?: Spend | undefined;
+    /**
+     * @generated from field: optional uint64 tokens = 6;
+     */
+    tokens?: bigint | undefined;
+    /**
+     * @generated from field: repeated string needed_rates = 7;
+     */
+    neededRates: string[];
+};
+/**
+ * Describes the message converge.ledger.v1.ModelNameUsage.
+ * Use `create(ModelNameUsageSchema)` to create a new message.
+ */
+export declare const ModelNameUsageSchema: GenMessage<ModelNameUsage>;
 /**
  * @generated from message converge.ledger.v1.Spender
  */
