@@ -7,7 +7,7 @@
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
 import { lastResult } from "../../../core/last-result.ts";
 import { attributeValue } from "../../../core/span-conversation.ts";
-import { decodedAttribute, factName, factText } from "./attributes.ts";
+import { decodedAttribute, factName, factText, factValue } from "./attributes.ts";
 import { namesOf } from "./dialects.ts";
 import { hasSide, knownCountsIn } from "./sent-counts.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
@@ -27,6 +27,7 @@ const kindPatterns = Object.entries({
 });
 /** LlamaIndex gives the kind of a model's call to every method of a model, also to those that only build a request. */
 const preparation = /\._prepare_\w+$/;
+const documentList = /^\[\{"(?:pageContent|page_content)":/;
 
 /** Returns a name of `kindPatterns`, or `other`. */
 export const spanKindOf: (span: TelemetryRecord) => string = lastResult((span: TelemetryRecord): string => {
@@ -68,7 +69,7 @@ function namedKindOf(attributes: JsonObject): string | undefined {
 
 /** The conventions allow any name for an operation, and early instrumentations give none. */
 function impliedKindOf(attributes: JsonObject): string {
-  if ("db.vector.query.content" in attributes) return "retriever";
+  if ("db.vector.query.content" in attributes || findsDocuments(attributes)) return "retriever";
   if (factName(attributes, "kind") !== undefined) return "other";
   if (factName(attributes, "history") !== undefined) return "agent";
   if (modelOf(attributes) === undefined)
@@ -80,4 +81,12 @@ function impliedKindOf(attributes: JsonObject): string {
   const wouldNameKind =
     namesKind(attributes) || ("gen_ai.provider.name" in attributes && "http.route" in attributes);
   return hasCalled || !wouldNameKind ? "llm" : "other";
+}
+
+/** Langfuse for JavaScript gives a retriever a plain span. It takes a text, and returns LangChain's documents. */
+function findsDocuments(attributes: JsonObject): boolean {
+  return (
+    documentList.test(factText(attributes, "output") ?? "") &&
+    typeof factValue(attributes, "input") === "string"
+  );
 }

@@ -1,5 +1,5 @@
 /**
- * A span may have only the text of a model's answer, and so nothing if the model has asked for tools. Their spans tell the request.
+ * A span may have only the text of a model's answer, without the tools that it asks for. Their spans tell the request.
  *
  * @module
  */
@@ -9,11 +9,12 @@ import type { Span } from "../trace.ts";
 import type { ModelCall } from "./model-calls.ts";
 import { byStart, type Operation, type SpanTree } from "./operations.ts";
 import { toolRunOf } from "./outcomes.ts";
+import { hasPart } from "./wording.ts";
 
-/** Returns, for calls without an answer, the tools with recorded arguments that have run before the next call. */
+/** Returns, for calls whose answer may lack them, the tools with recorded arguments that have run before the next call. */
 export function askedToolsOf(tree: SpanTree, calls: readonly ModelCall[]): Map<ModelCall, Operation[]> {
   const asked = new Map<ModelCall, Operation[]>();
-  if (calls.every(({ answer }) => answer !== undefined)) return asked;
+  if (!calls.some(mayHaveAsked)) return asked;
   const bySpan = new Map<Span, ModelCall>(calls.map((call) => [call.span, call]));
   const latest = new Map<string, ModelCall>();
   for (const operation of tree.operations.toSorted(byStart)) {
@@ -29,11 +30,13 @@ export function askedToolsOf(tree: SpanTree, calls: readonly ModelCall[]): Map<M
 }
 
 export function completeFromTools(call: ModelCall, tools: readonly Operation[] | undefined): void {
-  if (call.answer !== undefined || tools === undefined) return;
-  call.answer = { role: "assistant", parts: tools.map((tool): ToolCall => toolRunOf(tool).call) };
+  if (tools === undefined || !mayHaveAsked(call)) return;
+  const requests = tools.map((tool): ToolCall => toolRunOf(tool).call);
+  call.answer = { ...call.answer, role: "assistant", parts: [...(call.answer?.parts ?? []), ...requests] };
   call.answerIn = [...call.answerIn, ...tools.map(({ span }) => span)];
 }
 
 function mayHaveAsked({ answer, error, finish }: ModelCall): boolean {
-  return answer === undefined && error === undefined && (finish ?? "tool_calls") === "tool_calls";
+  if (error !== undefined || hasPart(answer, "call")) return false;
+  return finish === "tool_calls" || (finish === undefined && answer === undefined);
 }
