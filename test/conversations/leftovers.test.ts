@@ -94,6 +94,7 @@ const embedding = { "gen_ai.operation.name": "embeddings", "gen_ai.request.model
 test.each<[string, WrittenSpan[], string[]]>([
   ["a further count", [root(), call({ "desk.draft_tokens": 31 })], [tokensIn("desk.draft_tokens")]],
   ["a copy of a count", [root(), call({ "desk.spent_tokens": 94 })], []],
+  ["a count of pictures", [root(), call({ "gen_ai.usage.image.input_tokens": 31 })], []],
   ["a setting", [root(), call({ "desk.max_tokens": 31 })], []],
   ["the sum of a turn", [root({ "desk.total_tokens": 94 }), call()], []],
   ["more than its calls have", [root({ "desk.total_tokens": 500 }), call()], [tokensIn("desk.total_tokens")]],

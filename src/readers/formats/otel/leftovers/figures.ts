@@ -1,3 +1,4 @@
+import { asObject } from "../../../../core/json-values.ts";
 import type { Tokens } from "../../../message.ts";
 
 /** Returns each number by which a sender may tell these tokens: senders differ in whether a count includes its parts. */
@@ -14,6 +15,10 @@ export function figuresOf(tokens: Tokens): number[] {
     cached + cacheWritten,
     cacheWritten - (extras?.writtenForAnHour ?? 0),
     reasoning,
-    ...Object.values<number | undefined>({ ...extras }).filter((count) => count !== undefined),
+    ...numbersIn(extras),
   ];
+}
+
+function numbersIn(counts: unknown): number[] {
+  return typeof counts === "number" ? [counts] : Object.values(asObject(counts)).flatMap(numbersIn);
 }
