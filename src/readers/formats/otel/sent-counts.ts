@@ -34,9 +34,11 @@ const index = /\.\d+(?:\.|$)/;
 const requestWords =
   / (?:inputs?|prompts?|request|history|messages|arguments|args)(?: (?:body|json|data|value))?$/;
 const namesRequest = cachedByName((name) => requestWords.test(wordsOf(name)));
-export const noCounts: Counts = {};
 /** These bound the work for one record. */
-const bounds = { jsonLength: 256 * 1024, depth: 4, events: 8 };
+const bounds = { jsonLength: 256 * 1024, pathLength: 200, depth: 4, events: 8 };
+
+/** The one value for a place without counts, so that callers can skip it. */
+export const noCounts: Counts = {};
 
 /** Returns those under the names of dialects. */
 export const knownCountsIn: (attributes: JsonObject) => Counts = lastResult((attributes: JsonObject) => {
@@ -85,6 +87,7 @@ function forEachMember(
   depth: number,
   visit: (name: string, value: unknown) => void,
 ): void {
+  if (path.length > bounds.pathLength) return;
   for (const key in members) {
     const value = members[key];
     if (!isJsonObject(value)) visit(path + key, value);
