@@ -39,7 +39,8 @@ describe.skipIf(isLacking)(`the evidence of 0.5.0 ${needs}`, () => {
   const expectAccepted = async (id: string): Promise<void> => {
     // It reads no conversation in the telemetry of some coding agents.
     const whole = await prove(id).catch((error: unknown) => {
-      if (/(?:claude|codex)-otel/.test(id) && String(error).includes("no conversation has")) return undefined;
+      if (/(?:claude|codex)-otel|claude-agent/.test(id) && String(error).includes("no conversation has"))
+        return undefined;
       throw error;
     });
     if (whole === undefined) return;
