@@ -12,9 +12,9 @@ const tools = Object.entries({
   find_order: findOrder,
   refund_order: refundOrder,
   search_policy: searchPolicy,
-}).map(([name, { description, inputSchema, execute }]) =>
-  tool(name, description, inputSchema.shape, async (input) => ({
-    content: [{ type: "text", text: await execute(input) }],
+}).map(([name, own]) =>
+  tool(name, own.description, own.inputSchema.shape, async (input) => ({
+    content: [{ type: "text", text: await own.execute(input) }],
   })),
 );
 const expert = {
