@@ -21,7 +21,7 @@ const builtInKeys = new Map([
 ]);
 const keysWithoutLabel = [
     // Frameworks and tracers
-    /^(?:_|(?:ls|lc|langgraph|langchain|langsmith|langfuse|litellm|mlflow|mastra|adk|a2a|checkpoint|requester)_)/,
+    /^(?:_|(?:ls|lc|langgraph|langchain|langsmith|langfuse|litellm|mlflow|mastra|haystack|adk|a2a|checkpoint|requester)_)/,
     /^(?:is_langchain_root|(?:run|task|span|trace|tool_call|assistant)_id|run_attempt|run_name|tool_name|thread_ts)$/,
     /^(?:x_|user_agent$|recursion_limit$|max_concurrency$|from_studio$)/,
     // The parameters of a model's call, which tracers copy into the metadata

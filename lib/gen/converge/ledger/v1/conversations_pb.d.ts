@@ -1447,7 +1447,7 @@ export declare const InstrumentationSchema: GenMessage<Instrumentation>;
  */
 export type SenderLack = Message<"converge.ledger.v1.SenderLack"> & {
     /**
-     * text, user, conversation-id, tokens, model, format, messages, access, cut, encrypted, missing or shared.
+     * text, user, conversation-id, tokens, cache, model, format, messages, access, cut, encrypted, missing or shared.
      *
      * @generated from field: string kind = 1;
      */
