@@ -43,14 +43,15 @@ export function modelNameOf(model: string): ModelName {
   };
 }
 
+/** Versions aside. The bases alone do not tell: that of `llama3:instruct` is its tag. */
+export function isSameModel(one: ModelName, other: ModelName): boolean {
+  const endsWith = (long: string, short: string): boolean => `/${long}`.endsWith(`/${short}`);
+  return one.base === other.base && (endsWith(one.route, other.route) || endsWith(other.route, one.route));
+}
+
 /** Tells if the names alone show that a request for the first may be answered as the second. */
 export function mayAnswerAs(asked: ModelName, answered: ModelName): boolean {
-  const endsWith = (long: string, short: string): boolean => `/${long}`.endsWith(`/${short}`);
-  return (
-    asked.base === answered.base &&
-    (asked.version === "" || asked.version === answered.version) &&
-    (endsWith(asked.route, answered.route) || endsWith(answered.route, asked.route))
-  );
+  return isSameModel(asked, answered) && (asked.version === "" || asked.version === answered.version);
 }
 
 /** Returns the name that was asked for, if the one that has answered does not show it. */

@@ -77,6 +77,16 @@ test("a deployment is the model that answers it, unless several do or it is a mo
   expect(await rowsOf(fallback)).toEqual(["big 1/2", "small 0/1"]);
 });
 
+test.each([
+  ["deepseek/deepseek-r1:free", "qwen/qwen3-coder:free"],
+  ["llama3:instruct", "mistral:instruct"],
+])("a router or a fallback does not join %s and %s, which only end alike", async (one, other) => {
+  const routed = await sent(["auto"], ["auto", one], ["auto", other]);
+  expect(await rowsOf(routed)).toEqual(["auto 1/1", `${one} 0/1`, `${other} 0/1`]);
+  const fallback = await sent([one], [one, one], [one, other]);
+  expect(await rowsOf(fallback)).toEqual([`${one} 1/2`, `${other} 0/1`]);
+});
+
 test("two versions share a row only for a failure of their alias, and keep their own prices", async () => {
   const versions = [
     ["gpt-4o", "gpt-4o-2024-05-13"],

@@ -6,7 +6,7 @@
 
 import { compareCodePoints } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
-import { mayAnswerAs, type ModelName, modelNameOf } from "../../readers/model-names.ts";
+import { isSameModel, mayAnswerAs, type ModelName, modelNameOf } from "../../readers/model-names.ts";
 import type { Pricer } from "../../readers/prices/pricer.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 
@@ -68,11 +68,11 @@ export class SameModels {
       (other) => mayAnswerAs(asked, other) && (!asked.hasAnswered || asked.route === other.route),
     );
     const proven = [...(this.#answerers.get(asked.name) ?? [])];
-    const [first] = proven;
+    const [fullest] = proven.toSorted((a, b) => b.route.length - a.route.length);
     // A router or a fallback answers a request with other models.
-    if (first === undefined || proven.some(({ base }) => base !== first.base)) return byName;
+    if (fullest === undefined || proven.some((other) => !isSameModel(other, fullest))) return byName;
     const isOtherModel =
-      first.base !== asked.base &&
+      !isSameModel(fullest, asked) &&
       (byName.some(({ hasAnswered }) => hasAnswered) || this.#hasOtherPrice(asked, proven));
     return isOtherModel ? byName : [...byName, ...proven];
   }
