@@ -105,6 +105,24 @@ describe("a call of 1000 tokens, 400 of them cached, and 20 of output", () => {
       langfuse({ input: 1000, input_cached_tokens: 400, output: 20, total: 1020 }),
     ],
     [
+      "Langfuse's cache in two parts",
+      langfuse({ input: 600, input_cached_tokens: 300, input_cached_audio_tokens: 100, output: 20 }),
+    ],
+    [
+      "the provider's names beside Langfuse's",
+      langfuse({ input: 600, input_tokens: 600, input_cache_read: 400, output: 20, output_tokens: 20 }),
+    ],
+    [
+      "usual names after unusual ones of a dialect",
+      {
+        "gen_ai.usage.total_input_tokens": 9000,
+        "gen_ai.response.tokens": 1020,
+        "gen_ai.usage.prompt_tokens": 1000,
+        "llm.token_count.completion": 20,
+        cached_tokens: 400,
+      },
+    ],
+    [
       "OpenAI's input in Langfuse",
       langfuse({ prompt_tokens: 1000, cache_read_input_tokens: 400, completion_tokens: 20 }),
     ],
@@ -176,10 +194,25 @@ test.each<[string, JsonObject]>([
   ["the usage in a request", { "shop.request": JSON.stringify({ last: { usage: { cached_tokens: 40 } } }) }],
   ["an answer in JSON", { "output.value": JSON.stringify({ cached_tokens: 40 }) }],
   ["a member of a list", { "shop.history.0.cached_tokens": 40 }],
+  ["a setting of the conventions", { "gen_ai.request.reasoning.tokens": 4096 }],
+  ["one among own settings", { "shop.settings.reasoning_tokens": 4096 }],
+  ["one in JSON", { "shop.model_config": JSON.stringify({ thinking_tokens: 4096 }) }],
+  ["a price", { "shop.pricing.cached_tokens": 2 }],
+  ["a question in JSON", { "shop.question": JSON.stringify({ cached_tokens: 40 }) }],
+  ["a tool's result", { "shop.tool_result": JSON.stringify({ cached_tokens: 40 }) }],
+  ["an answer within a response", { "shop.reply": JSON.stringify({ parsed: { cached_tokens: 40 } }) }],
 ])("%s changes no sum", async (_, others) => {
   const attributes = { ...chat, ...known(1000, 20), ...others };
   expect(sumsOf(await read([{ id: 1, attributes }]))).toEqual([1000, 20, 0]);
 });
+
+test.each(["gen_ai.user.message", "gen_ai.tool.message", "gen_ai.choice"])(
+  "the JSON in a %s is no usage",
+  async (name) => {
+    const events = [{ name, attributes: { message: JSON.stringify({ usage: anthropic }) } }];
+    expect(sumsOf(await read([{ id: 1, attributes: chat, events }]))).toEqual([0, 0, 0]);
+  },
+);
 
 test("a known name is not guessed to be something else", () => {
   const attributes = {

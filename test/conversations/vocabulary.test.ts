@@ -107,3 +107,7 @@ test("a name is read rightly after more names than are kept", () => {
     undefined,
   ]);
 });
+
+test("the conventions' request has no count of reasoning", () => {
+  expect(countNamed("gen_ai.request.thinking_tokens")).toBeUndefined();
+});

@@ -27,11 +27,20 @@ export function langfuseCountsOf(attributes: JsonObject): Counts {
   }
   const { input = 0, output = 0, total } = counts;
   if (total === input + output || isNamedWhole(firstNames.input ?? "")) return counts;
+  // A sender may pass on the provider's name of a side beside Langfuse's.
+  const distinct = members.filter(([name, amount]) => {
+    const count = countNamed(`usage.${name}`);
+    return (
+      !(count === "input" || count === "output") || name === firstNames[count] || amount !== counts[count]
+    );
+  });
   for (const side of ["input", "output"] as const) {
-    const sum = sumOfSide(members, side);
+    const sum = sumOfSide(distinct, side);
     if (sum !== undefined) counts[side] = sum;
   }
-  return counts;
+  const { cached = 0, audioCached = 0, imageCached = 0, videoCached = 0 } = counts;
+  const cachedMedia = audioCached + imageCached + videoCached;
+  return cachedMedia > 0 ? { ...counts, cached: cached + cachedMedia } : counts;
 }
 
 /** Returns undefined if the span has no member of that part. */

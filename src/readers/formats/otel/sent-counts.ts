@@ -30,10 +30,11 @@ interface Found {
 const mentionsCount = /token|usage/i;
 const countInJson = /(?:tokens?|usage|count)\w{0,24}"\s?:/i;
 const index = /\.\d+(?:\.|$)/;
-/** A request or a history may have the usage of earlier answers. */
-const requestWords =
-  / (?:inputs?|prompts?|request|history|messages|arguments|args)(?: (?:body|json|data|value))?$/;
-const namesRequest = cachedByName((name) => requestWords.test(wordsOf(name)));
+/** A request or a history may have the usage of earlier answers, and the words of a user, a model or a tool may be any JSON. */
+const foreignWords =
+  / (?:inputs?|prompts?|question|query|request|history|messages|arguments|args|content|parsed|tool (?:call )?(?:result|output|response))(?: (?:body|json|data|value|text))?$/;
+const namesForeign = cachedByName((name) => foreignWords.test(wordsOf(name)));
+const wordMembers: ReadonlySet<string> = new Set(["content", "parsed", "arguments", "args"]);
 /** These bound the work for one record. */
 const bounds = { jsonLength: 256 * 1024, pathLength: 200, depth: 4, events: 8 };
 
@@ -65,13 +66,17 @@ export function furtherCountsOf({ record, attributes }: TelemetryRecord): CountG
   for (const event of asList(record["events"]).slice(-bounds.events).toReversed()) {
     if (!isJsonObject(event) || !isJsonObject(event["attributes"])) continue;
     addMembers(event["attributes"], "", groups, 0);
-    addJsonOf(event["attributes"], groups);
+    if (!isOfMessage(event)) addJsonOf(event["attributes"], groups);
   }
   const body = mayHaveCounts(record["body"]) ? decoded(record["body"]) : undefined;
   if (isJsonObject(body)) addMembers(body, "", groups, bounds.depth);
   return groups
     .filter(({ counts }) => counts !== noCounts)
     .toSorted((one, other) => Number(other.isKnown) - Number(one.isKnown));
+}
+
+function isOfMessage({ name }: JsonObject): boolean {
+  return /^gen_ai\.(?:\w+\.message|choice)$/.test(scalarText(name) ?? "");
 }
 
 /** Returns undefined unless the value is a whole number, or its digits. */
@@ -91,7 +96,7 @@ function forEachMember(
   for (const key in members) {
     const value = members[key];
     if (!isJsonObject(value)) visit(path + key, value);
-    else if (depth > 0) forEachMember(value, `${path}${key}.`, depth - 1, visit);
+    else if (depth > 0 && !wordMembers.has(key)) forEachMember(value, `${path}${key}.`, depth - 1, visit);
   }
 }
 
@@ -102,7 +107,7 @@ function addJsonOf(attributes: JsonObject, groups: CountGroup[]): void {
     if (!isObject || index.test(name)) continue;
     const fact = factNamed(name);
     if (fact !== undefined && fact !== "usage" && fact !== "runMetadata") continue;
-    if (!mayHaveCounts(value, name) || namesRequest(name) !== false) continue;
+    if (!mayHaveCounts(value, name) || namesForeign(name) !== false) continue;
     const members = decodedAttribute(attributes, name);
     if (isJsonObject(members)) addMembers(members, `${name}.`, groups, bounds.depth);
   }

@@ -55,6 +55,8 @@ const wordsByMeaning = {
   setting: `max maximum min minimum limit limits ratelimit budget quota remaining left available reset window threshold
     per rate ratio percent pct avg average time ms sec second seconds latency duration first
     cost costs price prices usd id ids type auth access refresh expires expiry memory cpu disk network bytes`,
+  /** What stands in these is a setting or a price. */
+  settings: "settings setting config configuration options params parameters pricing",
   details: "details detail",
   filler: "metadata content used use consumed billed native ephemeral priority flex llm of from value",
 };
@@ -135,12 +137,14 @@ function readCount(name: string): Count | undefined {
   const steps = stepsOfCount(name);
   const all = steps.flat();
   const has = (meaning: Meaning): boolean => all.includes(meaning);
-  if (all.length === 0 || has("setting")) return undefined;
+  if (all.length === 0 || has("setting") || has("settings")) return undefined;
   const namesTokens = has("tokens") || has("token");
   const isUnderstood = !all.slice(all.findIndex(beginsCount)).includes(undefined);
   if (has("detail")) return namesTokens || isUnderstood ? "detail" : undefined;
   if (!isUnderstood) return has("tokens") ? "unknown" : undefined;
   const count = countOf(steps, has);
+  // The conventions keep the settings of a call there.
+  if (name.startsWith("gen_ai.request.") && (count === "output" || has("reasoning"))) return undefined;
   if (count !== undefined) return count;
   // A `token` alone may be a secret, and a `usage` that of anything.
   if (!has("tokens") && !(has("token") && (has("count") || has("usage")))) return undefined;
@@ -174,7 +178,8 @@ function stepsOfCount(name: string): Step[] {
   const goesOn = (step: Step, before: Step): boolean =>
     before.includes("setting") ? !before.includes(undefined) : !step.includes("usage") && isOfCount(before);
   while (from > 0 && goesOn(steps[from] ?? [], steps[from - 1] ?? [])) from -= 1;
-  return steps.slice(from);
+  const isInSettings = steps[from - 1]?.at(-1) === "settings" && !steps[from]?.includes("usage");
+  return isInSettings ? [] : steps.slice(from);
 }
 
 /** `session.input_tokens` may well be those of one call, in an application that names all its attributes so. */
