@@ -64,6 +64,11 @@ test.each<[string, Node]>([
 
 test.each<[string, Node]>([
   ["the model has chosen", withParameters({ tool_choice: "auto", tools: [{ name: "Invoice" }] })],
+  [
+    "is one of the allowed tools",
+    withParameters({ tool_choice: { type: "allowed_tools", mode: "auto", tools: [{ name: "Invoice" }] } }),
+  ],
+  ["is one of Gemini's allowed functions", withParameters({ allowed_function_names: ["Invoice", "track"] })],
   ["is returned for approval", returning({ tool: "Invoice", arguments: fields }, asking(invoice))],
   ["is returned as a message", returning(callsOf([invoice]), asking(invoice))],
   ["is returned with an outcome", returning({ ...fields, status: "waiting" }, asking(invoice))],

@@ -20,6 +20,8 @@ const demand = new RegExp(
   `(?:${setting})": ?(?:"[^"]{1,200}"|[[{][^\\]}]{1,200}(?:}, ?"schema"[^\\]}]{1,200})?)|Correctly extracted \`\\w{1,200}\``,
   "gi",
 );
+/** Such a setting may also list several tools, or only those that the model is allowed to call. */
+const leavesChoice = /"allowed_tools"|^(?:\w+": ?)?\["[^"]*", ?"/;
 const settingLengthMax = 400;
 /** A function may return its result beside the raw response, or within its state. */
 const resultMembers = [
@@ -42,7 +44,7 @@ export function isDemandedOutput(attributes: JsonObject, answers: readonly Messa
   if (name === undefined || names.size > 1) return false;
   if (stockTool.test(name)) return true;
   const namesTool = (text: string): boolean =>
-    text === name || text.includes(`"${name}"`) || text.includes(`\`${name}\``);
+    (text === name || text.includes(`"${name}"`) || text.includes(`\`${name}\``)) && !leavesChoice.test(text);
   return Object.entries(attributes).some(([key, value]) => {
     if (typeof value !== "string") return false;
     return settingName.test(key)
