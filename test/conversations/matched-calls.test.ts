@@ -2,9 +2,13 @@
 
 import { expect, test } from "bun:test";
 import type { Conversation } from "../../src/readers/conversation.ts";
+import { losslessAbridgers } from "../../src/readers/abridgement.ts";
+import { readConversation } from "../../src/readers/read-conversation.ts";
+import { ReadProgress } from "../../src/readers/read-progress.ts";
 import { stepsOf } from "../../src/readers/steps.ts";
 import { asking, type Asked, goingOn, tool } from "./called-tools.ts";
-import { failed, model, type Node, ofKind, read, request, rolesOf } from "./span-trees.ts";
+import { portOf } from "./contexts-port.ts";
+import { failed, model, type Node, ofKind, read, request, rolesOf, storedTrees } from "./span-trees.ts";
 
 const decoder = new TextDecoder();
 const refund: Asked = ["refund", { order: 5 }];
@@ -109,6 +113,29 @@ test.each<[string, string, Node]>([
   ["other arguments under the same name", "invoker", tool("invoker", { account: 7 }, "paid")],
 ])("an inner tool with %s is a further call", async (_, name, inner) => {
   expect(await runsBetween([refund], tool(name, { order: 5 }, "paid", inner))).toHaveLength(2);
+});
+
+test("without results, an inner tool with a longer name is a further call", async () => {
+  const inner = [tool("refund_check"), tool("refund_audit")];
+  expect(await runsBetween([refund], tool("refund", undefined, undefined, ...inner))).toHaveLength(3);
+});
+
+test.each([
+  ["the same long result count once", "", 1],
+  ["long results that end differently stay two", "void", 2],
+])("in an abridged reading too, layers with %s", async (_, end, count) => {
+  const receipt = "paid ".repeat(5000);
+  const inner = tool("tools/call refund", { order: 5 }, { content: [{ type: "text", text: receipt + end }] });
+  const turn = request(
+    asking(refund),
+    tool("refund", { order: 5 }, receipt, inner),
+    goingOn([refund], "paid"),
+  );
+  const port = portOf(await storedTrees([turn]));
+  for (const progress of [new ReadProgress(), new ReadProgress(losslessAbridgers())]) {
+    const conversation = await readConversation(port, "otel/shop/chat", { progress });
+    expect(conversation && runsOf(conversation)).toHaveLength(count);
+  }
 });
 
 test("a subagent beside a span with a longer name comes before the one result", async () => {

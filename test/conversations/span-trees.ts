@@ -62,6 +62,10 @@ export const ofKind = (kind: string, attributes: object, ...children: Node[]): N
 
 /** Each root is a trace. */
 export async function read(...roots: Node[]): Promise<Conversation> {
+  return await conversationIn(await storedTrees(roots), "otel/shop/chat");
+}
+
+export function storedTrees(roots: readonly Node[]): ReturnType<typeof storedSpans> {
   const spans: WrittenSpan[] = [];
   let clock = 0;
   const add = (
@@ -81,7 +85,7 @@ export async function read(...roots: Node[]): Promise<Conversation> {
     });
   };
   for (const [at, root] of roots.entries()) add(root, at + 1);
-  return await conversationIn(await storedSpans(spans), "otel/shop/chat");
+  return storedSpans(spans);
 }
 
 /** Returns the texts of the user and of the answers. Those on abandoned branches are in brackets. */

@@ -4,6 +4,7 @@ import { expect, test } from "bun:test";
 import { lacksOf } from "../../src/answers/senders/lacks.ts";
 import * as notices from "../../src/readers/formats/otel/lack-caveats.ts";
 import { traceRemediesOf } from "../../src/readers/formats/otel/sender-guide.ts";
+import { referencedFile } from "../../src/readers/formats/otel/span-caveats.ts";
 import { summaryOf } from "../../src/readers/summary.ts";
 import { pricedChatOf } from "../../src/readers/transcript.ts";
 import { withoutEstimates } from "../../src/readers/prices/pricer.ts";
@@ -112,4 +113,15 @@ test("a chat whose stored half has the words lacks no text", async () => {
   const { chat, summary } = pricedChatOf(halves, withoutEstimates) ?? {};
   expect(halves.map((half) => summaryOf(half).problem)).toEqual(["", notices.noText.text]);
   expect([summary?.problem, chat?.caveats]).toEqual(["", []]);
+});
+
+const reference = "@@@langfuseMedia:type=image/png|id=a1|source=bytes@@@";
+
+test.each([
+  { type: "image_url", image_url: { url: reference } },
+  { type: "image", source: { type: "base64", media_type: "image/png", data: reference } },
+])("a part of the type $type that Langfuse has taken out has a notice", async (part) => {
+  const asked = { "gen_ai.input.messages": JSON.stringify([{ role: "user", content: [part] }]) };
+  const contexts = await storedSpans([spanWith(asked, output, usage)]);
+  expect((await conversationIn(contexts, "otel/shop/chat")).caveats).toEqual([referencedFile]);
 });

@@ -6,8 +6,9 @@
 
 import { jsonOf, type Message } from "../../message.ts";
 import type { Abridger } from "../abridger.ts";
-import type { SpanContents } from "./span-contents.ts";
+import type { Side, SpanContents } from "./span-contents.ts";
 import type { SpanFacts } from "./span.ts";
+import { Values } from "./tool-likeness.ts";
 
 export class ContentsAbridger {
   readonly #abridger: Abridger;
@@ -37,7 +38,7 @@ export class ContentsAbridger {
       output: {
         ...output,
         messages: this.#messages(output.messages),
-        value: this.#output(output.value, facts),
+        ...this.#output(output.value, facts),
         texts: output.texts?.map((text) => this.#abridger.message(text)),
       },
       otherChoices: this.#messages(otherChoices),
@@ -58,8 +59,11 @@ export class ContentsAbridger {
     return typeof value === "string" && facts?.kind !== "embedding" ? this.#abridger.text(value) : null;
   }
 
-  #output(value: unknown, facts: SpanFacts | undefined): unknown {
-    if (value === undefined || value === null) return value;
-    return facts?.kind === "tool" ? this.#abridger.result(jsonOf(value), facts.isError) : null;
+  #output(value: unknown, facts: SpanFacts | undefined): Pick<Side, "value" | "sketch"> {
+    if (value === undefined || value === null) return { value };
+    if (facts?.kind !== "tool") return { value: null };
+    const whole = jsonOf(value);
+    const short = this.#abridger.result(whole, facts.isError);
+    return short === whole ? { value: whole } : { value: short, sketch: new Values(value).sketch };
   }
 }

@@ -6,7 +6,7 @@
 
 import type { Caveat } from "../../caveat.ts";
 import { lackingTextNotices } from "./coding-agents/caveats.ts";
-import { redactedFile } from "./span-caveats.ts";
+import { redactedFile, referencedFile } from "./span-caveats.ts";
 
 const namesSetting = '"converge-ledger senders" names the setting';
 const unshownTextStart = "text that arrived in ";
@@ -115,7 +115,7 @@ export function isSuppliedByStore(text: string, storesTokens: boolean): boolean 
   const isOneOf = (...caveats: Caveat[]): boolean => caveats.some((caveat) => caveat.text === text);
   if (isOneOf(noTokens, streamWithoutUsage) || text.startsWith(unusedTokensStart)) return storesTokens;
   return (
-    isOneOf(...absentTexts, noConversationId, redactedFile) ||
+    isOneOf(...absentTexts, noConversationId, redactedFile, referencedFile) ||
     lackingTextNotices.includes(text) ||
     text.startsWith(unshownTextStart)
   );

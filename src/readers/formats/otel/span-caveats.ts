@@ -42,6 +42,12 @@ export const redactedFile: Caveat = {
   affectsSums: false,
 };
 
+export const referencedFile: Caveat = {
+  kind: "missing",
+  text: "Langfuse's SDK has replaced an image or file with a reference, and the file is not stored: set LANGFUSE_MEDIA_UPLOAD_ENABLED=false in the sender, and pass files as data URIs",
+  affectsSums: false,
+};
+
 export const unknownRequest: Caveat = {
   kind: "unknown",
   text: "a model's input is in an unknown form, and is shown raw: record it as a list of messages with role and content",

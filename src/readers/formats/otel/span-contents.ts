@@ -13,7 +13,7 @@ import {
   scalarText,
 } from "../../../core/json-values.ts";
 import { type Caveat, distinctCaveats } from "../../caveat.ts";
-import type { Finish, Message } from "../../message.ts";
+import type { Finish, Message, Part } from "../../message.ts";
 import { parseJson } from "../values.ts";
 import { type AbsentUsage, absentUsageOf } from "./absent-usage.ts";
 import { decoded, factList, factValue } from "./attributes.ts";
@@ -30,6 +30,7 @@ import {
   droppedEvents,
   redactedFile,
   redactedValue,
+  referencedFile,
   spansOfPhases,
   unknownDialect,
 } from "./span-caveats.ts";
@@ -44,9 +45,10 @@ import {
 import { spanKindOf } from "./span-kind.ts";
 import { type Failure, failuresOf, isException, isWaiting } from "./span-status.ts";
 import { usageOf } from "./span-usage.ts";
-import { asksForApproval, isRedaction, isRefusal } from "./stock-texts.ts";
+import { asksForApproval, isMediaReference, isRedaction, isRefusal } from "./stock-texts.ts";
 import { isDemandedOutput, resultDigestsOf } from "./structured-output.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
+import type { Leaf } from "./tool-likeness.ts";
 import { isUnknownModelCall } from "./unknown-dialect.ts";
 
 /** Messages if the span has any; otherwise a plain value, or neither. */
@@ -62,6 +64,8 @@ export interface Side {
   readonly isDemanded?: boolean;
   /** Of the objects that a run returns, as `Values` gives them. */
   readonly digests?: readonly number[];
+  /** Of a tool's result that has been abridged, as `Values` gives it. */
+  readonly sketch?: readonly Leaf[];
   /** The texts within the arguments or the result of a run, unless that is one text or a whole history. */
   readonly texts?: readonly MemberText[] | undefined;
 }
@@ -124,7 +128,10 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
     phaseName.test(firstText(span.record["name"]) ?? "") ? spansOfPhases : undefined,
     kind === "llm" ? limitCaveatOf(span) : undefined,
     [input, output].some(lacksContents) && [span, ...events].some(hasRedaction) ? redactedValue : undefined,
-    [input, output].some(hasRedactedFile) ? redactedFile : undefined,
+    [input, output].some((side) => hasFile(side, ({ url }) => isRedaction(url))) ? redactedFile : undefined,
+    [input, output].some((side) => hasFile(side, ({ url, base64 }) => isMediaReference(url ?? base64)))
+      ? referencedFile
+      : undefined,
   ];
   const finish = finishOfEvents(events);
   const absentUsage = kind === "llm" ? absentUsageOf(span) : undefined;
@@ -258,8 +265,8 @@ function lacksContents({ messages, value }: ReadSide): boolean {
   return value === undefined && asList(messages.at(-1)?.parts).length === 0;
 }
 
-function hasRedactedFile({ messages }: ReadSide): boolean {
-  return messages.some(({ parts }) => parts.some((part) => part.kind === "file" && isRedaction(part.url)));
+function hasFile({ messages }: ReadSide, test: (file: Extract<Part, { kind: "file" }>) => boolean): boolean {
+  return messages.some(({ parts }) => parts.some((part) => part.kind === "file" && test(part)));
 }
 
 /** The address of a file is redacted by another setting. */

@@ -60,6 +60,11 @@ export function isRedaction(value: unknown): boolean {
   return redactions.includes(value);
 }
 
+/** Langfuse's SDKs leave this where they take a file out of a span. */
+export function isMediaReference(text = ""): boolean {
+  return text.startsWith("@@@langfuseMedia:");
+}
+
 export function isSummary(text: string): boolean {
   return startsWithOne(text, summaryStarts);
 }

@@ -12,13 +12,15 @@ import { hashOfData } from "./plain-data.ts";
 import { printedValueOf } from "./python-repr.ts";
 
 /** A text, a number or a boolean, with the name of its member. That is empty for a positional or bare value. */
-type Leaf = readonly [name: string, value: string];
+export type Leaf = readonly [name: string, value: string];
 
 /** The model calls `transfer_to_billing`, and the span is named `handoff to Billing` or `Desk → Billing.handoff`. */
 const handoffName = /transfer_to_|\bhandoff\b/;
 const nameLengthMax = 256;
 /** Larger values are compared by their outer members. */
 const membersMax = 4096;
+/** A wrapper may add values that are longer than the last ones of a result. */
+const sketchLengths = { kept: 12, compared: 4 };
 
 /** A program may spell a name in another way than the model was told. */
 export function plainNameOf(name: string): string {
@@ -73,12 +75,31 @@ export class Values {
   /** A framework may add defaults or its context, or leave out the names. */
   includes(other: Values): boolean {
     if (other.isEmpty) return this.isEmpty;
-    const known = (this.#namesByValue ??= namesByValueOf(this.#leaves));
-    return other.#leaves.every(([name, value]) => {
-      const names = known.get(value);
-      return names !== undefined && (name === "" || names.has(name) || names.has(""));
-    });
+    return areAmong(other.#leaves, (this.#namesByValue ??= namesByValueOf(this.#leaves)));
   }
+
+  /** Stands for a result, which an abridged reading does not keep: its longest values, as digests. */
+  get sketch(): Leaf[] {
+    return this.#leaves
+      .toSorted(
+        ([, one], [, other]) => other.length - one.length || Number(one > other) - Number(one < other),
+      )
+      .slice(0, sketchLengths.kept)
+      .map(([name, value]) => [name.slice(0, nameLengthMax), String(hashOfData(value))]);
+  }
+}
+
+/** As `Values.includes`, for the sketches of two results. */
+export function includesSketch(one: readonly Leaf[], other: readonly Leaf[]): boolean {
+  if (other.length === 0) return one.length === 0;
+  return areAmong(other.slice(0, sketchLengths.compared), namesByValueOf(one));
+}
+
+function areAmong(leaves: readonly Leaf[], known: ReadonlyMap<string, ReadonlySet<string>>): boolean {
+  return leaves.every(([name, value]) => {
+    const names = known.get(value);
+    return names !== undefined && (name === "" || names.has(name) || names.has(""));
+  });
 }
 
 function leavesOf(root: unknown): Leaf[] {

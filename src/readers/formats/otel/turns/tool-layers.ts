@@ -5,34 +5,35 @@
  */
 
 import type { IsSameRun } from "../calls.ts";
-import { areRelatedNames, Values } from "../tool-likeness.ts";
+import { areRelatedNames, includesSketch, type Leaf, Values } from "../tool-likeness.ts";
 import type { Span } from "../trace.ts";
-
-type Recorded = Readonly<Record<"input" | "output", Values | undefined>>;
 
 /** Returns a comparison that reads the values of each span once. */
 export function toolLayerComparison(): IsSameRun<Span> {
-  const known = new Map<Span, Recorded>();
+  const knownArguments = new Map<Span, Values | undefined>();
+  const knownResults = new Map<Span, readonly Leaf[] | undefined>();
   return (one, other) => {
     if (one.tool === other.tool && one.scope !== other.scope) return true;
-    const first = known.getOrInsertComputed(one, recordedIn);
-    const second = known.getOrInsertComputed(other, recordedIn);
-    const given = agree(first.input, second.input);
+    const [first, second] = [one, other].map((span) => knownArguments.getOrInsertComputed(span, argumentsOf));
+    const given = first && second && (first.includes(second) || second.includes(first));
     // One function may run every tool, also those of a subagent.
-    if (one.tool === other.tool) return given !== false || !first.input?.hasNames || !second.input?.hasNames;
-    if (given === false) return false;
-    const returned = one.isError && other.isError ? true : agree(first.output, second.output);
-    return areRelatedNames(one.tool, other.tool) ? returned !== false : given === true && returned === true;
+    if (one.tool === other.tool) return given !== false || !first?.hasNames || !second?.hasNames;
+    const areRelated = areRelatedNames(one.tool, other.tool);
+    if (!(given ?? areRelated)) return false;
+    if (one.isError && other.isError) return true;
+    const [result, otherResult] = [one, other].map((span) =>
+      knownResults.getOrInsertComputed(span, sketchOf),
+    );
+    // Without results, only a second instrumentation tells a layer from `get_order_items` within `get_order`.
+    if (result === undefined || otherResult === undefined) return areRelated && one.scope !== other.scope;
+    return includesSketch(result, otherResult) || includesSketch(otherResult, result);
   };
 }
 
-function recordedIn({ contents: { input, output } }: Span): Recorded {
-  const valuesOf = (value: unknown): Values | undefined =>
-    value === undefined ? undefined : new Values(value);
-  return { input: valuesOf(input.value), output: valuesOf(output.value) };
+function argumentsOf({ contents: { input } }: Span): Values | undefined {
+  return input.value === undefined ? undefined : new Values(input.value);
 }
 
-/** Returns undefined if one is not recorded. */
-function agree(one: Values | undefined, other: Values | undefined): boolean | undefined {
-  return one && other && (one.includes(other) || other.includes(one));
+function sketchOf({ contents: { output } }: Span): readonly Leaf[] | undefined {
+  return output.sketch ?? (output.value === undefined ? undefined : new Values(output.value).sketch);
 }
