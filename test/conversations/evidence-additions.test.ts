@@ -89,6 +89,17 @@ test("an answer may be read as several steps, if they keep its order and its aut
   expect(isKeptBy(message("assistant", first, refund), message("user", last))).toBe(false);
 });
 
+test("a tool's call may get the answer that has asked for it, if it stays the same call", () => {
+  const [words, run] = [part("One moment."), { ...message("tool", refund), timeS: 10 }];
+  const reading = (...messages: ReadingMessage[]): Reading => ({ ...listed, messages });
+  const [unasked, asked] = [reading(message("assistant", words), run), message("assistant", words, refund)];
+  expect(isExtendedBy(unasked, reading(asked))).toBe(true);
+  expect(isExtendedBy(reading(asked), unasked)).toBe(false);
+  expect(isExtendedBy(reading(asked, run), reading(asked))).toBe(false);
+  expect(isExtendedBy(unasked, reading({ ...asked, parts: [words, { ...refund, text: "{}" }] }))).toBe(false);
+  expect(isExtendedBy(reading(message("tool", words)), reading(message("assistant", words)))).toBe(false);
+});
+
 test("another user or result contradicts a reading", () => {
   const withResult = (text: string): Reading => ({
     ...listed,

@@ -68,15 +68,21 @@ function withAnswersInParts({ messages }: Reading): ReadingMessage[] {
 
 /** Readers may take the same message from another entry that repeats it. A stand-in has the time of its span, and not of its copy. */
 function isMessageKept(listed: ReadingMessage, later: ReadingMessage): boolean {
+  const isAskedFor = isUnaskedCall(listed) && later.role === "assistant";
   return (
-    listed.role === later.role &&
+    (listed.role === later.role || isAskedFor) &&
     listed.agent === later.agent &&
     isKept(listed.model, later.model) &&
-    (isKept(listed.timeS, later.timeS) || !listed.parts.some(saysSomething)) &&
+    (isKept(listed.timeS, later.timeS) || isAskedFor || !listed.parts.some(saysSomething)) &&
     listed.marks.every((mark) => later.marks.includes(mark)) &&
     later.marks.every((mark) => listed.marks.includes(mark) || addedMarks.has(mark)) &&
     isSubsequence(listed.parts.filter(saysSomething), later.parts, isPartKept)
   );
+}
+
+/** A call that only its tool tells of. Later readers may find the answer that has asked for it, which has a time of its own. */
+function isUnaskedCall({ role, parts }: ReadingMessage): boolean {
+  return role === "tool" && parts.every(({ kind }) => kind === "call");
 }
 
 function isPartKept(listed: ReadingPart, later: ReadingPart): boolean {
