@@ -1,5 +1,5 @@
 /**
- * A model's reply in the APIs of OpenAI, Anthropic, Gemini, Bedrock (Converse) and Ollama.
+ * A model's reply in the APIs of OpenAI, Anthropic, Gemini, Bedrock (Converse), Ollama and Mistral.
  *
  * @module
  */
@@ -29,12 +29,13 @@ export interface Reply {
 }
 
 export type ModelApi =
-  "completions" | "responses" | "embeddings" | "anthropic" | "gemini" | "bedrock" | "ollama";
+  "completions" | "responses" | "embeddings" | "anthropic" | "gemini" | "bedrock" | "ollama" | "mistral";
 
 const createdAt = 1_798_000_000;
 
 export function apiOf(request: Request): ModelApi {
   const { pathname } = new URL(request.url);
+  if (pathname.startsWith("/mistral/")) return "mistral";
   if (pathname.endsWith("/embeddings")) return "embeddings";
   if (pathname.endsWith("/responses")) return "responses";
   if (pathname.endsWith("/messages")) return "anthropic";
@@ -52,12 +53,13 @@ export function responseIdOf(api: ModelApi): string {
   return (prefixes[api] ?? "") + crypto.getRandomValues(new Uint8Array(12)).toHex();
 }
 
-/** Only the replies of OpenAI and Anthropic can be streamed. */
+/** Only the replies of OpenAI, Anthropic and Mistral can be streamed. */
 export function replyResponse(
   api: Exclude<ModelApi, "embeddings">,
   reply: Reply,
   isStream = false,
 ): Response {
+  if (api === "mistral") return replyResponse("completions", reply, isStream);
   if (!isStream)
     return Response.json({ completions, responses, anthropic, gemini, bedrock, ollama }[api](reply));
   if (api === "gemini" || api === "bedrock" || api === "ollama")
@@ -76,6 +78,8 @@ export function replyResponse(
 export function badRequestResponse(api: ModelApi, message: string): Response {
   const status = 400;
   if (api === "ollama") return Response.json({ error: message }, { status });
+  if (api === "mistral")
+    return Response.json({ object: "error", type: "invalid_request_error", message }, { status });
   if (api === "bedrock")
     return Response.json({ message }, { status, headers: { "x-amzn-errortype": "ValidationException" } });
   return Response.json({ error: { type: "invalid_request_error", message } }, { status });

@@ -44,6 +44,7 @@ const langfuse = {
 };
 const mlflow = { MLFLOW_DISABLE_TELEMETRY: "true", MLFLOW_MODEL_CATALOG_URI: "" };
 const mlflowGenAi = { ...mlflow, MLFLOW_ENABLE_OTEL_GENAI_SEMCONV: "true" };
+const mistral = { MISTRAL_SDK_TELEMETRY: "global" };
 const openllmetry = { TRACELOOP_TELEMETRY: "false", TRACELOOP_METRICS_ENABLED: "false" };
 const langsmith = { LANGSMITH_TRACING: "true", LANGSMITH_TRACING_MODE: "otel" };
 
@@ -402,6 +403,31 @@ export const setups: Readonly<Record<string, Setup>> = {
       "openinference-instrumentation-openai",
     ],
     shapes: extractionShapes,
+  },
+  "agno+openinference": {
+    library: "Agno with OpenInference",
+    untold: { reasoning: `${noReasoning} Only later histories have them, for some calls.` },
+    packages: ["agno", "openinference-instrumentation-agno"],
+    shapes: usualShapes,
+  },
+  "autogen+openllmetry": {
+    library: "AutoGen with OpenLLMetry",
+    packages: ["autogen-agentchat", "opentelemetry-instrumentation-openai"],
+    shapes: ["subagent", "parallel tools", "failure"],
+  },
+  mistral: {
+    library: "Mistral's SDK",
+    untold: { toolFailures: untracedTools },
+    packages: ["mistralai"],
+    shapes: sdkShapes,
+    env: mistral,
+  },
+  "mistral+gateway+stream": {
+    library: "Mistral's SDK",
+    untold: { toolFailures: untracedTools, reasoning: noReasoning },
+    packages: ["mistralai"],
+    shapes: streamShapes,
+    env: mistral,
   },
   ag2: {
     library: "AG2",
