@@ -389,6 +389,33 @@ export const setups: Readonly<Record<string, Setup>> = {
     packages: ["ollama", "openinference-instrumentation-ollama"],
     shapes: sdkShapes,
   },
+  "groq+openinference": {
+    library: "Groq's SDK with OpenInference",
+    packages: ["groq", "openinference-instrumentation-groq"],
+    shapes: sdkShapes,
+  },
+  "groq+openllmetry": {
+    library: "Groq's SDK with OpenLLMetry",
+    untold: { reasoning: noReasoning },
+    packages: ["groq", "traceloop-sdk"],
+    shapes: sdkShapes,
+    env: openllmetry,
+  },
+  laminar: {
+    library: "OpenAI's SDK with Laminar",
+    packages: ["openai", "lmnr"],
+    shapes: sdkShapes,
+  },
+  genkit: {
+    library: "Genkit",
+    packages: ["genkit", "@genkit-ai/compat-oai"],
+    shapes: ["side call", "parallel tools", "failure"],
+  },
+  "genkit+agent": {
+    library: "Genkit",
+    packages: ["genkit", "@genkit-ai/compat-oai"],
+    shapes: ["parallel tools", "failure"],
+  },
   "instructor+langfuse": {
     library: "Instructor with Langfuse",
     packages: ["instructor", "langfuse"],

@@ -57,6 +57,8 @@ export class StandIn {
   readonly log: RunLog = { turns: [], modelCalls: [], toolCalls: [], failedRuns: 0 };
   #script = new TurnScript(0);
   #hasFailedInTurn = false;
+  /** True until the model is called again, or the next turn begins. */
+  #hasToolFailed = false;
   readonly #toolsByResponse = new Map<string | undefined, OfferedTools>();
   readonly #untoldSummary: string | undefined;
   readonly #untoldRetry: string | undefined;
@@ -82,15 +84,17 @@ export class StandIn {
       case "question":
         this.#script = new TurnScript(turns.length);
         this.#hasFailedInTurn = false;
+        this.#hasToolFailed = false;
         turns.push({ question: text });
         break;
       case "answer":
         Object.assign(turns.at(-1) ?? {}, { answer: text });
         break;
       case "crash":
-        if (!this.#hasFailedInTurn) this.log.failedRuns++;
+        if (!this.#hasFailedInTurn && !this.#hasToolFailed) this.log.failedRuns++;
         break;
       case "failed tool":
+        this.#hasToolFailed = true;
         Object.assign(toolCalls.findLast(({ name }) => plainName(name) === text) ?? {}, { status: "error" });
     }
   }
@@ -100,6 +104,7 @@ export class StandIn {
     // The requests of Gemini and Bedrock have no model in their bodies, and Bedrock's replies name none.
     const { model = "gemini-2.5-flash", instructions, stream } = request;
     const number = modelCalls.length + 1;
+    this.#hasToolFailed = false;
     if (api === "embeddings") {
       modelCalls.push({ input: number, output: 0 });
       return embeddingResponse(model, number);

@@ -16,6 +16,7 @@ OPENINFERENCE_CLASSES = {
     "anthropic": "AnthropicInstrumentor",
     "bedrock": "BedrockInstrumentor",
     "google_genai": "GoogleGenAIInstrumentor",
+    "groq": "GroqInstrumentor",
     "instructor": "InstructorInstrumentor",
     "ollama": "OllamaInstrumentor",
     "openai": "OpenAIInstrumentor",
