@@ -456,6 +456,26 @@ export const setups: Readonly<Record<string, Setup>> = {
     shapes: streamShapes,
     env: mistral,
   },
+  mirascope: {
+    library: "Mirascope",
+    packages: ["mirascope"],
+    shapes: [...usualShapes, "Responses API"],
+  },
+  "mirascope+stream": {
+    library: "Mirascope",
+    packages: ["mirascope"],
+    shapes: [...usualShapes, "streaming"],
+  },
+  "tanstack-ai": {
+    library: "TanStack AI",
+    packages: ["@tanstack/ai"],
+    shapes: [...usualShapes, "streaming"],
+  },
+  "tanstack-ai+bare": {
+    library: "TanStack AI",
+    packages: ["@tanstack/ai"],
+    shapes: ["parallel tools", "failure", "shortened history", "streaming"],
+  },
   ag2: {
     library: "AG2",
     packages: ["ag2"],

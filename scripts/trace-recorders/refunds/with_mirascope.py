@@ -43,7 +43,8 @@ def support(question: str) -> str:
 
 
 def turn(question: str) -> str:
-    with ops.session(id=CHAT, attributes={"user_id": USER}):
+    with ops.session(id=CHAT, attributes={"user_id": USER}), ops.span("turn") as span:
+        span.set(**{"gen_ai.conversation.id": CHAT, "user.id": USER})
         return support(question)
 
 
