@@ -458,6 +458,9 @@ export const setups: Readonly<Record<string, Setup>> = {
   },
   mirascope: {
     library: "Mirascope",
+    untold: {
+      cacheWritten: "The spans of model calls give 0 for the tokens written to the cache of OpenAI.",
+    },
     packages: ["mirascope"],
     shapes: [...usualShapes, "Responses API"],
   },
