@@ -38,6 +38,12 @@ const tracerAttributes: readonly string[] = [
   "lmnr.association.properties.session_id",
 ];
 
+export function isConversationAttribute(name: string): boolean {
+  return (
+    name === genAiConversationAttribute || otherAttributes.includes(name) || tracerAttributes.includes(name)
+  );
+}
+
 /** `gen_ai.conversation.id` comes first, and of each attribute that of the record before that of its resource. */
 export function conversationOf(
   record: Attributes | undefined,

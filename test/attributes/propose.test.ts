@@ -138,3 +138,18 @@ test("the text that a model speaks is no question", () => {
   ]);
   expect(proposed(traces)).toEqual({ conversation: "conversation.id" });
 });
+
+test("an attribute that is read as the conversation's id is not listed as unknown", () => {
+  const attributes = { "gen_ai.conversation.id": "c1", "langfuse.session.id": "c1", "app.plan": "gold" };
+  const records = [
+    { contextId: "otel/traces/1", record: { record: {}, attributes, resourceAttributes: {} } },
+  ];
+  const proposal = propose({
+    records,
+    read: ({ record }) => record,
+    names: {},
+    hasSharedIds: false,
+    lacksText: true,
+  });
+  expect(proposal.attributes).toEqual(["app.plan"]);
+});

@@ -7,6 +7,7 @@
 
 import type { AttributeNames, NamedFact } from "../../core/attribute-names.ts";
 import { firstText, scalarText } from "../../core/json-values.ts";
+import { isConversationAttribute } from "../../core/span-conversation.ts";
 import { decoded, factName } from "../../readers/formats/otel/attributes.ts";
 import { conversationNameOf, valueOfFact } from "../../readers/formats/otel/own-dialect.ts";
 import { knownCountsIn } from "../../readers/formats/otel/sent-counts.ts";
@@ -79,7 +80,9 @@ class Proposer {
   }
 
   get attributes(): string[] {
-    return this.#free.filter(({ isPath }) => !isPath).map(({ name }) => name);
+    return this.#free
+      .filter(({ name, isPath }) => !isPath && !isConversationAttribute(name))
+      .map(({ name }) => name);
   }
 
   names(): AttributeNames {

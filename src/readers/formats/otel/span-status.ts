@@ -34,6 +34,10 @@ export function hasFailed(span: TelemetryRecord): boolean {
   return isMarked && !isWaiting(span) && !endsWith(span, handOverException);
 }
 
+export function hasStatus({ record }: TelemetryRecord): boolean {
+  return Boolean(objectAt(record, "status")["code"]);
+}
+
 export function isWaiting(span: TelemetryRecord): boolean {
   return "pydantic_ai.tool.deferral.name" in span.attributes || endsWith(span, waitException);
 }

@@ -16,7 +16,7 @@ import { resultIn, toolResultIn } from "./run-contents.ts";
 import { type LoopPart, loopPartOf } from "./running-totals.ts";
 import { toolOf } from "./span-fields.ts";
 import { modelOf, requestedModelOf, spanKindOf } from "./span-kind.ts";
-import { hasFailed, isWaiting } from "./span-status.ts";
+import { hasFailed, hasStatus, isWaiting } from "./span-status.ts";
 import { costOfSpan, enclosingKinds, finishOfSpan, tokensOfSpan, usageOf } from "./span-usage.ts";
 import { asksForApproval, isRefusal } from "./stock-texts.ts";
 import { type StreamHalf, withStreamHalf } from "./stream-halves.ts";
@@ -39,6 +39,8 @@ export interface SpanFacts {
   readonly isError: boolean;
   /** The span has ended because its run waits for a person. */
   readonly isInterrupted: boolean;
+  /** Set for a call of a model that has no status, tokens, finish or response id. */
+  readonly hasNoEnding?: true;
   readonly tool: string | undefined;
   readonly model: string | undefined;
   /** The name that was asked for, if it is another one. */
@@ -108,7 +110,9 @@ function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
     ...(isStreamed(attributes) && { isStreamed: true }),
   };
   if (isUnknownModelCall(span)) return asGuessedCall(facts, attributes);
-  return kind === "llm" ? withStreamHalf(facts, span) : facts;
+  if (kind !== "llm") return facts;
+  const hasEnding = hasStatus(span) || (tokens ?? facts.finish ?? facts.callId) !== undefined;
+  return withStreamHalf(hasEnding ? facts : { ...facts, hasNoEnding: true }, span);
 }
 
 function isStreamed(attributes: JsonObject): boolean {

@@ -11,6 +11,7 @@ import { type Call, callsOf } from "../calls.ts";
 import type { Span } from "../trace.ts";
 import { InferredRoles } from "./inferred-roles.ts";
 import { toolLayerComparison } from "./tool-layers.ts";
+import { failedSpanAround, lastStepsOfFailures } from "./unmarked-failures.ts";
 import { hasPart } from "./wording.ts";
 
 export type Place = Omit<PlacedMessage, "role" | "parts">;
@@ -49,7 +50,10 @@ export class SpanTree {
   constructor(spans: readonly Span[]) {
     this.spans = spans;
     this.roles = new InferredRoles(spans);
-    this.operations = callsOf(spans, toolLayerComparison()).map(operationOf).toSorted(byStart);
+    const lastSteps = lastStepsOfFailures(spans);
+    this.operations = callsOf(spans, toolLayerComparison())
+      .map((layers) => operationOf(layers, failedSpanAround(layers, lastSteps)))
+      .toSorted(byStart);
     const bySpan = new Map(this.operations.flatMap((each) => each.layers.map((layer) => [layer, each])));
     for (const span of spans) {
       const around = this.around(span);
@@ -88,9 +92,12 @@ export class SpanTree {
   }
 }
 
-export function operationOf(layers: Call<Span>): Operation {
+/** `failedAround` has the error of a call that has none of its own. */
+export function operationOf(layers: Call<Span>, failedAround?: Span): Operation {
   const [span] = layers;
-  const error = layers.some(({ isError }) => isError) ? errorOf(layers) : undefined;
+  const error = layers.some(({ isError }) => isError)
+    ? errorOf(layers)
+    : failedAround && errorOf([failedAround]);
   const request =
     span.half?.side === "outcome" ? layers.find(({ half }) => half?.side === "request") : undefined;
   return { layers, span, startNs: (request ?? span).startNs, error };
