@@ -86,8 +86,18 @@ export function responseOf(recorded: unknown, text: unknown): MessageList {
   if (items.length > 0 && items.map(asObject).every((item) => "tool.name" in item || "toolName" in item))
     return { messages: [{ role: "assistant", parts: items.map(asObject).map(callOf) }] };
   if (typeof listed === "string" || typeof answer === "string" || items.some(isMessage))
-    return listOf(listed, "assistant");
+    return withProvidersText(listOf(listed, "assistant"), asObject(value)["raw"]);
   return { messages: [messageOf({ content: text }, "assistant")] };
+}
+
+/** A framework may keep only the tool calls of an answer, and have the words before them in the provider's response. */
+function withProvidersText(list: MessageList, response: unknown): MessageList {
+  const [answer, ...others] = list.messages;
+  const [choice] = choicesIn(response);
+  if (choice === undefined || answer === undefined || others.length > 0) return list;
+  if (answer.parts.length === 0 || answer.parts.some(({ kind }) => kind !== "call")) return list;
+  const texts = messageOf(choice, "assistant").parts.filter(({ kind }) => kind === "text");
+  return { ...list, messages: [{ ...answer, parts: [...texts, ...answer.parts] }] };
 }
 
 /** Gemini has no candidates for a prompt that it has blocked, and ADK an error in place of the content. */

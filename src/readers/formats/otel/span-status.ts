@@ -4,8 +4,11 @@
  * @module
  */
 
-import { objectAt, scalarText } from "../../../core/json-values.ts";
+import { asObject, firstText, objectAt, scalarText } from "../../../core/json-values.ts";
+import { finishIn } from "../response/finish.ts";
+import { factValue } from "./attributes.ts";
 import { eventsOf, type SpanEvent } from "./span-events.ts";
+import { spanKindOf } from "./span-kind.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
 
 export interface Failure {
@@ -20,6 +23,7 @@ const errorMarks = Object.entries({
   "gen_ai.tool.status": "error",
   "genkit:state": "error",
 });
+const runKinds: ReadonlySet<string> = new Set(["agent", "chain", "other"]);
 const exceptionEvents: ReadonlySet<string> = new Set(["exception", "gen_ai.client.operation.exception"]);
 /** Frameworks throw these to wait for a person, or to hand over to a parent graph. */
 const waitException =
@@ -38,6 +42,17 @@ export function hasStatus({ record }: TelemetryRecord): boolean {
   return Boolean(objectAt(record, "status")["code"]);
 }
 
+/**
+ * A run may catch an error and return it, with a reason that says it has failed. Its span then has no mark, and a message beside the
+ * error is no answer: it may be the last one of the session.
+ */
+export function returnedErrorOf(span: TelemetryRecord): string | undefined {
+  if (!runKinds.has(spanKindOf(span))) return undefined;
+  const result = asObject(factValue(span.attributes, "output"));
+  const error = firstText(result["error"], objectAt(result, "error")["message"]);
+  return error !== undefined && finishIn([result]) === "error" ? error : undefined;
+}
+
 export function isWaiting(span: TelemetryRecord): boolean {
   return "pydantic_ai.tool.deferral.name" in span.attributes || endsWith(span, waitException);
 }
@@ -47,7 +62,7 @@ export function failuresOf(span: TelemetryRecord, events: readonly SpanEvent[]):
     const text = (name: string): string => scalarText(attributes[`exception.${name}`]) ?? "";
     return { message: [text("type"), text("message")].filter(Boolean).join(": "), stack: text("stacktrace") };
   });
-  const message = statusMessageOf(span);
+  const message = statusMessageOf(span) || (returnedErrorOf(span) ?? "");
   const isTold = message === "" || thrown.some((failure) => failure.message.includes(message));
   return isTold ? thrown : [{ message, stack: "" }, ...thrown];
 }

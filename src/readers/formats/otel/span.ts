@@ -16,7 +16,7 @@ import { resultIn, toolResultIn } from "./run-contents.ts";
 import { type LoopPart, loopPartOf } from "./running-totals.ts";
 import { toolOf } from "./span-fields.ts";
 import { modelOf, requestedModelOf, spanKindOf } from "./span-kind.ts";
-import { hasFailed, hasStatus, isWaiting } from "./span-status.ts";
+import { hasFailed, hasStatus, isWaiting, returnedErrorOf } from "./span-status.ts";
 import { costOfSpan, enclosingKinds, finishOfSpan, tokensOfSpan, usageOf } from "./span-usage.ts";
 import { asksForApproval, isRefusal } from "./stock-texts.ts";
 import { type StreamHalf, withStreamHalf } from "./stream-halves.ts";
@@ -93,7 +93,7 @@ function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
     isGuessed: false,
     startNs,
     endNs: endNs ?? startNs,
-    isError: kind === "tool" ? hasToolFailed(span) : hasFailed(span),
+    isError: kind === "tool" ? hasToolFailed(span) : hasFailed(span) || returnedErrorOf(span) !== undefined,
     isInterrupted: isWaiting(span),
     tool,
     model,
