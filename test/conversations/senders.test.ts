@@ -119,6 +119,13 @@ describe("a sender", () => {
     expect(senders[0]?.lacks[0]?.remedy).toContain(remedy);
   });
 
+  test("is not sent to a span around the turn if its library starts traces of its own", async () => {
+    await storeSpans({ id: 1, scope: "genkit-tracer", attributes: bareCall });
+    const { senders } = await client.senders();
+    const withinFlow = senders[0]?.lacks.filter(({ remedy }) => remedy.includes("within the flow"));
+    expect(withinFlow?.map(({ kind }) => kind)).toEqual(["user", "conversation-id"]);
+  });
+
   test("is not blamed for health checks, nor a gateway for passing a turn on", async () => {
     const attributes = { ...bareCall, "session.id": "chat", "user.id": "u", "gen_ai.usage.input_tokens": 3 };
     await storeSpans(

@@ -1,5 +1,7 @@
 """OpenAI's SDK with Laminar, which exports by OpenTelemetry's variables if it has no project key."""
 
+# ruff: noqa: E402
+
 import json
 import sys
 from typing import Any

@@ -78,6 +78,9 @@ const ofCodingAgents: Remedies = {
 const aiSdkContext = (name: string): string =>
   `pass runtimeContext: { ${name} } and list it in telemetry.includeRuntimeContext`;
 
+const withinGenkitFlow = (name: string): string =>
+  `set the attribute ${name} on the active span within the flow; Genkit for JavaScript leaves a span around the turn out of its trace, unless you call disableOTelRootSpanDetection()`;
+
 /** By the name of the instrumentation's scope. The first match counts. */
 const byScope: readonly (readonly [RegExp, Remedies])[] = [
   [
@@ -217,6 +220,10 @@ const byScope: readonly (readonly [RegExp, Remedies])[] = [
       "conversation-id":
         'call mlflow.update_current_trace(tags={"session_id": ...}), since MLflow does not export the session of a trace',
     },
+  ],
+  [
+    /^genkit-tracer$/,
+    { user: withinGenkitFlow("user.id"), "conversation-id": withinGenkitFlow("gen_ai.conversation.id") },
   ],
   [/^openlit\./, { text: "leave capture_message_content=True in openlit.init" }],
   [
