@@ -9,6 +9,7 @@ import { stepsOf } from "../../src/readers/steps.ts";
 import { conversationIn, storedSpans, type WrittenSpan } from "./written-traces.ts";
 
 export interface Node {
+  readonly name?: string;
   readonly attributes?: Record<string, unknown>;
   readonly error?: string;
   readonly delayMs?: number;

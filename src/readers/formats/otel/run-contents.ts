@@ -61,6 +61,15 @@ export function toolResultIn(output: unknown): { value: unknown; isError: boolea
   return { value: withoutTextBlocks(output), isError: outer["isError"] === true };
 }
 
+/** For viewers that show only messages, a tracer may record a tool's arguments and its result each as a list of one. */
+export function withoutToolMessage(value: unknown): unknown {
+  const items = asList(value);
+  const { role, content, ...rest } = asObject(items[0]);
+  const isWrapper =
+    items.length === 1 && role === "tool" && content !== undefined && Object.keys(rest).length === 0;
+  return isWrapper ? decoded(content) : value;
+}
+
 /** Returns no messages for a program's state, or for an object that was printed. */
 export function spokenIn(value: unknown, direction: Direction, depth = 0): readonly Message[] {
   const role = direction === "input" ? "user" : "assistant";

@@ -23,7 +23,7 @@ import { type MemberText, memberTextsIn } from "./member-texts.ts";
 import { answerIdOf, withLastId } from "./message-ids.ts";
 import { listOf, type MessageList, noMessages, withInstructions } from "./message-lists.ts";
 import { listedMessagesOf, modelMessagesOf } from "./recorded-messages.ts";
-import { argumentsIn, resultIn, spokenIn, toolResultIn } from "./run-contents.ts";
+import { argumentsIn, resultIn, spokenIn, toolResultIn, withoutToolMessage } from "./run-contents.ts";
 import {
   cutValue,
   droppedAttributes,
@@ -201,7 +201,12 @@ function searchSideOf(span: TelemetryRecord, events: readonly SpanEvent[], direc
 }
 
 function toolSideOf(span: TelemetryRecord, events: readonly SpanEvent[], direction: Direction): ReadSide {
-  const { value = toolValueInMessages(span, events, direction) } = plainSideOf(span, events, direction);
+  const { value: recorded = toolValueInMessages(span, events, direction) } = plainSideOf(
+    span,
+    events,
+    direction,
+  );
+  const value = withoutToolMessage(recorded);
   if (isCutJson(value)) return { messages: [], value, caveat: cutValue };
   if (direction === "output") return { messages: [], value: toolResultIn(value).value };
   const { input, ...rest } = asObject(value);

@@ -18,7 +18,7 @@ import {
   tokensOf,
 } from "./operations.ts";
 import { isStoppedCall } from "./stopped-runs.ts";
-import { hasPart, keysOf, openRequestOf, openRequestsOf, wordsOf } from "./wording.ts";
+import { hasPart, isRequest, keysOf, openRequestOf, openRequestsOf, wordsOf } from "./wording.ts";
 
 export interface ModelCall extends Operation, Surroundings {
   /** The histories of all calls together may be too large to keep. */
@@ -200,6 +200,7 @@ export function completeFromHistory(call: ModelCall, later: readonly ModelCall[]
   if (call.answer !== undefined) return completeHalfAnswer(call, call.answer, later);
   const [key] = keysOf(call.lastInput);
   if (key === undefined || wasStopped(call)) return;
+  let hasGoneOn = false;
   for (const next of later) {
     const history = next.readInput();
     const end = history.findLastIndex(({ role }) => role === "assistant");
@@ -209,10 +210,12 @@ export function completeFromHistory(call: ModelCall, later: readonly ModelCall[]
       // Later histories have the answer of the retry or the regeneration.
       const hasSameRequest = next.lastInput !== undefined && keysOf(next.lastInput)[0] === key;
       if (hasSameRequest && (call.isBlank || mayRepeat(next, call))) return;
+      hasGoneOn ||= next.lastInput?.role === "tool" && sharesKey(history.findLast(isRequest), call.lastInput);
       continue;
     }
     const parts = history.slice(asked + 1, end + 1).flatMap((message) => message.parts);
-    if (parts.length === 0) return;
+    // A history without the tool calls of a turn has only the answer of its last call.
+    if (parts.length === 0 || (hasGoneOn && parts.every(({ kind }) => kind !== "call"))) return;
     call.answer = { role: "assistant", parts };
     call.answerIn =
       next.span.contextId === call.span.contextId ? [...call.answerIn, ...next.layers] : next.layers;

@@ -23,7 +23,7 @@ export interface Operation {
   readonly span: Span;
   readonly startNs: bigint;
   readonly error: string | undefined;
-  /** Set if the span is that of an agent which a model has called as a tool. */
+  /** Set if the span is that of an agent or a plain function which a model has called as a tool. */
   readonly calledAs?: string;
 }
 

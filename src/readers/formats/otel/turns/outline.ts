@@ -23,6 +23,7 @@ import {
 } from "./model-calls.ts";
 import { byStart, firstOf, type Operation, operationOf, SpanTree } from "./operations.ts";
 import { queryOf } from "./outcomes.ts";
+import { plainToolsOf } from "./plain-tools.ts";
 import { runsBySpan, runsOf, wholeRunCalls } from "./runs.ts";
 import { sideRunsOf } from "./side-runs.ts";
 import { titleCallsOf } from "./title-calls.ts";
@@ -43,7 +44,7 @@ export interface Outline {
   readonly turns: readonly Turn[];
   /** Of each model call, in the order of their starts. */
   readonly purposes: readonly Purpose[];
-  /** The runs of subagents that a model has called as tools, and that have no span of a tool. */
+  /** The runs of subagents and plain functions that a model has called as tools, and that have no span of a tool. */
   readonly delegations: readonly Operation[];
   readonly crashes: readonly Span[];
   /** True if the spans do not show which calls are the chat. */
@@ -98,11 +99,12 @@ export function* outlineOf(spans: readonly Span[]): Generator<void, Outline> {
     const speaker = turn === undefined ? speakerOf(exchange, below) : {};
     return exchange.calls.map((call) => ({ call, exchange, speaker, turn }));
   });
+  const subagents = delegationsOf(exchanges, tree);
   return {
     tree,
     turns,
     purposes: purposes.toSorted((a, b) => byStart(a.call, b.call)),
-    delegations: delegationsOf(exchanges, tree),
+    delegations: [...subagents, ...plainToolsOf(exchanges, tree, subagents)],
     crashes,
     isGuess: side.isGuess || chat.some(({ run }) => run.mayBeSession === true),
     hasGuessedQuestion: chat.some(

@@ -4,13 +4,12 @@
  * @module
  */
 
-import { firstIndexWhere } from "../../../../core/bisect.ts";
-import { areRelatedNames } from "../tool-likeness.ts";
 import type { Span } from "../trace.ts";
 import type { Turn } from "./chat.ts";
-import { type ModelCall, neighboursMax } from "./model-calls.ts";
+import type { ModelCall } from "./model-calls.ts";
 import { byStart, type Operation } from "./operations.ts";
 import type { Outline, Purpose } from "./outline.ts";
+import { toolsBesideAgents } from "./tools-beside.ts";
 import { quotes } from "./wording.ts";
 
 export interface TurnStart {
@@ -44,7 +43,7 @@ export function* timelineOf(outline: Outline): Generator<Event> {
   const hosts = toolsBesideAgents(outline);
   const byTool = Map.groupBy(
     happeningsOf(outline).toSorted(byStart),
-    ({ span, tool }) => hosts.get(outline.tree.around(span).agent) ?? tool,
+    ({ span, tool }) => hosts.get(outline.tree.around(span).agent) ?? hosts.get(span) ?? tool,
   );
   // Only spans that contradict each other leave a tool that no other leads to.
   for (const top of [undefined, ...byTool.keys()]) {
@@ -59,29 +58,6 @@ export function* timelineOf(outline: Outline): Generator<Event> {
       byTool.delete(event.operation);
     }
   }
-}
-
-/** Returns the tool that has run each subagent whose span is beside that of the tool, and not within it. */
-function toolsBesideAgents({ tree, purposes }: Outline): Map<Span | undefined, Operation> {
-  const { operations } = tree;
-  const tools = new Map<Span | undefined, Operation>();
-  for (const {
-    call: { agent },
-    exchange: { delegatedBy },
-  } of purposes) {
-    if (agent === undefined || delegatedBy === undefined) continue;
-    const end = firstIndexWhere(operations.length, (at) => (operations[at]?.startNs ?? 0n) > agent.startNs);
-    const tool = operations
-      .slice(Math.max(0, end - neighboursMax), end)
-      .findLast(
-        ({ span }) =>
-          areRelatedNames(span.tool, delegatedBy) &&
-          span.endNs >= agent.endNs &&
-          tree.around(span).agent !== agent,
-      );
-    if (tool !== undefined) tools.set(agent, tool);
-  }
-  return tools;
 }
 
 function happeningsOf({ tree, turns, purposes, delegations, crashes }: Outline): Happening[] {
