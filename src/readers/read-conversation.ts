@@ -81,7 +81,7 @@ export async function readConversation(
   if (settles) progress.settledSource = source;
   const told =
     source === "otel"
-      ? await reads.toldOnce([...traces.values()], (all) => toldByTraces(id, all, options))
+      ? await reads.toldOnce([...traces.values()], (all) => toldByTraces(id, all, { ...options, progress }))
       : toldByStore(id, source, read);
   return { id, source, user: told.users[0], members: read.map(({ member }) => member), ...told };
 }
@@ -112,14 +112,15 @@ function toldByStore(id: string, format: Format, read: readonly MemberContents[]
 export async function toldByTraces(
   id: string,
   traces: readonly ReadTrace[],
-  { pause }: ReadOptions,
+  { pause, progress }: ReadOptions,
 ): Promise<Told> {
   const spans = spansOfConversation(id, traces);
   const users = usersOfSpans(spans);
   const telling = tellChats(id, spans, users);
   let step = telling.next();
   for (; step.done !== true; step = telling.next()) await pause?.();
-  const told = withLeftovers(step.value, arrivalOf(traces, spans, conversationSegmentOf(id)));
+  const arrival = arrivalOf(traces, spans, conversationSegmentOf(id));
+  const told = withLeftovers(step.value, arrival, progress?.shared.abridger?.hasShortened === true);
   const [first] = traces;
   const segment = tracePrefixOf(id) === undefined ? conversationSegmentOf(id) : undefined;
   return {

@@ -6,6 +6,8 @@ import type { Conversation } from "../../src/readers/conversation.ts";
 import { noText, uncountedCall } from "../../src/readers/formats/otel/lack-caveats.ts";
 import { unpackedLimit } from "../../src/readers/formats/otel/shared-contents.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
+import { ReadProgress } from "../../src/readers/read-progress.ts";
+import { abridgersOf } from "../../src/readers/shared-reading.ts";
 import { summaryOf } from "../../src/readers/summary.ts";
 import { everyRecordingFile, loadRecording } from "../recordings/recordings.ts";
 import { portOf } from "./contexts-port.ts";
@@ -137,6 +139,30 @@ test.each<[string, WrittenSpan[], string[]]>([
   } finally {
     unpackedLimit.bytes = bytes;
   }
+});
+
+describe.each(["whole", "lossless", "brief"] as const)("a %s reading", (detail) => {
+  const long = "word ".repeat(4000);
+  const causesWith = async (...spans: WrittenSpan[]): Promise<string[] | undefined> => {
+    const port = portOf(await storedSpans([root({ "desk.answer": forDog }), ...spans]));
+    const progress = new ReadProgress(abridgersOf[detail]());
+    const conversation = await readConversation(port, "otel/shop/chat", { progress });
+    return conversation && causesOf(conversation);
+  };
+
+  test("does not miss a text that is deep in a result", async () => {
+    const tool = { "gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "price" };
+    const result = { "gen_ai.tool.call.result": long + forDog + long };
+    expect(await causesWith(call(), beside({ ...tool, ...result }))).toEqual([]);
+  });
+
+  test("does not miss one that is deep in a message", async () => {
+    expect(await causesWith(call(talk(forBike, said("user", long + forDog + long))))).toEqual([]);
+  });
+
+  test("misses a text if it has left nothing out", async () => {
+    expect(await causesWith(call())).toEqual([textIn("desk.answer")]);
+  });
 });
 
 test("evidence has the stand-in that released programs know", async () => {

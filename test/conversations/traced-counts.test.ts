@@ -3,6 +3,7 @@
 import { describe, expect, test } from "bun:test";
 import type { JsonObject } from "../../src/core/json-values.ts";
 import type { Conversation } from "../../src/readers/conversation.ts";
+import { guessedTokens } from "../../src/readers/formats/otel/lack-caveats.ts";
 import { runningTotals, unknownDialect } from "../../src/readers/formats/otel/span-caveats.ts";
 import { guessOf } from "../../src/readers/formats/otel/unknown-dialect.ts";
 import { conversationIn, linesOf, storedSpans, traceContext, type WrittenSpan } from "./written-traces.ts";
@@ -109,6 +110,10 @@ describe("a call of 1000 tokens, 400 of them cached, and 20 of output", () => {
       langfuse({ input: 600, input_cached_tokens: 300, input_cached_audio_tokens: 100, output: 20 }),
     ],
     [
+      "Langfuse's cache with an unknown word",
+      langfuse({ input: 600, input_cache_read: 100, input_batch_cache_read: 300, output: 20 }),
+    ],
+    [
       "the provider's names beside Langfuse's",
       langfuse({ input: 600, input_tokens: 600, input_cache_read: 400, output: 20, output_tokens: 20 }),
     ],
@@ -213,6 +218,81 @@ test.each(["gen_ai.user.message", "gen_ai.tool.message", "gen_ai.choice"])(
     expect(sumsOf(await read([{ id: 1, attributes: chat, events }]))).toEqual([0, 0, 0]);
   },
 );
+
+describe("a guessed part that exceeds the known whole", () => {
+  test.each(["user.monthly.cached_tokens", "user.monthly.reasoning_tokens"])(
+    "%s is left over",
+    async (name) => {
+      const conversation = await read([{ id: 1, attributes: { ...chat, ...known(1000, 20), [name]: 9000 } }]);
+      expect(sumsOf(conversation)).toEqual([1000, 20, 0]);
+      expect(caveatsOf(conversation)).toEqual([expect.stringContaining(`${name} are not in the sums`)]);
+    },
+  );
+
+  test.each<[string, JsonObject]>([
+    ["in the family of the known names", { "gen_ai.response.cached_tokens": 900 }],
+    ["with a known total", { "shop.cached_tokens": 900, "gen_ai.usage.total_tokens": 1020 }],
+    ["with its own total", { "shop.cached_tokens": 900, "shop.total_tokens": 1020 }],
+    ["beside the same input", { "shop.cached_tokens": 900, "shop.input_tokens": 100 }],
+  ])("is added %s", async (_, counts) => {
+    const conversation = await read([{ id: 1, attributes: { ...chat, ...known(100, 20), ...counts } }]);
+    expect([sumsOf(conversation), caveatsOf(conversation)]).toEqual([[1000, 20, 900], []]);
+  });
+});
+
+test.each<[string, JsonObject, number]>([
+  ["a tokenizer is no call", { "prompt.token_count": 990 }, 1000],
+  ["both sides make a call", { "prompt.token_count": 990, "completion.token_count": 9 }, 1990],
+  ["a provider's name makes a call", { "shop.prompt_tokens": 990 }, 1990],
+])("beside a model, %s", async (_, counts, input) => {
+  const conversation = await read([
+    { id: 1, end: 9 },
+    { id: 2, parent: 1, attributes: { "shop.model": "gpt-4.1", ...counts } },
+    { id: 4, parent: 1, attributes: { ...chat, ...known(1000, 20) } },
+  ]);
+  expect(sumsOf(conversation)[0]).toBe(input);
+});
+
+describe("a call without known counts", () => {
+  const counts = { input_tokens: 9000, output_tokens: 400 };
+  const ollama = { model: "m", prompt_eval_count: 9000, eval_count: 400 };
+
+  test.each<[string, JsonObject, JsonObject[], string[]]>([
+    ["own names", counts, [], [guessedTokens.text]],
+    ["a log record", {}, [{ eventName: "billing.month", attributes: counts }], [guessedTokens.text]],
+    [
+      "an answer in JSON",
+      { "output.value": JSON.stringify({ model: "m", ...counts }) },
+      [],
+      [guessedTokens.text],
+    ],
+    ["Ollama's response", { "output.value": JSON.stringify(ollama) }, [], []],
+  ])("says whether those in %s are guessed", async (_, others, logs, caveats) => {
+    const conversation = await read([{ id: 1, attributes: { ...chat, ...others } }], logs);
+    expect([sumsOf(conversation), caveatsOf(conversation)]).toEqual([[9000, 400, 0], caveats]);
+  });
+
+  test("takes no limit for one", async () => {
+    const attributes = { ...chat, "model_max.input_tokens": 128_000, "context_window.input_tokens": 9 };
+    expect(sumsOf(await read([{ id: 1, attributes }]))).toEqual([0, 0, 0]);
+  });
+});
+
+test.each<[string, JsonObject, string[]]>([
+  ["messages on a marked call are no guess", { ...call, input: said("user", "Open?") }, []],
+  ["a bare text is one", { ...call, input: "Open?" }, [unknownDialect.text]],
+  ["so are messages on any other span", { input: said("user", "Open?") }, [unknownDialect.text]],
+])("in a plain input, %s", async (_, attributes, caveats) => {
+  const conversation = await read([{ id: 1, attributes: { ...attributes, ...known(9, 1), output: "Yes." } }]);
+  expect(linesOf(conversation.messages)).toEqual(["user: Open?", "assistant: Yes."]);
+  expect(caveatsOf(conversation)).toEqual(caveats);
+});
+
+test("logged instructions do not replace a guessed question", async () => {
+  const attributes = { ...call, ...known(9, 1), "shop.prompt": "Open?", "shop.reply": "Yes." };
+  const logged = { eventName: "gen_ai.system.message", body: { content: "Be brief." } };
+  expect(linesOf((await read([{ id: 1, attributes }], [logged])).messages)).toContain("user: Open?");
+});
 
 test("a known name is not guessed to be something else", () => {
   const attributes = {

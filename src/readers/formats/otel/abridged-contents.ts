@@ -4,13 +4,15 @@
  * @module
  */
 
-import { jsonOf, type Message } from "../../message.ts";
+import { jsonOf, type Message, type Part } from "../../message.ts";
 import type { Abridger } from "../abridger.ts";
 import type { Side, SpanContents } from "./span-contents.ts";
 import type { SpanFacts } from "./span.ts";
 import { Values } from "./tool-likeness.ts";
 
 export class ContentsAbridger {
+  /** True once something is left out that the whole conversation may show. */
+  hasShortened = false;
   readonly #abridger: Abridger;
   /** A repeated item of a history is the same message again. */
   readonly #repeated = new WeakMap<Message, Message>();
@@ -21,7 +23,7 @@ export class ContentsAbridger {
 
   /** Notes a message that later spans will have again. `share` returns the conversation's own copy of its short form. */
   expect(message: Message, share: (short: Message) => Message): void {
-    this.#repeated.set(message, share(this.#abridger.message(message)));
+    this.#repeated.set(message, share(this.#message(message)));
   }
 
   /** The values of a tool become bytes of JSON. `facts` is missing for a log record. */
@@ -49,14 +51,24 @@ export class ContentsAbridger {
   }
 
   #messages(messages: readonly Message[]): Message[] {
-    return messages.map((message) => this.#repeated.get(message) ?? this.#abridger.message(message));
+    return messages.map((message) => this.#repeated.get(message) ?? this.#message(message));
+  }
+
+  #message(message: Message): Message {
+    const short = this.#abridger.message(message);
+    this.hasShortened ||= lengthOf(short.parts) < lengthOf(message.parts);
+    return short;
   }
 
   /** Only arguments and queries are compared with anything. */
   #input(value: unknown, facts: SpanFacts | undefined): unknown {
     if (value === undefined || value === null) return value;
-    if (facts?.kind === "tool") return this.#abridger.arguments(jsonOf(value));
-    return typeof value === "string" && facts?.kind !== "embedding" ? this.#abridger.text(value) : null;
+    if (facts?.kind !== "tool")
+      return typeof value === "string" && facts?.kind !== "embedding" ? this.#abridger.text(value) : null;
+    const whole = jsonOf(value);
+    const short = this.#abridger.arguments(whole);
+    this.hasShortened ||= short.length < whole.length;
+    return short;
   }
 
   #output(value: unknown, facts: SpanFacts | undefined): Pick<Side, "value" | "sketch"> {
@@ -64,6 +76,14 @@ export class ContentsAbridger {
     if (facts?.kind !== "tool") return { value: null };
     const whole = jsonOf(value);
     const short = this.#abridger.result(whole, facts.isError);
+    this.hasShortened ||= short !== whole;
     return short === whole ? { value: whole } : { value: short, sketch: new Values(value).sketch };
   }
+}
+
+function lengthOf(parts: readonly Part[]): number {
+  return parts.reduce((sum, part) => {
+    if (part.kind === "file") return sum;
+    return sum + ("text" in part ? part.text : part.kind === "call" ? part.arguments : part.value).length;
+  }, 0);
 }

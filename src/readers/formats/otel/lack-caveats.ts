@@ -61,6 +61,12 @@ export const streamWithoutUsage: Caveat = {
   lack: { fact: "tokens" },
 };
 
+export const guessedTokens: Caveat = {
+  kind: "unknown",
+  text: "the tokens of a model's call have no known names, so they are guessed: record gen_ai.usage.* on the span of each call",
+  affectsSums: true,
+};
+
 export const noConversationId: Caveat = {
   kind: "missing",
   text: `no span names a conversation, so this trace is listed apart from the earlier turns in its history: ${namesSetting}`,
@@ -113,7 +119,8 @@ function remedyFor({ canBeNamed }: Places, usualNames: string): string {
 /** True for the text of a notice that does not hold for a chat which is stored too. */
 export function isSuppliedByStore(text: string, storesTokens: boolean): boolean {
   const isOneOf = (...caveats: Caveat[]): boolean => caveats.some((caveat) => caveat.text === text);
-  if (isOneOf(noTokens, streamWithoutUsage) || text.startsWith(unusedTokensStart)) return storesTokens;
+  if (isOneOf(noTokens, streamWithoutUsage, guessedTokens) || text.startsWith(unusedTokensStart))
+    return storesTokens;
   return (
     isOneOf(...absentTexts, noConversationId, redactedFile, referencedFile) ||
     lackingTextNotices.includes(text) ||

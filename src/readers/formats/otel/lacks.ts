@@ -7,6 +7,7 @@
 import type { Caveat } from "../../caveat.ts";
 import type { Message } from "../../message.ts";
 import {
+  guessedTokens,
   noAnswer,
   noConversationId,
   noQuestion,
@@ -16,7 +17,7 @@ import {
   streamWithoutUsage,
 } from "./lack-caveats.ts";
 import { hasStandIn } from "./leftovers/stand-ins.ts";
-import { redactedValue } from "./span-caveats.ts";
+import { redactedValue, unknownDialect } from "./span-caveats.ts";
 import { idOf } from "./calls.ts";
 import type { Span } from "./trace.ts";
 import type { ModelCall } from "./turns/model-calls.ts";
@@ -34,9 +35,13 @@ export function lacksOfChat(
   const isAlone =
     messages.some(({ role, fromHistory }) => fromHistory === "turn" && role !== "assistant") &&
     outline.tree.spans.every(({ conversation }) => conversation === undefined);
+  const hasUntoldGuess =
+    outline.purposes.some(({ call }) => hasGuessedTokens(call)) &&
+    !known.some(({ text }) => text === unknownDialect.text);
   return [
     ...(known.some(explainsText) ? [] : lacksOfText(outline, messages)),
     ...(known.some(({ affectsSums }) => affectsSums) ? [] : lacksOfTokens(outline)),
+    ...(hasUntoldGuess ? [guessedTokens] : []),
     ...(isAlone ? [noConversationId] : []),
   ];
 }
@@ -107,6 +112,11 @@ function lacksOfTokens({ tree, purposes }: Outline): Caveat[] {
 
 function hasTokens({ tokens }: ModelCall): boolean {
   return tokens !== undefined && tokens.input + tokens.output > 0;
+}
+
+function hasGuessedTokens({ layers }: ModelCall): boolean {
+  const counted = layers.filter(({ tokens }) => tokens !== undefined && tokens.input + tokens.output > 0);
+  return counted.length > 0 && counted.every((span) => span.hasGuessedTokens === true);
 }
 
 function causeOfNoTokens({ layers }: ModelCall): Caveat {

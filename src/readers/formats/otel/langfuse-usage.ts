@@ -8,7 +8,7 @@
 import { asObject, type JsonObject, scalarText } from "../../../core/json-values.ts";
 import { decodedAttribute } from "./attributes.ts";
 import { type Counts, noCounts } from "./sent-counts.ts";
-import { type Count, countNamed, isNamedWhole, type Side, sideNamed } from "./vocabulary.ts";
+import { type Count, countNamed, isNamedWhole, partNamed, type Side, sideNamed } from "./vocabulary.ts";
 
 type Member = readonly [name: string, amount: number];
 
@@ -19,14 +19,20 @@ export function langfuseCountsOf(attributes: JsonObject): Counts {
   const members = membersOf(attributes, "usage");
   const counts: Partial<Record<Count, number>> = {};
   const firstNames: Partial<Record<Count, string>> = {};
+  const furtherParts = new Map<Count, number>();
   for (const [name, amount] of members) {
     const count = countNamed(`usage.${name}`);
+    const part = partNamed(name);
+    if (part !== undefined && part !== count) furtherParts.set(part, (furtherParts.get(part) ?? 0) + amount);
     if (count === undefined) continue;
     counts[count] ||= amount;
     firstNames[count] ??= name;
   }
   const { input = 0, output = 0, total } = counts;
-  if (total === input + output || isNamedWhole(firstNames.input ?? "")) return counts;
+  const mayOverlap = total === input + output || isNamedWhole(firstNames.input ?? "");
+  for (const [part, amount] of furtherParts)
+    counts[part] = mayOverlap ? counts[part] || amount : (counts[part] ?? 0) + amount;
+  if (mayOverlap) return counts;
   // A sender may pass on the provider's name of a side beside Langfuse's.
   const distinct = members.filter(([name, amount]) => {
     const count = countNamed(`usage.${name}`);

@@ -5,6 +5,7 @@
  */
 
 import type { Caveat } from "../../caveat.ts";
+import type { Message } from "../../message.ts";
 import { agentContentsOf } from "./coding-agents/records.ts";
 import { unknownDialect } from "./span-caveats.ts";
 import { contentsOf, type Side, type SpanContents } from "./span-contents.ts";
@@ -24,12 +25,13 @@ export function withLogs(
 ): SpanContents {
   if (logs.length === 0) return own;
   const isGuess = ({ text }: Caveat): boolean => text === unknownDialect.text;
+  const isSaid = ({ role }: Message): boolean => role !== "system";
   const hasGuess = own.caveats.some(isGuess);
   const sideOf = (name: "input" | "output"): Side => {
     const sides = logs.map((log) => log[name]);
     const logged = sides.flatMap(({ messages }) => messages);
-    const hasOwn = own[name].messages.some(({ role }) => role !== "system");
-    if (logged.length === 0 || (hasOwn && !hasGuess)) return own[name];
+    const isReplaced = !own[name].messages.some(isSaid) || (hasGuess && logged.some(isSaid));
+    if (logged.length === 0 || !isReplaced) return own[name];
     const instructions =
       logged[0]?.role === "system" ? [] : own[name].messages.filter(({ role }) => role === "system");
     return { ...own[name], messages: [...instructions, ...logged], isCut: sides.some(({ isCut }) => isCut) };

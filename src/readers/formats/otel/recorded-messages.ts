@@ -33,7 +33,7 @@ import { droppedAttributes, unknownDialect } from "./span-caveats.ts";
 import { type Direction, messageEventsOf, type SpanEvent } from "./span-events.ts";
 import { callOf, isMessage, partsOf } from "./span-messages.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
-import { guessOf } from "./unknown-dialect.ts";
+import { guessOf, isPlainSide } from "./unknown-dialect.ts";
 
 /** Returns what the instrumentation has recorded as messages. */
 export function listedMessagesOf(
@@ -76,8 +76,10 @@ export function modelMessagesOf(
   }
   if (name !== undefined) return body;
   if (isBlank && Array.isArray(factValue(attributes, "outputMessages"))) return blankAnswer;
-  const guessed = bodyAt(attributes, guessOf(attributes)[direction], direction);
-  return guessed.messages.length > 0 ? { ...guessed, caveat: unknownDialect } : noMessages;
+  const guessedName = guessOf(attributes)[direction];
+  const guessed = bodyAt(attributes, guessedName, direction);
+  if (guessed.messages.length === 0) return noMessages;
+  return isPlainSide(span, guessedName) ? guessed : { ...guessed, caveat: unknownDialect };
 }
 
 /** An instrumentation may list only the texts of a request, and of a tool's result only the role. */

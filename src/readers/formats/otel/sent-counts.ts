@@ -18,6 +18,8 @@ export type Counts = Readonly<Partial<Record<Count, number>>>;
 export interface CountGroup {
   readonly counts: Counts;
   readonly isKnown: boolean;
+  /** True for guessed names that begin as the known name of the input or the output does. */
+  readonly isOfKnownFamily?: boolean;
 }
 
 interface Found {
@@ -61,7 +63,10 @@ export function hasSide({ input, output }: Counts): boolean {
 
 /** Returns all but `knownCountsIn` its attributes, the known groups first. The last event of a stream has its final counts. */
 export function furtherCountsOf({ record, attributes }: TelemetryRecord): CountGroup[] {
-  const groups: CountGroup[] = [{ counts: guessedCountsIn(attributes), isKnown: false }];
+  const guessed = guessedCountsIn(attributes);
+  const groups: CountGroup[] = [{ counts: guessed, isKnown: false }];
+  if (guessed !== noCounts)
+    groups.unshift({ counts: countsOfKnownFamily(attributes), isKnown: false, isOfKnownFamily: true });
   addJsonOf(attributes, groups);
   for (const event of asList(record["events"]).slice(-bounds.events).toReversed()) {
     if (!isJsonObject(event) || !isJsonObject(event["attributes"])) continue;
@@ -73,6 +78,16 @@ export function furtherCountsOf({ record, attributes }: TelemetryRecord): CountG
   return groups
     .filter(({ counts }) => counts !== noCounts)
     .toSorted((one, other) => Number(other.isKnown) - Number(one.isKnown));
+}
+
+function countsOfKnownFamily(attributes: JsonObject): Counts {
+  const familyOf = (name: string): string => name.slice(0, name.indexOf(".") + 1);
+  const names = Object.keys(attributes).filter((name) => mayBeCount(attributes[name]));
+  const sides = names.filter((name) => ["input", "output"].includes(knownCountOf(name)?.count ?? ""));
+  const families = new Set(sides.map(familyOf));
+  const found = new FoundCounts();
+  for (const name of names) if (families.has(familyOf(name))) found.addGuessed(name, attributes[name]);
+  return found.wholeCounts();
 }
 
 function isOfMessage({ name }: JsonObject): boolean {
@@ -119,12 +134,13 @@ function mayHaveCounts(value: unknown, name = ""): boolean {
   return value.length <= bounds.jsonLength && (mentionsCount.test(name) || countInJson.test(value));
 }
 
-/** Returns those of a provider's response that has no usage object, as Ollama's. An answer in JSON names no model. */
-export function countsInResponse(response: unknown): Counts {
+/** Returns those of a provider's response that has no usage object. Only Ollama's is known: another may be an answer in JSON. */
+export function countsInResponse(response: unknown): CountGroup {
+  if (!isJsonObject(response) || typeof response["model"] !== "string")
+    return { counts: noCounts, isKnown: false };
   const found = new FoundCounts();
-  if (isJsonObject(response) && typeof response["model"] === "string")
-    forEachMember(response, "", bounds.depth, (name, value) => found.addGuessed(name, value));
-  return found.wholeCounts();
+  forEachMember(response, "", bounds.depth, (name, value) => found.addGuessed(name, value));
+  return { counts: found.wholeCounts(), isKnown: "eval_count" in response };
 }
 
 function addMembers(members: JsonObject, path: string, groups: CountGroup[], depth: number): void {

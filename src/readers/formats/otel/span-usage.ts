@@ -59,8 +59,7 @@ export const usageOf: (span: TelemetryRecord) => WholeUsage = lastResult((span: 
   // Away from a call, an application also measures its documents and histories in tokens.
   const isCall = kind === "llm" || kind === "embedding" || isUnknownModelCall(span);
   const further = isCall ? furtherCountsOf(span) : [];
-  if (kind === "llm" && told === undefined)
-    further.push({ counts: countsInResponse(factValue(attributes, "output")), isKnown: false });
+  if (kind === "llm" && told === undefined) further.push(countsInResponse(factValue(attributes, "output")));
   const usage = wholeUsageOf(main, further, scopesWithCacheApart.has(objectAt(record, "scope")["name"]));
   const hasOnlyTotal = kind === "embedding" && usage.input === undefined && usage.total !== undefined;
   return hasOnlyTotal ? { ...usage, input: usage.total } : usage;

@@ -29,6 +29,7 @@ const knownAs: Readonly<Record<keyof Guess, readonly Fact[]>> = {
 };
 /** A `model` may also be that of a device or a database. */
 const languageModelWord = /llm|prompt|completion|question|(?:^|[._])(?:gen_?|open)?ai[._]/i;
+const billedInput = /(?:prompt|input)[._]?tokens$|tokens[._](?:prompt|in(?:put)?)$/i;
 const roleMember = /"role":\s*"(?:user|assistant|system|model)"/;
 
 export const guessOf: (attributes: JsonObject) => Guess = lastResult((attributes: JsonObject): Guess => {
@@ -51,11 +52,25 @@ export function isUnknownModelCall(span: TelemetryRecord): boolean {
   if (isGuessed !== undefined) return isGuessed;
   if (spanKindOf(span) !== "other" || namesKind(attributes)) return false;
   const { input, output, model } = guessOf(attributes);
-  const hasTokens = hasSide(knownCountsIn(attributes)) || hasSide(guessedCountsIn(attributes));
+  const hasTokens = hasSide(knownCountsIn(attributes)) || hasCountsOfCall(attributes, output);
   if (hasTokens && (model ?? input) !== undefined) return true;
   if (input === undefined || factName(attributes, "input") !== undefined) return false;
   if (rolesIn(attributes[input]).length > 0) return true;
   return (model ?? output) !== undefined && languageModelWord.test(`${input}.${output}.${model}`);
+}
+
+/** An input without an answer may be a text that is only measured, unless its count has the name that providers give it. */
+function hasCountsOfCall(attributes: JsonObject, answer: string | undefined): boolean {
+  const { input, output } = guessedCountsIn(attributes);
+  if (input === undefined) return output !== undefined;
+  return (output ?? answer) !== undefined || Object.keys(attributes).some((name) => billedInput.test(name));
+}
+
+/** On a span that is marked as a model's call, a plain `input` with messages leaves no doubt, and neither does the `output` beside it. */
+export function isPlainSide(span: TelemetryRecord, name: string | undefined): boolean {
+  const { attributes } = span;
+  const isMarked = namesKind(attributes) && spanKindOf(span) === "llm";
+  return (name === "input" || name === "output") && isMarked && rolesIn(attributes["input"]).length > 0;
 }
 
 function isText(value: unknown): boolean {

@@ -52,8 +52,8 @@ const wordsByMeaning = {
   count: "count counts num number n",
   detail: `text accepted rejected prediction system history estimate estimated estimates approx approximate
     cumulative accumulated aggregated aggregate running session conversation`,
-  setting: `max maximum min minimum limit limits ratelimit budget quota remaining left available reset window threshold
-    per rate ratio percent pct avg average time ms sec second seconds latency duration first
+  limit: "max maximum min minimum limit limits ratelimit budget quota remaining window threshold",
+  setting: `left available reset per rate ratio percent pct avg average time ms sec second seconds latency duration first
     cost costs price prices usd id ids type auth access refresh expires expiry memory cpu disk network bytes`,
   /** What stands in these is a setting or a price. */
   settings: "settings setting config configuration options params parameters pricing",
@@ -102,6 +102,13 @@ export const sideNamed: (name: string) => Side | undefined = cachedByName((name)
   meaningsOf(name).findLast(isSide),
 );
 
+/** Returns the part that a member of a usage counts, whichever unknown words it has besides, such as those of a price tier. */
+export const partNamed: (name: string) => Count | undefined = cachedByName((name) => {
+  const words = wordsOf(name).split(" ");
+  const count = readCount(`usage.${words.filter((word) => meanings.has(word) && word !== "text").join("_")}`);
+  return count === "cached" || count === "cacheWritten" || count === "reasoning" ? count : undefined;
+});
+
 /** True for the names under which Anthropic, Bedrock and Gemini count a part beside the input or the output. */
 export function isNamedApart(name: string): boolean {
   return / (?:cache (?:read|creation|write) input tokens|(?:thoughts|tool|tool use prompt) token count)$/.test(
@@ -137,7 +144,7 @@ function readCount(name: string): Count | undefined {
   const steps = stepsOfCount(name);
   const all = steps.flat();
   const has = (meaning: Meaning): boolean => all.includes(meaning);
-  if (all.length === 0 || has("setting") || has("settings")) return undefined;
+  if (all.length === 0 || has("limit") || has("setting") || has("settings")) return undefined;
   const namesTokens = has("tokens") || has("token");
   const isUnderstood = !all.slice(all.findIndex(beginsCount)).includes(undefined);
   if (has("detail")) return namesTokens || isUnderstood ? "detail" : undefined;
@@ -175,8 +182,11 @@ function stepsOfCount(name: string): Step[] {
   const isOfOllama = (step: Step): boolean => step.includes("eval") && step.at(-1) === "count";
   let from = steps.findLastIndex((step) => namesTokens(step) || step.includes("usage") || isOfOllama(step));
   if (from < 0) return [];
-  const goesOn = (step: Step, before: Step): boolean =>
-    before.includes("setting") ? !before.includes(undefined) : !step.includes("usage") && isOfCount(before);
+  const goesOn = (step: Step, before: Step): boolean => {
+    if (!before.includes("limit") && !before.includes("setting"))
+      return !step.includes("usage") && isOfCount(before);
+    return !before.includes(undefined) || (before.at(-1) === "limit" && !step.includes("usage"));
+  };
   while (from > 0 && goesOn(steps[from] ?? [], steps[from - 1] ?? [])) from -= 1;
   const isInSettings = steps[from - 1]?.at(-1) === "settings" && !steps[from]?.includes("usage");
   return isInSettings ? [] : steps.slice(from);

@@ -27,15 +27,29 @@ export function wholeUsageOf(
   if (used.length + further.length === 0) return noUsage;
   let counts = used.length === 0 ? noCounts : used.reduce((first, next) => ({ ...next, ...first }));
   let isGuessed = false;
+  const whole = (each: Counts): Counts => withPartsIncluded(completed(each), used, hasCacheApart);
   for (const group of further) {
-    if (!isOfSameCall(counts, group.counts)) continue;
+    if (group.counts === noCounts || !isOfSameCall(counts, group.counts)) continue;
     // A `token_count` by itself may be that of any text.
     const { total: _total, ...parts } = group.counts;
+    const joined = { ...(group.isKnown || hasSide(parts) ? group.counts : parts), ...counts };
+    const isForeign = !group.isKnown && group.isOfKnownFamily !== true;
+    if (isForeign && raisesWithoutProof(group.counts, whole(counts), whole(joined), counts)) continue;
     isGuessed ||= !group.isKnown && !hasSide(counts) && hasSide(parts);
-    counts = { ...(group.isKnown || hasSide(parts) ? group.counts : parts), ...counts };
+    counts = joined;
     used.push(group.counts);
   }
-  return { ...withPartsIncluded(completed(counts), used, hasCacheApart), isGuessed };
+  return { ...whole(counts), isGuessed };
+}
+
+/** A guessed part may raise the input or the output only if a total proves that, or if it stands beside a side of this call. */
+function raisesWithoutProof(guess: Counts, before: Counts, after: Counts, told: Counts): boolean {
+  const { input = 0, output = 0 } = after;
+  if (input <= (before.input ?? input) && output <= (before.output ?? output)) return false;
+  const isOfCall =
+    (told.input !== undefined && (guess.input !== undefined || guess.uncached === told.input)) ||
+    (told.output !== undefined && guess.output === output);
+  return !isOfCall && (told.total ?? guess.total) !== input + output;
 }
 
 function isOfSameCall(counts: Counts, other: Counts): boolean {

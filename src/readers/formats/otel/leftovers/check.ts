@@ -29,13 +29,17 @@ const placesMax = 3;
 /** A notice is shown anywhere, and its readers divide it at colons and semicolons that a space follows. */
 const plainName = /^[\w.:/@-]{0,79}\w$/;
 
-export function withLeftovers(told: ToldSpans, arrival: Arrival): ToldSpans {
+/** `isShortened`: the messages lack parts of their contents, which may have any text. */
+export function withLeftovers(told: ToldSpans, arrival: Arrival, isShortened: boolean): ToldSpans {
   const { messages, caveats } = told;
   // The readers of coding agents know each of their events.
   if (messages.length === 0 || arrival.spans.some(({ agentEvent }) => agentEvent !== undefined)) return told;
   // What the sender has cut may be whole in another place, and the notice of that explains the gap.
   const isCut = caveats.some(({ kind }) => kind === "cut");
-  const texts = isCut ? [] : unshownTextsOf(arrival, messages, messages.filter(isGap));
+  const unfound = isCut ? [] : unshownTextsOf(arrival, messages, messages.filter(isGap));
+  // Where the reading is known to lack a text, calling it unrecorded would be the bolder claim.
+  const lacksText = caveats.some(({ text }) => absentTexts.some((each) => each.text === text));
+  const texts = isShortened ? unfound.filter((text) => text.fillsGap && lacksText) : unfound;
   const counts = unusedCountsOf(arrival, messages);
   const fillsGap = texts.some((text) => text.fillsGap);
   const refuted = [...(fillsGap ? absentTexts : []), ...(counts.length > 0 ? absentTokens : [])];
