@@ -21,8 +21,8 @@ provider.register();
 const ai = genkit({ plugins: [openAI()], model: openAI.model(scenario.model) });
 // Genkit has its own version of Zod.
 const inputSchema = z.object({ order: z.number() });
-const tools = Object.entries({ find_order: findOrder, refund_order: refundOrder }).map(
-  ([name, { description, execute }]) => ai.defineTool({ name, description, inputSchema }, execute),
+const tools = Object.entries({ find_order: findOrder, refund_order: refundOrder }).map(([name, tool]) =>
+  ai.defineTool({ name, description: tool.description, inputSchema }, (input) => tool.execute(input)),
 );
 const system = scenario.prompts.support;
 
