@@ -54,7 +54,7 @@ function joinedRecords(spans: readonly AgentSpan[]): SessionEvent[] {
   let requestNs: bigint | undefined;
   let provider: string | undefined;
   for (const span of withoutCopies(spans).sort((one, other) => Number(timeOf(one) - timeOf(other)))) {
-    const { kind, key, layer } = span.agentEvent;
+    const { kind, key } = span.agentEvent;
     if (kind === "start") provider = span.agentEvent.provider;
     if (kind === "request" || kind === "prompt") {
       requestNs = kind === "request" ? span.startNs : undefined;
@@ -63,7 +63,7 @@ function joinedRecords(spans: readonly AgentSpan[]): SessionEvent[] {
     if (kind === "start" || kind === "request" || kind === "other") continue;
     const alike = (key === undefined ? undefined : open.get(key)) ?? [];
     const known = alike.findLast(
-      (event) => event.kind === kind && event.layers.every(({ agentEvent }) => agentEvent.layer !== layer),
+      (event) => event.kind === kind && event.layers.every((each) => mayJoin(span, each)),
     );
     if (known !== undefined) {
       known.layers.push(span);
@@ -77,6 +77,12 @@ function joinedRecords(spans: readonly AgentSpan[]): SessionEvent[] {
     open.set(key, kind === "tool" ? [...alike.slice(-parallelToolsMax), event] : [event]);
   }
   return events;
+}
+
+/** A decision comes before its tool's result, so without an id a later one is about another call. */
+function mayJoin({ callId, agentEvent: { layer } }: AgentSpan, { agentEvent: earlier }: AgentSpan): boolean {
+  const isOfNextCall = callId === undefined && layer === "tool_decision" && earlier.layer === "tool_result";
+  return layer !== earlier.layer && !isOfNextCall;
 }
 
 /** The receiver cannot recognise a log record that is sent again among other neighbours. */
