@@ -153,3 +153,12 @@ test("an attribute that is read as the conversation's id is not listed as unknow
   });
   expect(proposal.attributes).toEqual(["app.plan"]);
 });
+
+test("the usage and the model on a span around a counted call are not proposed", () => {
+  const copy = {
+    "app.response.usage": '{"input_tokens":5,"output_tokens":2}',
+    "app.response.model": "gpt-4.1",
+  };
+  expect(proposed(twice(() => [copy, knownCall]))).toEqual({});
+  expect(proposed(twice(() => [{}, copy, knownCall]))).toMatchObject({ tokens: "app.response.usage" });
+});

@@ -104,10 +104,12 @@ class Proposer {
   }
 
   #chooseForCalls(): void {
+    // A span around a counted call only repeats its usage, and the name would make a further call of it.
+    const aroundCounted = idsAbove([...this.#read.values()], hasKnownTokens);
     const lacksTokens: Test = (attribute) =>
       this.#someRecord(
         attribute,
-        (record) => isUnknownModelCall(record) || knownCountsIn(record.attributes).input === undefined,
+        (record) => !hasKnownTokens(record) && !aroundCounted.has(record.record["spanId"]),
       );
     const isOnSpansOfModels: Test = (attribute) =>
       this.#someRecord(attribute, (record) => ["llm", "embedding", "other"].includes(spanKindOf(record)));
@@ -300,6 +302,23 @@ function onEachRecord(test: Test): Test {
 function callsOtherModel(record: TelemetryRecord): boolean {
   const { attributes } = record;
   return spanKindOf(record) === "other" && namesKind(attributes) && modelOf(attributes) !== undefined;
+}
+
+/** Returns the ids of the ancestors of the spans that pass the test. */
+function idsAbove(
+  records: readonly TelemetryRecord[],
+  test: (record: TelemetryRecord) => boolean,
+): Set<unknown> {
+  const spans = records.map(({ record }) => record).filter((record) => "parentSpanId" in record);
+  const parents = new Map(spans.map((span) => [span["spanId"], span["parentSpanId"]]));
+  const ids = new Set(records.filter(test).map(({ record }) => record["parentSpanId"]));
+  for (const id of ids) ids.add(parents.get(id));
+  ids.delete(undefined);
+  return ids;
+}
+
+function hasKnownTokens(record: TelemetryRecord): boolean {
+  return !isUnknownModelCall(record) && knownCountsIn(record.attributes).input !== undefined;
 }
 
 function hasKnownModel(record: TelemetryRecord): boolean {
