@@ -55,9 +55,14 @@ function tool(name, { execute, ...definition }) {
 const askExpert = {
   description: "Asks the expert on the policy.",
   inputSchema: z.object({ task: z.string() }),
-  execute: ({ task }) => run("expert", [{ role: "user", content: task }], [tool("search_policy", searchPolicy)]),
+  execute: ({ task }) =>
+    run("expert", [{ role: "user", content: task }], [tool("search_policy", searchPolicy)]),
 };
-const tools = [tool("find_order", findOrder), tool("refund_order", refundOrder), tool("ask_expert", askExpert)];
+const tools = [
+  tool("find_order", findOrder),
+  tool("refund_order", refundOrder),
+  tool("ask_expert", askExpert),
+];
 const history = [];
 
 async function turn(question) {
@@ -70,6 +75,8 @@ async function turn(question) {
 }
 
 await converse((question) =>
-  isBare ? turn(question) : tracer.startActiveSpan("POST /chat", (span) => turn(question).finally(() => span.end())),
+  isBare
+    ? turn(question)
+    : tracer.startActiveSpan("POST /chat", (span) => turn(question).finally(() => span.end())),
 );
 await provider.shutdown();
