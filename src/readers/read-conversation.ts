@@ -81,7 +81,9 @@ export async function readConversation(
   if (settles) progress.settledSource = source;
   const told =
     source === "otel"
-      ? await reads.toldOnce([...traces.values()], (all) => toldByTraces(id, all, { ...options, progress }))
+      ? await reads.toldOnce([...traces.values()], (all) =>
+          toldByTraces(id, all, { ...options, ...(progress && { progress }) }),
+        )
       : toldByStore(id, source, read);
   return { id, source, user: told.users[0], members: read.map(({ member }) => member), ...told };
 }
