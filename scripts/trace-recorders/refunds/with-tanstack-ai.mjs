@@ -5,7 +5,7 @@ import { trace } from "@opentelemetry/api";
 import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-proto";
 import { resourceFromAttributes } from "@opentelemetry/resources";
 import { BatchSpanProcessor, NodeTracerProvider } from "@opentelemetry/sdk-trace-node";
-import { chat, toolDefinition } from "@tanstack/ai";
+import { chat, EventType, toolDefinition } from "@tanstack/ai";
 import { otelMiddleware } from "@tanstack/ai/middlewares/otel";
 import { openaiText } from "@tanstack/ai-openai";
 import { z } from "zod";
@@ -40,9 +40,9 @@ async function run(agent, messages, tools = []) {
   let text = "";
   let failure;
   for await (const chunk of stream) {
-    if (chunk.type === "TEXT_MESSAGE_START") text = "";
-    if (chunk.type === "TEXT_MESSAGE_CONTENT") text += chunk.delta;
-    if (chunk.type === "RUN_ERROR") failure = new Error(chunk.message);
+    if (chunk.type === EventType.TEXT_MESSAGE_START) text = "";
+    if (chunk.type === EventType.TEXT_MESSAGE_CONTENT) text += chunk.delta;
+    if (chunk.type === EventType.RUN_ERROR) failure = new Error(chunk.message);
   }
   if (failure !== undefined) throw failure;
   return text;
