@@ -50,6 +50,10 @@ describe("a call of 1000 tokens, 400 of them cached, and 20 of output", () => {
   test.each<[string, JsonObject]>([
     ["another spelling of a part", { ...known(1000, 20), "gen_ai.usage.input_tokens.cached": 400 }],
     ["a part under an own name", { ...known(1000, 20), "shop.cachedTokens": "400", "shop.max_tokens": 9 }],
+    [
+      "texts with a decimal point",
+      { ...known(0, 20), "gen_ai.usage.input_tokens": "1000.0", "gen_ai.usage.cached_tokens": "400.0" },
+    ],
     ["own names", { "shop.cached_input_tokens": 400, "shop.tokens.in": 1000, "shop.tokens.out": 20 }],
     [
       "a known name after an own one",

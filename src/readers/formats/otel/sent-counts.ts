@@ -97,7 +97,7 @@ function isOfMessage({ name }: JsonObject): boolean {
 /** Returns undefined unless the value is a whole number, or its digits. */
 export function countIn(value: unknown): number | undefined {
   const digits = scalarText(value) ?? "";
-  return /^\d{1,15}$/.test(digits) ? Number(digits) : undefined;
+  return /^\d{1,15}(?:\.0{1,6})?$/.test(digits) ? Number(digits) : undefined;
 }
 
 /** Calls `visit` with the path of each value that is no object, down to `depth` objects within `members`. */
