@@ -40,7 +40,8 @@ test("every recording of traces has a chat to vary", () => {
   expect(files.filter(({ scenario, name }) => !varied.has(`${scenario}.${name}`))).toEqual([]);
 });
 
-test.each([...variations])("$name changes no reading", async ({ vary, changesMin, deletesMessages }) => {
+test.each([...variations])("$name changes no reading", async (variation) => {
+  const { vary, changesMin, deletesMessages, trueNotice } = variation;
   const changed = new Set<string>();
   const read: Record<string, Reading> = {};
   const expected: Record<string, Reading> = {};
@@ -49,7 +50,8 @@ test.each([...variations])("$name changes no reading", async ({ vary, changesMin
     if (varied === contexts) continue;
     changed.add(recording);
     const before = readingOf(original, deletesMessages);
-    const after = readingOf(await conversationIn(varied, original.id), deletesMessages);
+    const { notices, ...facts } = readingOf(await conversationIn(varied, original.id), deletesMessages);
+    const after = { ...facts, notices: notices.filter((notice) => notice !== trueNotice) };
     const kept = { ...before, notices: before.notices.filter((notice) => after.notices.includes(notice)) };
     if (Bun.deepEquals(kept, after)) continue;
     read[`${recording} ${original.id}`] = after;

@@ -5,6 +5,7 @@
  */
 
 import type { Conversation } from "../../../src/readers/conversation.ts";
+import { guessedTokens } from "../../../src/readers/formats/otel/lack-caveats.ts";
 import { withDatedModel, withoutIds, withSpelling, withToolPrefix } from "./attributes.ts";
 import { trimmed, withGreeting } from "./histories.ts";
 import type { Contexts } from "./records.ts";
@@ -17,6 +18,8 @@ export interface Variation {
   readonly vary: (contexts: Contexts, original: Conversation) => Contexts;
   /** Set if it deletes messages: those that no other record has are then lost. */
   readonly deletesMessages?: true;
+  /** A notice that is true of the changed recording, which it may gain. */
+  readonly trueNotice?: string;
 }
 
 export const variations: readonly Variation[] = [
@@ -53,6 +56,7 @@ export const variations: readonly Variation[] = [
   {
     name: "counts in the words of OpenAI",
     changesMin: 100,
+    trueNotice: guessedTokens.text,
     vary: (contexts) =>
       withSpelling(contexts, {
         input: "llm.usage.prompt_tokens",
@@ -63,6 +67,7 @@ export const variations: readonly Variation[] = [
   {
     name: "counts in the words of Gemini",
     changesMin: 100,
+    trueNotice: guessedTokens.text,
     vary: (contexts) =>
       withSpelling(contexts, {
         input: "usageMetadata.promptTokenCount",
