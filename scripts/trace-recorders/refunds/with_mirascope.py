@@ -1,4 +1,7 @@
-"""Mirascope with its own tracing: a loop of tools, a subagent, a guardrail and a history of two turns. The option `stream` streams."""
+"""Mirascope with its own tracing: a loop of tools, a subagent, a guardrail and a history of two turns.
+
+The option `stream` streams.
+"""
 
 from mirascope import llm, ops
 from shop import CHAT, MODEL, OPTIONS, PROMPTS, USER, converse, export_traces, find_order, refund_order, search_policy
