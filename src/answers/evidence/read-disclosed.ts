@@ -10,6 +10,7 @@ import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { isFeedbackContext } from "../../readers/feedback/contexts.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
 import type { Conversation, ConversationPort, PlacedMessage } from "../../readers/conversation.ts";
+import { isSilentTrace } from "../../readers/formats/otel/leftovers/silent-traces.ts";
 import { withStandIn } from "../../readers/formats/otel/leftovers/stand-ins.ts";
 import { notRead, notRecorded } from "../../readers/formats/otel/turns/wording.ts";
 import type { Message } from "../../readers/message.ts";
@@ -91,12 +92,14 @@ export async function readingFrom(
   { contextIds, missing }: Record<"contextIds" | "missing", ReadonlySet<string>>,
   { withEarlierWordings = false, pause }: DisclosedOptions,
 ): Promise<ReadDisclosed> {
+  // A file lists each trace as a part. With a line, an extract would disclose its span, and vouch for a trace that a client has cut.
+  const said = conversation.messages.filter((each) => !isSilentTrace(each));
   const messages: ReadingMessage[] = [];
   const earlier: ReadingMessage[] = [];
   for (const item of transcriptItems({
     ...conversation,
     // Released programs know only this stand-in, and would take another for a quotation without a record.
-    messages: conversation.messages.map((each) => withWholeValues(withStandIn(each, notRead, notRecorded))),
+    messages: said.map((each) => withWholeValues(withStandIn(each, notRead, notRecorded))),
   })) {
     await pause?.();
     const wordings = item.turn === undefined ? [] : earlierWordingsOf(item.turn).map(wordingOf);

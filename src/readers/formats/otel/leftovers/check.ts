@@ -7,7 +7,6 @@
 
 import type { Caveat } from "../../../caveat.ts";
 import type { PlacedMessage } from "../../../conversation.ts";
-import type { Part } from "../../../message.ts";
 import { isDialectName } from "../dialects.ts";
 import {
   absentTexts,
@@ -18,9 +17,10 @@ import {
   unusedTokens,
 } from "../lack-caveats.ts";
 import type { ToldSpans } from "../messages.ts";
-import { notRead, notRecorded, silentTraceText } from "../turns/wording.ts";
+import { notRead, notRecorded } from "../turns/wording.ts";
 import type { Arrival } from "./arrival.ts";
 import type { Place } from "./loose-values.ts";
+import { isSilentTrace } from "./silent-traces.ts";
 import { hasStandIn, withStandIn } from "./stand-ins.ts";
 import { unshownTextsOf } from "./unshown-texts.ts";
 import { hasUncountedCall, unusedCountsOf } from "./unused-counts.ts";
@@ -55,9 +55,9 @@ export function withLeftovers(told: ToldSpans, arrival: Arrival, isShortened: bo
 }
 
 /** An answer opens its turn if the question is not known. */
-function isGap({ parts, opensTurn }: PlacedMessage): boolean {
-  const isLine = (part: Part): boolean => part.kind === "notice" && part.text === silentTraceText;
-  return opensTurn === true || parts.some((part) => hasStandIn(part, notRecorded) || isLine(part));
+function isGap(message: PlacedMessage): boolean {
+  const { opensTurn, parts } = message;
+  return opensTurn === true || isSilentTrace(message) || parts.some((part) => hasStandIn(part, notRecorded));
 }
 
 /** In the order of the alphabet, so that the conversations of one sender have the same notice. */

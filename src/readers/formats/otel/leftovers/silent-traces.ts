@@ -5,10 +5,14 @@
  */
 
 import type { PlacedMessage } from "../../../conversation.ts";
-import { noticeOf } from "../../../message.ts";
+import { type Message, noticeOf } from "../../../message.ts";
 import type { Span } from "../trace.ts";
 import { byStart, type SpanTree } from "../turns/operations.ts";
 import { silentTraceText } from "../turns/wording.ts";
+
+export function isSilentTrace({ parts: [first] }: Message): boolean {
+  return first?.kind === "notice" && first.text === silentTraceText;
+}
 
 /** The lines stand between the turns. Without any message there is no conversation, and so no line. */
 export function withSilentTraces(
