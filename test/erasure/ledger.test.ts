@@ -48,6 +48,13 @@ async function listed(ledger: Ledger, limit = 0, withErased = false): Promise<st
 }
 
 describe("an erasure", () => {
+  test("of a whole context by two callers at once has one record, and leaves it unlisted", async () => {
+    const { ledger } = await worldOf(2);
+    const results = await Promise.all([erase(ledger, "c"), erase(ledger, "c")]);
+    expect(results.map(({ duplicate }) => duplicate)).toEqual([false, true]);
+    expect([await shape(ledger, "c"), await listed(ledger)]).toEqual(["- - R", []]);
+  });
+
   test("leaves sequence, times and hash, and says who erased and why", async () => {
     const { ledger, clock } = await worldOf(1);
     const before = await append(ledger, "c", { key: "k", metadata: [["a", "b"]] });

@@ -5,6 +5,7 @@ import { entryOf, type Erasure, erasureIn, erasureRecord, recordedErasure } from
 import { LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import type { CheckedInput } from "../../core/validate.ts";
+import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
 import { readRawPage } from "../damage/verification-page.ts";
 import type { Planned } from "../ledger/commit-unit.ts";
 import type { LedgerInside } from "../ledger/ledger.ts";
@@ -21,6 +22,7 @@ type RecorderParts = Pick<
 /** Appends the entries that record erasures. Methods reject with LedgerError or StoreError. */
 export class Recorder {
   readonly #parts: RecorderParts;
+  readonly #wholeErasures = new KeyedSerialQueue();
   #lastNs = 0n;
 
   constructor(parts: RecorderParts) {
@@ -29,6 +31,13 @@ export class Recorder {
 
   /** Records a checked request, unless it is a retry or there is nothing left to erase. */
   async record(input: EraseInput): Promise<Recorded> {
+    // Of two records that are made side by side, the later does not cover the earlier, and so leaves the context listed.
+    return await (erasesWhole(input)
+      ? this.#wholeErasures.run(input.contextId, () => this.#record(input))
+      : this.#record(input));
+  }
+
+  async #record(input: EraseInput): Promise<Recorded> {
     const { contextId, by, reason, idempotencyKey, ifLatest } = input;
     const { head } = await this.#parts.contexts.load(contextId);
     if (head === undefined) throw nothingToErase(contextId);
@@ -36,7 +45,7 @@ export class Recorder {
     if (retried !== undefined) return retried;
     const from = within(head, input.from ?? 1n, "from_sequence");
     const to = within(head, input.to ?? BigInt(head.latest), "to_sequence");
-    const isWhole = input.from === undefined && input.to === undefined;
+    const isWhole = erasesWhole(input);
     const earlier = isWhole ? await this.#hiddenBy(contextId, head) : await this.#erasedBy(head, from, to);
     if (earlier !== undefined)
       return { from, to: isWhole ? to - 1 : to, recordSequence: earlier, duplicate: true };
@@ -165,6 +174,10 @@ export class Recorder {
       facts,
     );
   }
+}
+
+function erasesWhole({ from, to }: EraseInput): boolean {
+  return from === undefined && to === undefined;
 }
 
 function contextChanged(): LedgerError {
