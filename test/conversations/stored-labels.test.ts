@@ -45,7 +45,8 @@ const adding = (name: string, members: Fields) => (json: Fields) => {
 
 test("the frameworks' own keys in the recordings give no labels", async () => {
   const found = new Set<string>();
-  for (const file of recordingFiles()) {
+  // Open WebUI is an application, and gives its runs metadata of its own.
+  for (const file of recordingFiles().filter(({ name }) => !name.startsWith("open-webui"))) {
     const { head, contexts } = loadRecording(file);
     for (const { labels = [] } of await stepsIn(contexts, head.context))
       for (const label of labels) found.add(label.replace(/=.*/, ""));

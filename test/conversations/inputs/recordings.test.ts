@@ -59,13 +59,32 @@ test.each(withoutContents)("%s: a span without contents says so", async (name) =
     });
 });
 
-test.each(namesOf("refunds"))("%s: the chat's agent keeps its tools and instructions", async (name) => {
-  const inputs = (await inputsOf("refunds", name)).filter(isOfChat);
-  expect(inputs.length).toBeGreaterThan(4);
-  expect(inputs.flatMap(changesOf)).toEqual([]);
-  expect(inputs.filter(({ toolsKnown, tools }) => toolsKnown && tools.length === 0)).toEqual([]);
-  expect(inputs.slice(0, 2).map(({ history }) => history?.unsentCount)).toEqual([0, 0]);
+/** Their records lack the requests; those of Groq have them only until a history has a tool call. */
+const withoutRequests = [
+  "bedrock+openllmetry+no-metrics",
+  "claude-agent",
+  "claude-agent+traces",
+  "groq+openllmetry",
+];
+
+test.each(withoutRequests)("%s: a call without its request says so", async (name) => {
+  const lacking = (await inputsOf("refunds", name)).filter(({ messages }) => messages.length === 0);
+  expect(lacking.length).toBeGreaterThan(4);
+  expect(new Set(lacking.map(({ missing }) => missing?.kind))).toEqual(new Set(["no-content"]));
 });
+
+test.each(namesOf("refunds").filter((name) => !withoutRequests.includes(name)))(
+  "%s: the chat's agent keeps its tools and instructions",
+  async (name) => {
+    const inputs = (await inputsOf("refunds", name)).filter(isOfChat);
+    expect(inputs.length).toBeGreaterThan(4);
+    expect(inputs.flatMap(changesOf)).toEqual([]);
+    expect(inputs.filter(({ toolsKnown, tools }) => toolsKnown && tools.length === 0)).toEqual([]);
+    // An extraction is given no history.
+    const unsentOfSecond = name.startsWith("instructor") ? 2 : 0;
+    expect(inputs.slice(0, 2).map(({ history }) => history?.unsentCount)).toEqual([0, unsentOfSecond]);
+  },
+);
 
 test("a window over the history lacks the first turn, and then also the question of a crashed turn", async () => {
   const inputs = (await inputsOf("refunds", "anthropic-sdk+logfire")).filter(isOfChat);
