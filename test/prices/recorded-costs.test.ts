@@ -29,9 +29,18 @@ test("each estimate is the cost that Pydantic AI has traced", async () => {
     expect(pricer.costOf({ ...call, cost: undefined })).toBeCloseTo(call.cost ?? NaN, 12);
 });
 
+/** By application: those whose spans name a provider that is kept for the price. */
+const providers: Readonly<Record<string, string>> = {
+  bedrock: "aws",
+  groq: "groq",
+  mistral: "mistral_ai",
+  ollama: "ollama",
+};
+
 test.each(recordingFiles("refunds"))("the tracer of $name is not taken for a provider", async (file) => {
   const calls = await callsOf(...sampleOf(file));
-  expect(calls.flatMap(({ tokens }) => tokens?.provider ?? [])).toEqual([]);
+  const provider = providers[file.name.replace(/\+.*/, "")];
+  expect(calls.filter(({ tokens }) => tokens?.provider !== provider)).toEqual([]);
 });
 
 test.each([
