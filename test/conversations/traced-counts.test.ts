@@ -346,3 +346,14 @@ describe("a loop of tools in Spring AI", () => {
     ]);
   });
 });
+
+test("a count with a decimal point is left over like any other", async () => {
+  const noticesFor = async (count: string): Promise<string[]> =>
+    caveatsOf(
+      await read([
+        { id: 1, attributes: { ...chat, ...known(1000, 20), "user.monthly.cached_tokens": count } },
+      ]),
+    );
+  expect(await noticesFor("5000.0")).toEqual([expect.stringContaining("user.monthly.cached_tokens")]);
+  expect(await noticesFor("5000.0")).toEqual(await noticesFor("5000"));
+});

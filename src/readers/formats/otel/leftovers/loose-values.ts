@@ -10,6 +10,7 @@ import { decoded, factName } from "../attributes.ts";
 import { agentEventOf } from "../coding-agents/records.ts";
 import { type Fact, isDialectName, namesOf } from "../dialects.ts";
 import { printedValueOf } from "../python-repr.ts";
+import { countIn } from "../sent-counts.ts";
 import type { ReadContents } from "../shared-contents.ts";
 import type { Side } from "../span-contents.ts";
 import { type Direction, eventOf, messageEventsOf, type SpanEvent } from "../span-events.ts";
@@ -181,15 +182,16 @@ class Finder {
     if (value === undefined || path.depth > bounds.depth) return;
     if (path.depth > 0 && (this.#room -= 1) < 0) return;
     if (typeof value === "object") return this.#addMembers(value, path);
-    const text = scalarText(value) ?? "";
-    if (/^\d{1,15}$/.test(text)) return this.#addCount(Number(text), path);
+    const count = countIn(value);
+    if (count !== undefined) return this.#addCount(count, path);
     if (path.nature === "aside" || typeof value !== "string") return;
-    const isParsed = structure.test(text) && (text.length <= bounds.parsedLength || this.#lacking.length > 0);
-    const members = isParsed ? printedValueOf(decoded(text)) : undefined;
+    const isParsed =
+      structure.test(value) && (value.length <= bounds.parsedLength || this.#lacking.length > 0);
+    const members = isParsed ? printedValueOf(decoded(value)) : undefined;
     if (typeof members === "object") return this.#addMembers(members, path);
     const isSaid = path.isInMessage === true && path.nature === "speech";
-    const isProse = (isSaid || prose.test(text.slice(0, proseLength))) && !printedObject.test(text);
-    if (isProse && (isParsed || !structure.test(text))) this.#keep(text, path, path.nature);
+    const isProse = (isSaid || prose.test(value.slice(0, proseLength))) && !printedObject.test(value);
+    if (isProse && (isParsed || !structure.test(value))) this.#keep(value, path, path.nature);
   }
 
   #addMembers(value: unknown, path: Path): void {
