@@ -29,6 +29,8 @@ export interface IndexSnapshot {
 export class DerivedIndex implements DerivedData {
   readonly parts: IndexParts;
   readonly writer: ManifestWriter;
+  /** The monotonic time of the last question to the index on this server. */
+  askedMs: number = -Infinity;
   readonly #removals: RemovalsAhead;
   readonly #erasures: (() => readonly SequenceRange[])[] = [];
   readonly #forgetSoon = singleFlight(() => this.#forgetWaiting());

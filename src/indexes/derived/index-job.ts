@@ -1,5 +1,6 @@
 /**
- * The background job that keeps an index up to date. It sleeps while the ledger is idle, and otherwise adds a segment about every second.
+ * The background job that keeps an index up to date. It sleeps while the ledger is idle, and otherwise adds a segment about every second,
+ * or less often while entries gather.
  *
  * @module
  */
@@ -14,6 +15,7 @@ import { orAborted } from "../../system/tasks/or-aborted.ts";
 import type { DerivedIndex, IndexSnapshot } from "./derived-index.ts";
 import { Duty } from "./duty.ts";
 import type { LedgerEntry } from "./entry-reader.ts";
+import { Gathering } from "./gathering.ts";
 import { type BatchBuilder, Indexer } from "./indexer.ts";
 import { KeptIndex } from "./kept-index.ts";
 import { type IndexDefinition, type Manifest, newManifest } from "./manifest.ts";
@@ -51,9 +53,11 @@ export class IndexJob<Entry extends LedgerEntry> {
   readonly #duty: Duty;
   readonly #kept: KeptIndex | undefined;
   readonly #pace: Pace;
+  readonly #gathering: Gathering | undefined;
   /** False at the start and after a failure, which may have left rows that no manifest names. */
   #isSwept = false;
-  #isIdle = false;
+  /** Of the last step, until the job has acted on it. */
+  #outcome: StepOutcome = "more";
   /** True if another server has stored the batch of this step first. Of two stand-ins, only that one goes on. */
   #isOvertaken = false;
   /** The count of erasures at the last step. */
@@ -68,6 +72,7 @@ export class IndexJob<Entry extends LedgerEntry> {
     this.#duty = new Duty(index.parts);
     this.#kept = index.parts.onlyKeeps === true ? new KeptIndex(index) : undefined;
     this.#pace = new Pace({ ...parts, clock: index.parts.clock });
+    this.#gathering = parts.builder.gathers === true ? new Gathering(index) : undefined;
     this.progress = new Progress(index.parts, parts.builder.renewal?.isOutdated);
   }
 
@@ -78,7 +83,7 @@ export class IndexJob<Entry extends LedgerEntry> {
       onChange((contextId) => contextId !== nodeLogId && this.#wake()),
       this.#index.onSetback(() => this.#wake()),
     ];
-    this.#isIdle = false;
+    this.#outcome = "more";
     const detail = (error: unknown): string => `new entries are not indexed: ${asError(error).message}`;
     const job = startJob({
       clock,
@@ -140,21 +145,28 @@ export class IndexJob<Entry extends LedgerEntry> {
   }
 
   async #run(signal: AbortSignal): Promise<number> {
-    const wasIdle = this.#isIdle;
+    const last = this.#outcome;
+    const wasIdle = last === "idle" || last === "off-duty";
     if (wasIdle) await this.#sleep(signal);
-    this.#isIdle = false;
-    const isWoken = wasIdle && this.#hasNews;
+    this.#outcome = "more";
+    const hasNews = this.#hasNews;
+    const isWoken = wasIdle && hasNews;
     this.#hasNews = false;
     this.#news = Promise.withResolvers();
     if (!isWoken && this.#parts.standsBack?.() === true) return standBackMs;
+    if (isWoken && last === "off-duty") return collectMs;
+    if (hasNews && last === "collecting" && (await this.#gathering?.continues()) === true) {
+      this.#outcome = last;
+      return collectMs;
+    }
     const snapshot = await this.#index.snapshot();
     this.progress.note(snapshot);
     this.#pace.observe(snapshot.order.end);
     if (isWoken) return collectMs;
     if (this.#pace.restMs > 0) return Math.min(collectMs, this.#pace.restMs);
-    const outcome = await this.step(snapshot, signal);
-    this.#isIdle = outcome === "idle" || outcome === "off-duty";
-    return outcome === "collecting" ? collectMs : 0;
+    this.#outcome = await this.step(snapshot, signal);
+    if (this.#kept !== undefined && !snapshot.exists) return pollMs;
+    return this.#outcome === "collecting" ? collectMs : 0;
   }
 
   async #work(snapshot: IndexSnapshot, replaces: boolean, signal: AbortSignal): Promise<StepOutcome> {

@@ -27,6 +27,8 @@ export interface BatchBuilder<Entry extends LedgerEntry> extends Pick<SegmentEng
   prepare(entries: readonly LedgerEntry[], signal: AbortSignal): Promise<readonly Entry[]>;
   /** The most entries that `prepare` gets at once. */
   readonly batchEntriesMax: number;
+  /** True if entries may wait for a larger batch, because searches find them without one. */
+  readonly gathers?: boolean;
   /** Returns the wait that an error of `prepare` asks for; undefined for the usual one. */
   readonly retryAfterMs?: (error: unknown) => number | undefined;
   /** Drops what `prepare` has kept for another attempt. Never called during `prepare`. */

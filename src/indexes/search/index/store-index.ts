@@ -175,6 +175,7 @@ export class StoreIndex implements EntryIndex {
     signal: AbortSignal,
     tryOnce: () => Promise<Answer | undefined>,
   ): Promise<Answer> {
+    this.#index.askedMs = this.#parts.clock.monotonicMs();
     return this.#queue.run(scope.holder, signal, async () => {
       try {
         for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {

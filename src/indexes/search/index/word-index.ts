@@ -23,6 +23,7 @@ export function wordsDefinition(patterns: readonly string[]): IndexDefinition {
 export function wordsBuilder(engine: IndexEngine): BatchBuilder<LedgerEntry> {
   return {
     batchEntriesMax: 4096,
+    gathers: true,
     prepare: async (entries) => entries,
     build: (seed, entries) => engine.build(seed, entries),
     renewal: {
