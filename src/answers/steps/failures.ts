@@ -4,19 +4,23 @@
  * @module
  */
 
+import { frameworkEntryOf } from "../../readers/formats/formats.ts";
 import { entryMessageOf } from "../../readers/ledger-port.ts";
 import { readConversation } from "../../readers/read-conversation.ts";
 import { stepsOf } from "../../readers/steps.ts";
 import type { Entry } from "../../core/entry.ts";
+import { isJsonObject } from "../../core/json-values.ts";
 import { limits } from "../../core/limits.ts";
+import { decodedPayload } from "../../core/payload.ts";
 import { beginningOf } from "../../indexes/search/documents/gist.ts";
 import type { StepFields } from "../../readers/rows/step-field-names.ts";
 
 const payloadBytesMax = 64 * 1024;
+const bareMembers: ReadonlySet<string> = new Set(["role", "content", "id", "name"]);
 
 /** Finds the failed steps of an entry, without reading its conversation. */
 export async function failuresIn(contextId: string, entry: Entry): Promise<StepFields[]> {
-  if (entry.payload.length > payloadBytesMax) return [];
+  if (entry.payload.length > payloadBytesMax || isBareMessage(entry)) return [];
   const port = {
     async *entries(id: string) {
       if (id === contextId) yield entryMessageOf(entry);
@@ -29,6 +33,16 @@ export async function failuresIn(contextId: string, entry: Entry): Promise<StepF
   if (steps.some(({ kind }) => kind === "user")) return [];
   return steps.flatMap(({ kind, tool = kind, error }) =>
     error === undefined ? [] : { "step.tool": tool, "step.error": error },
+  );
+}
+
+/** True for the text of a user or an assistant, with no member that could tell of a failure. */
+function isBareMessage(entry: Entry): boolean {
+  const { json } = decodedPayload(entry);
+  if (!isJsonObject(json) || (json["role"] !== "user" && json["role"] !== "assistant")) return false;
+  if (frameworkEntryOf(entry, json) !== undefined) return false;
+  return Object.entries(json).every(
+    ([name, value]) => bareMembers.has(name) && typeof value === "string" && /^[^\s[{]/.test(value),
   );
 }
 
