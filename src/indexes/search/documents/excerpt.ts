@@ -6,8 +6,8 @@
 
 import type { Entry } from "../../../core/entry.ts";
 import type { QueryText } from "../text/query-text.ts";
-import { TextMatch } from "../text/text-match.ts";
-import { visitWords } from "../text/words.ts";
+import { queryTermsOf, TextMatch } from "../text/text-match.ts";
+import { newWordCursor, visitWordsUntil } from "../text/words.ts";
 import { type Findings, findingsOf } from "./findings.ts";
 import type { Passage } from "./passage-writer.ts";
 import { entryTextOf, labelledText } from "./passages.ts";
@@ -72,7 +72,7 @@ function textAroundMatch(passages: readonly Passage[], findings: Findings | unde
 /** Returns where a phrase begins, or else the first stretch of `width` with the most different query words. */
 function bestMatchStart(text: string, query: QueryText, width: number): number {
   const match = new TextMatch(query, width);
-  visitWords(text, match.visit);
+  visitWordsUntil(text, newWordCursor(queryTermsOf(query).skippedInitials), text.length, match.visit);
   return match.phraseStart >= 0 ? match.phraseStart : match.stretchStart;
 }
 

@@ -69,7 +69,7 @@ export class Findings {
   }
 
   *#search(): Generator<void, void> {
-    const { scoredAs, ofPhrases } = queryTermsOf(this.query);
+    const { scoredAs, ofPhrases, skippedInitials } = queryTermsOf(this.query);
     if (this.query.words.length === 0) return;
     let match: TextMatch | undefined;
     const visit: WordVisitor = (word, start, end) => {
@@ -93,7 +93,7 @@ export class Findings {
         }
         continue;
       }
-      for (const cursor = newWordCursor(); cursor.at < text.length;) {
+      for (const cursor = newWordCursor(skippedInitials); cursor.at < text.length;) {
         if (room <= 0) {
           yield;
           room = stepLength;

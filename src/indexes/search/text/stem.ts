@@ -44,6 +44,8 @@ const regionPrefix = /^(?:gener|commun|arsen|univers|later|emerg|organ)/;
 const vowel = /[aeiouy]/;
 const shortSyllable = /(?:[^aeiouy][aeiouy][^aeiouywxY]|^[aeiouy][^aeiouy])$/;
 
+let irregularByStem: ReadonlyMap<string, readonly string[]> | undefined;
+
 /** `word` has only the letters a to z. */
 export function stemOf(word: string): string {
   const base = baseForms.get(word) ?? word;
@@ -60,6 +62,12 @@ export function stemOf(word: string): string {
   stem = replaced(stem, step3, (rest, suffix) => rest.length >= (suffix === "ative" ? region2 : region1));
   stem = replaced(stem, step4, (rest, suffix) => rest.length >= region2 && mayPrecede(rest, suffix));
   return withoutLastLetter(stem, region1, region2).toLowerCase();
+}
+
+/** Returns the first letters of all words with this stem. Only an irregular form has another than its stem. */
+export function initialsOfStem(stem: string): string[] {
+  irregularByStem ??= Map.groupBy(baseForms.keys(), stemOf);
+  return [stem, ...(irregularByStem.get(stem) ?? [])].map((word) => word.charAt(0));
 }
 
 /** Returns the position after the first consonant that follows a vowel. */

@@ -7,7 +7,7 @@
 import { PhraseFinder } from "./phrase.ts";
 import type { QueryText } from "./query-text.ts";
 import { beginningTerm } from "./word-forms.ts";
-import type { WordVisitor } from "./words.ts";
+import { otherInitials, type WordVisitor } from "./words.ts";
 
 /** It is given the words of one text, in their order. */
 export class TextMatch {
@@ -82,6 +82,8 @@ export interface QueryTerms {
   /** Returns the query's word that a term of a text matches. */
   readonly scoredAs: (term: string) => string | undefined;
   readonly ofPhrases: ReadonlySet<string>;
+  /** For `newWordCursor`. */
+  readonly skippedInitials: number;
 }
 
 const knownTerms = new WeakMap<QueryText, QueryTerms>();
@@ -93,6 +95,7 @@ export function queryTermsOf(query: QueryText): QueryTerms {
       if (scored.has(term)) return term;
       return beginnings.some((digits) => term.startsWith(digits)) ? beginningTerm(term) : undefined;
     };
-    return { scoredAs, ofPhrases: new Set([...phraseWords, ...splitIds.flatMap(({ parts }) => parts)]) };
+    const ofPhrases = new Set([...phraseWords, ...splitIds.flatMap(({ parts }) => parts)]);
+    return { scoredAs, ofPhrases, skippedInitials: otherInitials([...scored, ...ofPhrases]) };
   });
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { initialsOfStem } from "./stem.ts";
 import { cachedWord } from "./word-cache.ts";
 import { foldedCharacter, singleTerm, type Word } from "./word-forms.ts";
 
@@ -36,6 +37,9 @@ const blobLengthMin = 72;
 /** A word of this length may begin a blob. */
 const blobWordLengthMin = 16;
 
+/** It takes a position in a phrase. */
+const skippedWord: Word = { parts: [""], joined: undefined, terms: [] };
+
 const isAsciiWordUnit = Uint8Array.from({ length: 0x80 }, (_, unit) =>
   Number(/\w/.test(String.fromCharCode(unit))),
 );
@@ -60,10 +64,37 @@ export interface WordCursor {
   /** The last character of a script without spaces, and the position after it. */
   character: string;
   characterEnd: number;
+  /** As {@link otherInitials}. */
+  readonly skippedInitials: number;
 }
 
-export function newWordCursor(): WordCursor {
-  return { at: 0, blobCheckedUntil: 0, character: "", characterEnd: 0 };
+/** A plain word with one of the initials is visited without its term, which saves most of the work. */
+export function newWordCursor(skippedInitials = 0): WordCursor {
+  return { at: 0, blobCheckedUntil: 0, character: "", characterEnd: 0, skippedInitials };
+}
+
+/** Returns a bit for each letter from a to z with which no plain word begins that has one of the terms. */
+export function otherInitials(terms: readonly string[]): number {
+  return terms
+    .flatMap(initialsOfStem)
+    .reduce((bits, letter) => bits & ~bitOfLetter(letter.charCodeAt(0)), -1);
+}
+
+/** Returns 0 for any other unit than a to z and A to Z. */
+function bitOfLetter(unit: number): number {
+  const place = (unit | 0x20) - 0x61;
+  return place >= 0 && place < 26 ? 1 << place : 0;
+}
+
+/** Returns -1 unless the word is short, and has only a to z after its first letter. */
+function plainWordEnd(text: string, start: number): number {
+  const limit = Math.min(text.length, start + blobWordLengthMin);
+  for (let at = start + 1; at < limit; at += 1) {
+    const unit = text.charCodeAt(at);
+    if (unit < 0x61 || unit > 0x7a)
+      return mayContinueWord(unit, at - start) || isAsciiWordUnit[unit] === 1 ? -1 : at;
+  }
+  return -1;
 }
 
 /** Visits the next words that begin before `until`, which is at most the length of the text, and moves the cursor past them. */
@@ -73,6 +104,12 @@ export function visitWordsUntil(text: string, cursor: WordCursor, until: number,
     const unit = text.charCodeAt(at);
     if (unit < 0x80 ? isAsciiWordUnit[unit] === 0 : matchEnd(wordStart, text, at) < 0) {
       at = unit < 0x80 ? at + 1 : visitCharacters(text, at, until, cursor, visit);
+      continue;
+    }
+    const skippedEnd = (cursor.skippedInitials & bitOfLetter(unit)) === 0 ? -1 : plainWordEnd(text, at);
+    if (skippedEnd >= 0) {
+      visit(skippedWord, at, skippedEnd);
+      at = skippedEnd;
       continue;
     }
     const end = wordEnd(text, at);
