@@ -81,6 +81,8 @@ export function sharesOf(limitBytes: number) {
     /** A thread remembers the terms of two to this power words, of about 400 bytes each. */
     wordCacheBits: Math.floor(Math.log2(share(2 ** 15, 8))),
     freshSegmentsBytes: share(4 * limits.searchFreshBytesMax, 4),
+    /** The messages of the conversations that searches have read. */
+    searchedTextsBytes: share(24 * MiB, 8),
     /** In full, 100,000 vectors of 384 dimensions. */
     vectorCacheBytes: share(40 * MiB, 8),
 

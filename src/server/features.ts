@@ -25,6 +25,7 @@ import type { Foundation } from "./foundation.ts";
 import { groupsFeature } from "./groups.ts";
 import { postgresFeature } from "./on-postgres.ts";
 import { searchIndexFeature } from "./search-index.ts";
+import { keptTextsOf } from "./searched-texts.ts";
 import { quotasFeature } from "./tenant-limits.ts";
 
 export interface Features {
@@ -67,6 +68,7 @@ export async function createFeatures(server: Foundation): Promise<Features> {
     index,
     questions: embeddings.questions,
     prices,
+    keptTexts: keptTextsOf(server),
     reranker: rerankerOf(server),
     catalog: conversations.catalog,
     clock: server.clock,

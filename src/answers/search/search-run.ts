@@ -5,7 +5,6 @@
  */
 
 import type { CallerCatalog } from "../../indexes/catalog/catalog-port.ts";
-import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { limits } from "../../core/limits.ts";
 import type { Clock } from "../../core/ports.ts";
 import { timeSlices } from "../../indexes/derived/time-slices.ts";
@@ -18,6 +17,7 @@ import { HitFolding } from "./conversations/hit-folding.ts";
 import { NarrowedIndex } from "./conversations/narrowed-index.ts";
 import { SearchConversations } from "./conversations/search-conversations.ts";
 import { SpokenEntries } from "./conversations/spoken-entries.ts";
+import type { SearchCall } from "./conversations/text-reader.ts";
 import { CurrentVersions, nameOf, type VersionParts } from "./current-versions.ts";
 import { excerptOf } from "../../indexes/search/documents/excerpt.ts";
 import { fieldTest } from "../../indexes/search/documents/fields.ts";
@@ -43,7 +43,7 @@ import { StepMatcher } from "../steps/step-matcher.ts";
 import { WorkTime } from "../../indexes/search/work-time.ts";
 import type { ReadingThreads } from "../../readers/threads/reading-threads.ts";
 
-export interface RunParts {
+export interface RunParts extends Pick<SearchCall, "keptTexts"> {
   readonly index: EntryIndex;
   /** Each is set if the operator has named its endpoint. */
   readonly questions?: Pick<QuestionEmbedder, "embed"> | undefined;
@@ -102,11 +102,12 @@ export class SearchRun {
     this.#parts = parts;
     const { ledger, holder, threads, attributeNames, catalog, clock, pricer } = parts;
     const onGap = (text: string): unknown => this.#reader.gaps.add(text);
-    const call: ReadingCall = {
+    const call: SearchCall = {
       ledger,
       holder,
       threads,
       attributeNames,
+      keptTexts: parts.keptTexts,
       signal,
       pause: () => this.#pause(),
       hold: request.hold,

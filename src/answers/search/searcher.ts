@@ -32,7 +32,10 @@ import { type RunParts, SearchRun } from "./search-run.ts";
 import { type ContextPart, isInPart } from "../../indexes/search/selection.ts";
 import type { ReadingThreads } from "../../readers/threads/reading-threads.ts";
 
-export interface SearcherParts extends Pick<RunParts, "index" | "questions" | "reranker" | "clock"> {
+export interface SearcherParts extends Pick<
+  RunParts,
+  "index" | "questions" | "reranker" | "clock" | "keptTexts"
+> {
   readonly threads?: ReadingThreads | undefined;
   readonly attributeNames?: NameSource | undefined;
   readonly catalog?: Pick<Catalog, "forQuestionsOf"> | undefined;

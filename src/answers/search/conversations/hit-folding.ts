@@ -7,8 +7,6 @@
 import { labelNameOfField } from "../../../core/label-filter.ts";
 import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
 import { telemetryRecordOf } from "../../../readers/formats/otel/telemetry-record.ts";
-import { LedgerPort, type ReadingCall } from "../../../readers/ledger-port.ts";
-import { readConversation } from "../../../readers/read-conversation.ts";
 import type { Entry } from "../../../core/entry.ts";
 import { limits } from "../../../core/limits.ts";
 import { conversationOf } from "../../../core/span-conversation.ts";
@@ -19,9 +17,9 @@ import { isAboutSteps, isStepField } from "../../../indexes/search/documents/ste
 import { isInPart, type Selection } from "../../../indexes/search/selection.ts";
 import type { QueryText } from "../../../indexes/search/text/query-text.ts";
 import type { WorkTime } from "../../../indexes/search/work-time.ts";
-import { boundedCall, unlessUnreadable } from "./bounded-reads.ts";
 import type { ConversationName } from "./conversation-names.ts";
 import { Originals } from "./originals.ts";
+import { type SearchCall, TextReader } from "./text-reader.ts";
 
 export interface NamedEntry {
   readonly contextId: string;
@@ -38,11 +36,12 @@ interface Reading {
 const MiB = 2 ** 20;
 /** For its first hit, reading a conversation only finds the better entry. For later ones it prevents repeats. */
 const readBytesMax = { firstHit: MiB / 2, laterHits: 32 * MiB } as const;
-/** Of one conversation while it is read, and of the originals of all. */
+/** Of the originals of all conversations. */
 const keptBytesMax = 4 * MiB;
 
 export class HitFolding {
-  readonly #call: ReadingCall;
+  readonly #call: SearchCall;
+  readonly #texts: TextReader;
   readonly #query: QueryText;
   readonly #time: WorkTime;
   readonly #selection: Selection;
@@ -52,8 +51,9 @@ export class HitFolding {
   readonly #scopesWithHits = new Set<string>();
   #keptBytes = 0;
 
-  constructor(call: ReadingCall, query: QueryText, time: WorkTime, selection: Selection) {
-    this.#call = boundedCall(call, limits.searchReadBytesMax);
+  constructor(call: SearchCall, query: QueryText, time: WorkTime, selection: Selection) {
+    this.#call = call;
+    this.#texts = new TextReader(call, limits.searchReadBytesMax);
     this.#query = query;
     this.#time = time;
     this.#selection = selection;
@@ -102,11 +102,8 @@ export class HitFolding {
     const earlier = this.#readings.get(half);
     if (earlier !== undefined && (earlier.originals !== undefined || earlier.bytesMax >= bytesMax)) return;
     if (this.#keptBytes >= keptBytesMax) return;
-    using port = new LedgerPort(boundedCall(this.#call, bytesMax));
-    const read = readConversation(port.reads(half, { bytes: keptBytesMax }), half, port.options);
-    const conversation = await unlessUnreadable(this.#call, read);
-    const originals =
-      conversation && (await Originals.among(conversation.messages, this.#query, this.#call.pause));
+    const messages = await this.#texts.messagesOf(half, bytesMax);
+    const originals = messages && (await Originals.among(messages, this.#query, this.#call.pause));
     this.#keptBytes += originals?.length ?? 0;
     this.#readings.set(half, { bytesMax, originals });
   }

@@ -5,16 +5,14 @@
  * @module
  */
 
-import type { PlacedMessage } from "../../../readers/conversation.ts";
 import { spanKindOf } from "../../../readers/formats/otel/span-kind.ts";
 import { telemetryRecordOf } from "../../../readers/formats/otel/telemetry-record.ts";
-import { contentsOf } from "../../../readers/formats/words.ts";
 import type { Entry } from "../../../core/entry.ts";
-import { PassageWriter } from "../../../indexes/search/documents/passage-writer.ts";
 import type { Original, OriginalOf } from "../../../indexes/search/documents/repeats.ts";
 import type { QueryText } from "../../../indexes/search/text/query-text.ts";
-import { TextMatch } from "../../../indexes/search/text/text-match.ts";
+import { queryTermsOf, TextMatch } from "../../../indexes/search/text/text-match.ts";
 import { newWordCursor, visitWordsUntil } from "../../../indexes/search/text/words.ts";
+import type { MessageTexts } from "./message-texts.ts";
 
 type Pause = () => Promise<void> | undefined;
 
@@ -43,15 +41,13 @@ export class Originals {
     this.#byBeginning = Map.groupBy(originals, ({ text }) => bare(text.trim().slice(0, soughtLengthMax)));
   }
 
-  static async among(messages: readonly PlacedMessage[], query: QueryText, pause: Pause): Promise<Originals> {
+  static async among(messages: readonly MessageTexts[], query: QueryText, pause: Pause): Promise<Originals> {
     const originals: Original[] = [];
-    for (const message of messages) {
-      const { contextId, role } = message;
-      const place = { contextId, sequence: Number(message.sequence) };
-      for (const text of textsOf(message)) {
-        const added = role === "prompt" ? withoutQuotes(text, originals) : text;
+    for (const { contextId, sequence, isPrompt, passages } of messages) {
+      for (const text of passages) {
+        const added = isPrompt ? withoutQuotes(text, originals) : text;
         const words = await matchedWords(added, query, pause);
-        if (words !== undefined) originals.push({ ...place, text, words });
+        if (words !== undefined) originals.push({ contextId, sequence, text, words });
       }
     }
     return new Originals(originals);
@@ -99,13 +95,6 @@ function withoutQuotes(prompt: string, earlier: readonly Original[]): string {
   return quotes.sort((a, b) => b.length - a.length).reduce((rest, quote) => rest.replace(quote, " "), prompt);
 }
 
-function textsOf(message: PlacedMessage): string[] {
-  const contents = contentsOf([message], "");
-  const writer = new PassageWriter({ contents, isVerbatim: true });
-  for (const content of contents) writer.addContent(content);
-  return writer.passages.map(({ text }) => text);
-}
-
 /** Returns undefined if the text does not match. */
 export async function matchedWords(
   text: string,
@@ -113,7 +102,8 @@ export async function matchedWords(
   pause: Pause,
 ): Promise<string[] | undefined> {
   const match = new TextMatch(query, 0);
-  for (const cursor = newWordCursor(); cursor.at < text.length; await pause())
+  const { skippedInitials } = queryTermsOf(query);
+  for (const cursor = newWordCursor(skippedInitials); cursor.at < text.length; await pause())
     visitWordsUntil(text, cursor, Math.min(text.length, cursor.at + stepLength), match.visit);
   const isMatch = query.phrases.length > 0 ? match.phraseStart >= 0 : match.words.size > 0;
   return isMatch ? [...match.words] : undefined;

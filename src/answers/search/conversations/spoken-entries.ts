@@ -8,29 +8,28 @@
 import { limits } from "../../../core/limits.ts";
 import { entryTextOf } from "../../../indexes/search/documents/passages.ts";
 import type { QueryText } from "../../../indexes/search/text/query-text.ts";
-import type { PlacedMessage } from "../../../readers/conversation.ts";
 import { isOfTranscript, isPreferred } from "../../../readers/hit-roles.ts";
-import { LedgerPort, type ReadingCall } from "../../../readers/ledger-port.ts";
-import { readConversation } from "../../../readers/read-conversation.ts";
-import { boundedCall, unlessUnreadable } from "./bounded-reads.ts";
 import type { NamedEntry } from "./hit-folding.ts";
 import { matchedWords } from "./originals.ts";
+import { type SearchCall, TextReader } from "./text-reader.ts";
 
 /** The sequences of the matching messages, by their contexts. */
-type Places = ReadonlyMap<string, ReadonlySet<bigint>>;
+type Places = ReadonlyMap<string, ReadonlySet<number>>;
 
 const conversationBytesMax = 4 * 2 ** 20;
 const conversationsMax = 300;
 
 export class SpokenEntries {
-  readonly #call: ReadingCall;
+  readonly #call: SearchCall;
+  readonly #texts: TextReader;
   readonly #query: QueryText;
   /** By main context. Undefined if the conversation was not read. */
   readonly #places = new Map<string, Places | undefined>();
   #hits = 0;
 
-  constructor(call: ReadingCall, query: QueryText) {
-    this.#call = boundedCall(call, limits.searchReadBytesMax / 2);
+  constructor(call: SearchCall, query: QueryText) {
+    this.#call = call;
+    this.#texts = new TextReader(call, limits.searchReadBytesMax / 2);
     this.#query = query;
   }
 
@@ -45,7 +44,7 @@ export class SpokenEntries {
     if (places === undefined) return entry.key !== "span";
     // A logged message has the place of its span.
     if (entry.key === "log") return places.has(contextId);
-    return places.get(contextId)?.has(BigInt(entry.sequence)) === true;
+    return places.get(contextId)?.has(entry.sequence) === true;
   }
 
   countHit(): void {
@@ -58,21 +57,14 @@ export class SpokenEntries {
   }
 
   async #read(half: string): Promise<Places | undefined> {
-    using port = new LedgerPort(boundedCall(this.#call, conversationBytesMax));
-    const read = readConversation(port.reads(half), half, port.options);
-    const conversation = await unlessUnreadable(this.#call, read);
-    if (conversation === undefined) return undefined;
-    const places = new Map<string, Set<bigint>>();
-    for (const message of conversation.messages) {
-      if ((await matchedWords(spokenTextOf(message), this.#query, this.#call.pause)) === undefined) continue;
+    const messages = await this.#texts.messagesOf(half, conversationBytesMax);
+    if (messages === undefined) return undefined;
+    const places = new Map<string, Set<number>>();
+    for (const message of messages) {
+      if ((await matchedWords(message.spoken, this.#query, this.#call.pause)) === undefined) continue;
       const sequences = places.getOrInsertComputed(message.contextId, () => new Set());
-      for (const sequence of [message.sequence, ...(message.alsoIn ?? [])]) sequences.add(sequence);
+      for (const sequence of [message.sequence, ...message.alsoIn]) sequences.add(sequence);
     }
     return places;
   }
-}
-
-function spokenTextOf({ role, parts, isSideCall }: PlacedMessage): string {
-  if ((role !== "user" && role !== "assistant") || isSideCall === true) return "";
-  return parts.flatMap((part) => (part.kind === "text" ? part.text : [])).join("\n");
 }
