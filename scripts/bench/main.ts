@@ -63,6 +63,7 @@ import { pythonRows } from "./rows/python.ts";
 import { pythonStore } from "./rows/python-store.ts";
 import { readWhileAppend } from "./rows/read-while-append.ts";
 import { ready } from "./rows/ready.ts";
+import { searchTraced } from "./rows/search-traced.ts";
 import { search } from "./rows/search.ts";
 import { why } from "./rows/why.ts";
 import { sequential } from "./rows/sequential.ts";
@@ -87,6 +88,7 @@ const rows: readonly Row[] = [
   ...agentRows,
   ...everydayRows,
   search,
+  searchTraced,
   indexCosts,
   why,
   conversationsList,
@@ -158,7 +160,7 @@ rows: ${[...rowNames].join(" ")}
   --out FOLDER       --report, --render and --record: the folder of these files; default docs
   --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/internals/benchmarking.md
   --server COMMAND   starts the server; default dist/converge-ledger, from source: "bun src/main.ts"
-  --older-server FILE  rows live, chats, append-against-older, import-against-older, span-costs, span-rate, postgres-span-disk, expired-span-disk, conversations-cpu, catalog, forget, cluster-costs and everyday: the executable of an earlier release
+  --older-server FILE  rows live, chats, append-against-older, import-against-older, span-costs, span-rate, postgres-span-disk, expired-span-disk, conversations-cpu, search-traced, catalog, forget, cluster-costs and everyday: the executable of an earlier release
   --dir PATH         where data is written; default the system's directory for temporary files
   --rounds N         repetitions of each pair of measurements; default 3
   --seconds N        length of one measurement; default 2
