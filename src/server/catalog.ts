@@ -32,8 +32,8 @@ export interface CatalogFeature extends Feature {
 const partName = "catalog";
 const damageNotice = "catalog-damage";
 const lanesPerThread = 4;
-/** In a cluster, reads that run side by side share their messages to other nodes. Each may keep `shares.smallReadBytes`. */
-const clusterLanesMin = 16;
+/** Reads that run side by side share their statements, or their messages to other nodes. Each may keep `shares.smallReadBytes`. */
+const remoteLanesMin = 16;
 
 export function catalogFeature(server: Foundation): CatalogFeature {
   const { storage, postgres, local, clock, notices, foreground } = server;
@@ -99,6 +99,8 @@ function catalogOf(server: Foundation): Catalog {
     });
   const readsWait = cluster !== undefined || postgres !== undefined || threadCount > 0;
   const lanes = readsWait ? lanesPerThread * Math.max(1, threadCount) : 1;
+  // A server without reading threads may have little memory.
+  const sharesReads = cluster !== undefined || (postgres !== undefined && threadCount > 0);
   const parts = {
     threads: createReadingThreads(threadCount, log),
     store: postgres?.catalog ?? fileCatalogOf(server),
@@ -112,7 +114,7 @@ function catalogOf(server: Foundation): Catalog {
     onDamage: (listener: () => void) => local.onDamage(listener),
     wipe: () => storage.store.wipe(),
     generation: config.indexGeneration,
-    lanes: cluster === undefined ? lanes : Math.max(lanes, clusterLanesMin),
+    lanes: sharesReads ? Math.max(lanes, remoteLanesMin) : lanes,
     clock,
     random: systemRandom,
     log,

@@ -1,7 +1,8 @@
 /** Servers that share the reading of one catalog. */
 
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { CatalogJob } from "../../src/indexes/catalog/catalog-job.ts";
+import { ownMarks } from "../../src/indexes/catalog/shared-marks.ts";
 import { type Share, wholeShare } from "../../src/system/tasks/share.ts";
 import { contextsOfChat } from "../conversations/long-chat.ts";
 import { nextTurn } from "../support/ledger-clock.ts";
@@ -98,4 +99,14 @@ test("a question begins a backlog with its server's share, and then reads the re
   for (const id of ids) await say(second.ledger, id, "hello");
   expect(await rowsIn(await viewOf(second.call()))).toHaveLength(ids.length);
   expect([...new Set(second.reads)].map(isOfSecond)).toEqual(ids.map((_, at) => at < ids.length / 2));
+});
+
+test("the marks are listed once while all traces wait for another server", async () => {
+  const share = shareOf((id) => !isOfSecond(id));
+  const [first] = twoServers(share);
+  await storeChat(first, "a-second");
+  await first.catalog.writer.follow();
+  using marks = spyOn(first.catalogStore, "marks");
+  expect((await Array.fromAsync(ownMarks(first.catalogStore, share))).flat()).toEqual([]);
+  expect(marks).toHaveBeenCalledTimes(1);
 });

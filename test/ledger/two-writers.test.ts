@@ -293,3 +293,14 @@ test("subtrees are those of the stored rows, whoever wrote them and whichever co
   });
   await fc.assert(property, { seed: 20, numRuns: 20 });
 });
+
+test("a spread update of the log of logs takes few commits in a shared store", async () => {
+  const [{ ledger, store, clock }] = twoWriters();
+  await Promise.all(Array.from({ length: 200 }, (_, index) => append(ledger, `c${index}`)));
+  let isDone = false;
+  const spread = { ms: 10_000, signal: new AbortController().signal };
+  const updating = ledger.updateNodeLog(spread).finally(() => (isDone = true));
+  await until("the update has ended", () => clock.advance(10).then(() => isDone));
+  await updating;
+  expect(store.commits.flatMap((commit) => commit.logged?.length ?? [])).toEqual([128, 72]);
+});

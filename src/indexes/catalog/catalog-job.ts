@@ -22,7 +22,7 @@ import { CatalogProgress } from "./progress.ts";
 import { idleMs, QuietMarks } from "./quiet-marks.ts";
 import type { ReadCost } from "./refresher.ts";
 import { ownMarks } from "./shared-marks.ts";
-import { findStored, marksIn } from "./stored-rows.ts";
+import { findStored } from "./stored-rows.ts";
 import { withoutWaitingTraces } from "./waiting-traces.ts";
 
 export interface CatalogJobParts extends Omit<PaceParts, "clock"> {
@@ -54,8 +54,8 @@ const smallPagesMax = 64;
 const unmarkedEntriesMax = 20_000;
 /** The server to which this id falls marks the changes. */
 const markingId = "";
-/** The server on duty also keeps the search index and the log of logs, which take about as long as half of all readings. */
-const weightOnDuty = 1 / 8;
+/** The main thread of the server on duty also feeds the search index, and keeps the log of logs. */
+const weightOnDuty = 2 / 3;
 const usualEntryBytes = 2048;
 const retriedGapsMax = 1000;
 const backoff = { firstMs: 1000, maxMs: 60_000 };
@@ -234,7 +234,7 @@ export class CatalogJob {
     let restMs: number = passRestMs.min;
     const failures: unknown[] = [];
     try {
-      for await (const marks of ownMarks(marksIn(parts.store, [allIds]), this.#share)) {
+      for await (const marks of ownMarks(parts.store, this.#share)) {
         restMs = Math.min(passRestMs.max, restMs + marks.length * passRestMs.perMark);
         const load = { isBusy: this.#pace.isBusy || !gauge.hasSpareRoom() };
         const rested = marks.filter((mark) => this.#quiet.isDue(mark, load)).map(({ id }) => id);

@@ -5,8 +5,10 @@
  */
 
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
-import type { StaleMark } from "../../record/store/catalog-store.ts";
+import type { CatalogStore, StaleMark } from "../../record/store/catalog-store.ts";
 import type { Share } from "../../system/tasks/share.ts";
+import { allIds } from "./id-ranges.ts";
+import { markPages } from "./stored-rows.ts";
 
 type MarkPages = AsyncIterable<readonly StaleMark[]>;
 
@@ -14,20 +16,24 @@ type MarkPages = AsyncIterable<readonly StaleMark[]>;
 const backlogMarks = 64;
 
 /**
- * Yields the marks of a share. `pages` must have the traces last. A trace waits while another server has yet to read a chat that was
- * marked no later than the trace, because that reading may take its mark away.
+ * Yields the marks of a share, with the traces last. A trace waits while another server has yet to read a chat that was marked no
+ * later than the trace, because that reading may take its mark away.
  */
-export async function* ownMarks(pages: MarkPages, share: Share): AsyncGenerator<StaleMark[], void> {
+export async function* ownMarks(store: CatalogStore, share: Share): AsyncGenerator<StaleMark[], void> {
   let oldestOfOthers = Infinity;
-  for await (const marks of pages) {
-    const own: StaleMark[] = [];
+  let oldestTrace = Infinity;
+  for await (const marks of markPages(store, [allIds])) {
+    const chats: StaleMark[] = [];
     for (const mark of marks) {
-      const isMine = share.isMine(mark.id);
-      if (isMine && (!isTrace(mark) || mark.last < oldestOfOthers)) own.push(mark);
-      if (!isMine && !isTrace(mark)) oldestOfOthers = Math.min(oldestOfOthers, mark.first);
+      if (isTrace(mark)) oldestTrace = Math.min(oldestTrace, mark.last);
+      else if (share.isMine(mark.id)) chats.push(mark);
+      else oldestOfOthers = Math.min(oldestOfOthers, mark.first);
     }
-    yield own;
+    yield chats;
   }
+  if (oldestTrace >= oldestOfOthers) return;
+  for await (const marks of markPages(store, [allIds]))
+    yield marks.filter((mark) => isTrace(mark) && mark.last < oldestOfOthers && share.isMine(mark.id));
 }
 
 /** Yields all marks, until a page shows a backlog that other servers work on too. From there on it yields only the chats of the share. */

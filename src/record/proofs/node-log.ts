@@ -25,8 +25,8 @@ const leavesPerCommit = 256;
 /** A page waits behind the queued appends, each of which may create a context. A pass ends only if it is faster than they are. */
 const leavesPerQueued = 3;
 
-/** The pages of an update that is spread out, and the rest after each. */
-const spreadPage = { leaves: 24, restMs: 4 } as const;
+/** The pages of an update that is spread out, and the rest after each. In a database, a page of any size costs five statements. */
+const spreadPage = { leaves: 24, leavesInDatabase: 128, restMs: 4 } as const;
 
 /** For so long, or until the signal fires, an update rests between small pages, so that appends do not wait behind it. After that time its pages grow with the queue. */
 export interface Spread {
@@ -147,7 +147,8 @@ export class NodeLog {
   }
 
   async #update(): Promise<void> {
-    const { store, contexts, committer, clock } = this.#parts;
+    const { store, contexts, committer, clock, others } = this.#parts;
+    const spreadLeaves = others === undefined ? spreadPage.leaves : spreadPage.leavesInDatabase;
     this.#updatedMs = clock.monotonicMs();
     const state = await contexts.load(nodeLogId);
     using _ = state.pin();
@@ -160,7 +161,7 @@ export class NodeLog {
         await (isResting
           ? new Promise<void>((resolve) => clock.after(spreadPage.restMs, resolve))
           : clock.yield());
-      const least = spread === undefined ? leavesPerCommit : spreadPage.leaves;
+      const least = spread === undefined ? leavesPerCommit : spreadLeaves;
       const limit = isResting
         ? least
         : Math.min(limits.loggedContextsMax, Math.max(least, leavesPerQueued * committer.queued.entries));

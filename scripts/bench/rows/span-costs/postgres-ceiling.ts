@@ -28,29 +28,45 @@ export const postgresCeiling: Row = {
   needs: [postgresProgram("initdb")],
   onRequest: true,
   run: async (bench): Promise<readonly Line[]> => {
-    const rounds: [three: number, one: number][] = [];
-    while (rounds.length < bench.rounds) rounds.push([await ceilingOf(bench, 3), await ceilingOf(bench, 1)]);
-    const { ours, theirs, ratio } = compare(rounds);
+    const rounds: [three: number[], one: number[]][] = [];
+    while (rounds.length < bench.rounds)
+      rounds.push([await ceilingsOf(bench, 3), await ceilingsOf(bench, 1)]);
+    const ofLoad = (at: number) =>
+      compare(rounds.map(([three, one]) => [three.at(at) ?? 0, one.at(at) ?? 0]));
+    const [young, warm] = [ofLoad(0), ofLoad(-1)];
     return [
       {
         what: "spans of three servers on PostgreSQL, by the busiest thread",
-        ours: { value: ours, unit: "/s" },
-        against: { name: "one server", value: theirs, unit: "/s" },
-        bar: { score: { value: ratio, unit: "x" }, better: "more", atLeast: 2, aim: 2.7 },
+        ours: { value: warm.ours, unit: "/s" },
+        against: { name: "one server", value: warm.theirs, unit: "/s" },
+        bar: { score: { value: warm.ratio, unit: "x" }, better: "more", atLeast: 2, aim: 2.7 },
+      },
+      {
+        what: "the same while each has had a third of the warm-up",
+        ours: { value: young.ours, unit: "/s" },
+        against: { name: "one server", value: young.theirs, unit: "/s" },
       },
     ];
   },
 };
 
-/** Returns the spans for a second of the busiest thread's CPU, after a load that is not counted. */
-async function ceilingOf(bench: Bench, count: number): Promise<number> {
+/** Returns the ceiling of each load but the first. Every process compiles for itself, so the last load follows one for each server. */
+async function ceilingsOf(bench: Bench, count: number): Promise<number[]> {
   await using stack = new AsyncDisposableStack();
   const flags = [...(await storeFlags(bench, stack.use(await startDatabase(bench)))), "--scrub-rate", "0"];
   const servers: Ledger[] = [];
   while (servers.length < count) servers.push(stack.use(await startDefaultLedger(bench, undefined, flags)));
   await takeIn(servers, 0);
+  const ceilings: number[] = [];
+  for (let load = 1; load <= count; load += 1)
+    ceilings.push(await ceilingOf(bench, servers, load * shortChats.chats));
+  return ceilings;
+}
+
+/** Returns the spans for a second of the busiest thread's CPU. */
+async function ceilingOf(bench: Bench, servers: readonly Ledger[], chatsBefore: number): Promise<number> {
   const before = servers.map(({ pid }) => threadCpuMs(pid));
-  const spans = await takeIn(servers, shortChats.chats);
+  const spans = await takeIn(servers, chatsBefore);
   const usedMs = servers.map(({ pid }, at) =>
     Array.from(threadCpuMs(pid), ([id, ms]) => ms - (before[at]?.get(id) ?? 0)),
   );
