@@ -71,6 +71,7 @@ import { snapshot, snapshotLarge } from "./rows/snapshot.ts";
 import { spanCosts } from "./rows/span-costs.ts";
 import { erasureCosts } from "./rows/span-costs/erasure.ts";
 import { expiredSpanDisk } from "./rows/span-costs/expired-disk.ts";
+import { steadyAppends } from "./rows/steady-appends.ts";
 import { postgresCeiling } from "./rows/span-costs/postgres-ceiling.ts";
 import { postgresSpanDisk } from "./rows/span-costs/postgres-disk.ts";
 import { spanRate } from "./rows/span-costs/rate.ts";
@@ -104,6 +105,7 @@ const rows: readonly Row[] = [
   postgresSpanDisk,
   expiredSpanDisk,
   postgresCeiling,
+  steadyAppends,
   hook,
   erasureCosts,
   ...forgetFillRows,

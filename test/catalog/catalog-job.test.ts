@@ -310,6 +310,17 @@ test("the job marks few contexts in a transaction, until a backlog turns out to 
   expect(await marksOfWrites(70)).toEqual([32, 32, 6]);
 });
 
+test("beside steady appends the job marks a backlog in short transactions", async () => {
+  const world = catalogWorld();
+  using write = spyOn(world.catalogStore, "write");
+  await using running = start(world, { entries: async () => world.clock.monotonicMs() });
+  await running.wait(3);
+  await Promise.all(Array.from({ length: 2200 }, (_, at) => say(world.ledger, `chats/${at}`, "hello")));
+  const marksOfWrites = (): number[] => write.mock.calls.flatMap(([{ marks }]) => marks?.length || []);
+  while (marksOfWrites().length < 65) await running.wait(1);
+  expect(Math.max(...marksOfWrites())).toBe(64);
+});
+
 test("a question that shares a page with the job gets a large one", async () => {
   const { catalog, ledger } = catalogWorld();
   await Promise.all(Array.from({ length: 100 }, (_, at) => append(ledger, `notes/${at}`)));

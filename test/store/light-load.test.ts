@@ -72,6 +72,31 @@ test("small commits are copied in short checkpoints, but not after each one", ()
   expect(checkpoint.mock.calls.length).toBeLessThan(6);
 });
 
+test("the pages of background work are copied in a short checkpoint, after the commit that has waited for them", () => {
+  using directory = temporaryDirectory();
+  using open = openWriter(directory.path, "OFF");
+  const append = appenderOf(open);
+  open.wal.checkpoint();
+  const checkpoint = spyOn(open.wal, "checkpoint");
+  const upkeep = startUpkeep(open.writer, open.wal, () => {});
+  const afterCommits = (commits: number): number => {
+    for (let commit = 0; commit < commits; commit += 1) {
+      append(1);
+      upkeep.committed();
+    }
+    return checkpoint.mock.calls.length;
+  };
+  const afterBackgroundWork = (segment: number): number => {
+    const insert = "INSERT INTO index_row (name, segment, number, bytes) VALUES ('words', ?, 0, zeroblob(?))";
+    open.db.run(insert, [segment, limits.walBytesMax / 16]);
+    upkeep.wrote();
+    return checkpoint.mock.calls.length;
+  };
+  expect([afterCommits(10), afterBackgroundWork(1), afterCommits(1)]).toEqual([0, 0, 1]);
+  expect([afterBackgroundWork(2), afterCommits(1), afterCommits(10)]).toEqual([1, 1, 2]);
+  upkeep.stop();
+});
+
 test("the write-ahead log keeps its length in a short pause, and is emptied in a long one", () => {
   using directory = temporaryDirectory();
   using open = openWriter(directory.path, "OFF");

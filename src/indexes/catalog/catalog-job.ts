@@ -50,6 +50,8 @@ const contextsPerStep = { usual: 64, underLoad: 8 } as const;
 const probeAfter = { ms: 2000, entries: 64 } as const;
 /** Small pages might never reach the end of a long or growing backlog. */
 const smallPagesMax = 64;
+/** A large page and its checkpoint stop appends for up to 30 ms. Under a steady load it comes only after so many others. */
+const mediumPagesMax = 1024;
 /** While another server has so many entries left to mark, a chat that is read would be marked again. */
 const unmarkedEntriesMax = 20_000;
 /** The server to which this id falls marks the changes. */
@@ -197,7 +199,8 @@ export class CatalogJob {
   /** Returns undefined once all changes are marked. */
   async #follow(): Promise<StepOutcome | undefined> {
     const { writer, parts } = this.#catalog;
-    const size = this.#pagesInRow < smallPagesMax ? "small" : "large";
+    const sparesAppends = this.#pace.isBusy && !this.#pace.isFull && this.#pagesInRow < mediumPagesMax;
+    const size = this.#pagesInRow < smallPagesMax ? "small" : sparesAppends ? "medium" : "large";
     const followed = await writer.follow(size);
     if (followed === undefined) return "idle";
     this.#pagesInRow = followed.behind > 0 ? this.#pagesInRow + 1 : 0;

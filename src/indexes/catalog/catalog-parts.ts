@@ -20,7 +20,7 @@ export interface FeedPage {
 }
 
 /** Appends to a file wait while the marks of a page are written, so small pages disturb them less. A feed may ignore the size. */
-export type PageSize = "small" | "large";
+export type PageSize = "small" | "medium" | "large";
 
 /** The contexts that have changed. The empty position is before the first entry. */
 export interface CatalogFeed {

@@ -66,7 +66,7 @@ export class CatalogWriter {
 
   /** Marks the next page of changes. It upgrades the stored catalog, or begins a new one, if this server cannot use it. */
   follow(size: PageSize = "large"): Promise<Followed | undefined> {
-    if (size === "large") this.#nextPageSize = size;
+    if (size === "large" || this.#nextPageSize === "small") this.#nextPageSize = size;
     return this.#sharedFollow();
   }
 

@@ -23,7 +23,7 @@ export interface StoredChanges extends Pick<FeedPage, "position" | "behind"> {
   readonly changes: readonly OrderedChange[];
 }
 
-const pageChanges: Readonly<Record<PageSize, number>> = { small: 32, large: 512 };
+const pageChanges: Readonly<Record<PageSize, number>> = { small: 32, medium: 64, large: 512 };
 /** A page goes on over changes of the same few contexts. */
 const readsPerPageMax = 16;
 /** The file is read on the thread of appends, and checks each change: about a millisecond. */

@@ -12,6 +12,8 @@ import type { WriteAheadLog } from "./write-ahead-log.ts";
 export interface Upkeep {
   /** Call after each acknowledged commit. */
   committed(): void;
+  /** Call after any other transaction, such as one of the index or the catalog. */
+  wrote(): void;
   /** Call after a repair of pointers may have been planned. */
   repairSoon(): void;
   stop(): void;
@@ -23,12 +25,18 @@ const idleMs = { fewBytes: 1000, manyBytes: 10 };
 const mergeMs = { quiet: 3000, pause: 1 };
 const orphanPauseMs = 5;
 /**
- * Commits write the same few pages again and again, but each page of a merge is another one to copy. So under a light load a checkpoint
- * follows this many bytes of merges, and is short.
+ * Commits write the same few pages again and again. Merges, the index and the catalog write all over the file, and the sync of a
+ * checkpoint takes about 30 µs for each such page. So under a light load a checkpoint follows this many of their bytes, unless hardly
+ * any commit would gain from it.
  */
-const mergedBytesMax = limits.walBytesMax / 8;
+const scattered = { bytes: limits.walBytesMax / 16, commits: 8 };
 /** A checkpoint of this size stops small commits for a third of the time of a full one. Large commits would pay for its syncs too often. */
 const shortCheckpoint = { bytes: limits.walBytesMax / 4, commits: 64 };
+
+interface Written {
+  readonly isCommit: boolean;
+  readonly isScattered: boolean;
+}
 
 type Chore = "checkpoint" | "discard" | "merge";
 /** After a failure, such as a full disk. */
@@ -53,21 +61,23 @@ export function startUpkeep(
   let isHurried = false;
   /** Commits and other calls, without the steps of merges. */
   let calls = 0;
-  /** What waited in the WAL after the last write, and how much of that came with merges. */
+  /** What waited in the WAL after the last write, and how much of that is scattered. */
   let pendingBytes = 0;
-  let mergedBytes = 0;
+  let scatteredBytes = 0;
+  /** Since the last checkpoint. */
+  let acknowledged = 0;
   let commitsAtCheckpoint = 0;
   // A start on a full disk leaves a log that could not be copied.
   lookAgain(idleMs.manyBytes);
 
   mergeLater(mergeMs.quiet);
 
-  function committed(): void {
+  function afterCall(isCommit: boolean): void {
     calls += 1;
     const hasMerged = merging(() => writer.heap.passes.runDue());
     mergeLater(mergeMs.quiet);
     repairSoon();
-    written(hasMerged);
+    written({ isCommit, isScattered: hasMerged || !isCommit });
   }
 
   function repairSoon(): void {
@@ -87,7 +97,7 @@ export function startUpkeep(
     if (calls !== callsBefore && !writer.heap.hasUrgentSteps) return mergeLater(mergeMs.quiet);
     if (!merging(() => writer.heap.step())) return;
     mergeLater(mergeMs.pause);
-    written(false);
+    written({ isCommit: false, isScattered: true });
   }
 
   /** Returns whether `steps` has done anything, and did not fail. */
@@ -107,19 +117,20 @@ export function startUpkeep(
     }
   }
 
-  function written(hasMergedAfterCommit: boolean): void {
+  function written(write: Written): void {
     commits += 1;
-    if (!problems.has("checkpoint") && isCheckpointDue(hasMergedAfterCommit))
-      tidy(() => checkpoint() && !wal.isLong);
+    if (!problems.has("checkpoint") && isCheckpointDue(write)) tidy(() => checkpoint() && !wal.isLong);
     else lookAgain(idleMs.manyBytes);
   }
 
-  function isCheckpointDue(hasMerged: boolean): boolean {
+  function isCheckpointDue({ isCommit, isScattered }: Written): boolean {
     const before = pendingBytes;
     pendingBytes = wal.pendingBytes();
-    if (hasMerged) mergedBytes += Math.max(0, pendingBytes - before);
+    if (isScattered) scatteredBytes += Math.max(0, pendingBytes - before);
+    if (isCommit) acknowledged += 1;
+    // Appends that have waited for a transaction in the background do not wait for its checkpoint too.
     const isShortOneDue =
-      mergedBytes >= mergedBytesMax ||
+      (isCommit && scatteredBytes >= scattered.bytes && acknowledged >= scattered.commits) ||
       (pendingBytes >= shortCheckpoint.bytes && commits - commitsAtCheckpoint >= shortCheckpoint.commits);
     return pendingBytes >= room.walBytesMax || (writer.heap.passes.load.isLight && isShortOneDue);
   }
@@ -127,7 +138,8 @@ export function startUpkeep(
   /** Returns whether all of the WAL is copied. */
   function checkpoint(): boolean {
     pendingBytes = wal.checkpoint();
-    mergedBytes = 0;
+    scatteredBytes = 0;
+    acknowledged = 0;
     commitsAtCheckpoint = commits;
     return pendingBytes === 0;
   }
@@ -187,7 +199,8 @@ export function startUpkeep(
   }
 
   return {
-    committed,
+    committed: () => afterCall(true),
+    wrote: () => afterCall(false),
     repairSoon,
     stop() {
       clearTimeout(checkpointTimer);

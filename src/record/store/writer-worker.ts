@@ -84,7 +84,7 @@ function open(
       reportRoom();
       new Float64Array(shared.nodesMerged)[0] = nodesMerged();
     }, fileCheckMs);
-    const jobs = new StepQueue(() => upkeep.committed());
+    const jobs = new StepQueue(() => upkeep.wrote());
     const requests = new Signal(shared.request, (signalled, nextLog, awakeMs) => {
       commit(parts, { kind: "commit", call: signalled, packed: undefined, extras: {}, nextLog });
       requests.expect(awakeMs);
@@ -138,7 +138,7 @@ function serve(parts: OpenWriter, request: Exclude<WriterRequest, { kind: "open"
   const write = (call: number, work: () => unknown): void =>
     answering(room, "write", call, () => {
       reply({ kind: "done", call, answer: work() });
-      upkeep.committed();
+      upkeep.wrote();
     });
   switch (request.kind) {
     case "commit":
