@@ -1,9 +1,10 @@
 import { expect } from "bun:test";
 import { type CountedServer, type Engine, startCountedServer } from "./counted-server.ts";
+import { storeCrowd, talk } from "./crowd.ts";
 import { prepareScene, reads, writes } from "./operations.ts";
 import type { Work } from "./work.ts";
 
-export type Row = keyof typeof reads | keyof typeof writes | "40 idle seconds";
+export type Row = keyof typeof reads | keyof typeof writes | "40 idle seconds" | "100 turns of a crowd";
 
 /** The work of a write is counted for so long. */
 const windowMs = 40_000;
@@ -33,6 +34,13 @@ export async function measure(engine: Engine): Promise<Record<Row, Work>> {
     work.subtract(idle);
     measured[name] = work;
   }
+  const crowd = await storeCrowd(scene);
+  await server.advance(windowMs);
+  measured["100 turns of a crowd"] = await server.workDuring(async () => {
+    await talk(scene, crowd);
+    await server.advance(backgroundMsMin);
+  });
+  await expectCaughtUp(server, "the crowd's turns");
   return measured;
 }
 

@@ -17,12 +17,13 @@ export interface Scene {
   readonly liveChat: RunningChat;
   readonly crowd: readonly RunningChat[];
   readonly chatToDelete: RunningChat;
+  readonly storeChat: (source: LiveSource, turns: number) => Promise<RunningChat>;
 }
 
 const otherChats = 60;
 const crowdSize = 10;
 const pageSize = 25;
-const sources: readonly LiveSource[] = ["both", "thread", "traced"];
+export const sources: readonly LiveSource[] = ["both", "thread", "traced"];
 const leaver = { user: "visitor-leaving", chats: 3 };
 
 export const reads = {
@@ -101,7 +102,7 @@ export async function prepareScene(server: CountedServer): Promise<Scene> {
   await listLeaver(client);
   await client.eraseUser(warmUpChat.user, { allApplications: true });
   await takeTurns(server, [liveChat]);
-  return { server, client, liveChat, crowd, chatToDelete };
+  return { server, client, liveChat, crowd, chatToDelete, storeChat };
 }
 
 async function listLeaver(client: LedgerClient): Promise<void> {
