@@ -7,6 +7,7 @@
  */
 
 import { shares } from "../core/memory-shares.ts";
+import { type ExpiringCache, upkeep } from "../core/memory-upkeep.ts";
 import { orAborted } from "../system/tasks/or-aborted.ts";
 import type { KeptTrace, ReadProgress } from "./read-progress.ts";
 import type { ReadingThreads } from "./threads/reading-threads.ts";
@@ -45,6 +46,8 @@ interface Kept {
   readonly bytes: number;
   /** True if it has grown since its first reading, or was shown. Only such a one displaces others. */
   readonly isActive: boolean;
+  /** In the time of the upkeep. */
+  readonly expiresMs: number;
 }
 
 interface Lending {
@@ -61,10 +64,12 @@ const keptFromBytes = { active: 2 ** 14, recent: 2 ** 16, conversation: 2 ** 20,
 const entryBytesMin = 512;
 /** Of their share, while the process is near its memory limit. */
 const partNearLimit = 1 / 8;
+/** How long unused readers stay. A long conversation costs more to read again, and the catalog rests longer between its readings. */
+const lifeMs = { min: 180_000, perReadByte: 60_000 / 2 ** 20, max: 1_800_000 };
 const rememberedSizesMax = 16_384;
 const erasedPerLoanMax = 10_000;
 
-export class KeptReaders {
+export class KeptReaders implements ExpiringCache {
   /** By the id of the conversation, the longest unused first. */
   readonly #kept = new Map<string, Kept>();
   /** By the id of a trace: the kept readers that got it last. */
@@ -79,6 +84,7 @@ export class KeptReaders {
   /** With `threads`, the readers are kept there, and `forget` and `clear` reach them. */
   constructor(threads?: Pick<ReadingThreads, "forget">) {
     this.#threads = threads;
+    upkeep.add(this);
   }
 
   get isEmpty(): boolean {
@@ -151,9 +157,15 @@ export class KeptReaders {
     for (const lending of this.#lent.values()) lending.erased = undefined;
   }
 
+  expire(nowMs: number): number {
+    const bytesBefore = this.#bytes;
+    for (const [id, { expiresMs }] of this.#kept) if (expiresMs < nowMs) this.#remove(id);
+    return bytesBefore - this.#bytes;
+  }
+
   /** Returns false if there is no room. */
   #add(id: string, readers: Readers, isActive: boolean): boolean {
-    const { kept } = readers.progress;
+    const { kept, readBytes } = readers.progress;
     const bytes = Math.max(kept.bytes, kept.entries * entryBytesMin);
     const othersBytesMax = shares.keptReadersBytes * (gauge.hasSpareRoom() ? 1 : partNearLimit) - bytes;
     if (othersBytesMax < 0) return false;
@@ -163,7 +175,8 @@ export class KeptReaders {
         if (other.isActive === displacesActive) this.#remove(otherId);
       }
     if (this.#bytes > othersBytesMax) return false;
-    this.#kept.set(id, { readers, bytes, isActive });
+    const expiresMs = upkeep.nowMs + Math.min(lifeMs.max, lifeMs.min + readBytes * lifeMs.perReadByte);
+    this.#kept.set(id, { readers, bytes, isActive, expiresMs });
     this.#bytes += bytes;
     for (const traceId of readers.progress.traces.keys()) this.#traces.set(traceId, readers.progress);
     return true;

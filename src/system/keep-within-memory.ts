@@ -2,6 +2,7 @@ import { edenGC } from "bun:jsc";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
 import { gauge } from "../core/memory-gauge.ts";
 import { ampleMemoryBytes, divideMemory, shares } from "../core/memory-shares.ts";
+import { upkeep, upkeepIntervalMs } from "../core/memory-upkeep.ts";
 import { readText } from "./memory-limit.ts";
 import { threadTime } from "./thread-time.ts";
 
@@ -13,16 +14,18 @@ const youngIntervalMs = 60;
 let youngCollectedMs = 0;
 /** A process may try to start its server many times. */
 let checking: Timer | undefined;
+let upkeeping: Timer | undefined;
 
-/** Sizes the pools of this thread, and of Workers that start later, for a limit. Starts the gauge unless the limit is ample. */
+/** Sizes the pools of this thread, and of Workers that start later, for a limit. Starts the upkeep, and the gauge unless the limit is ample. */
 export function keepWithinMemory(limitBytes: number): void {
   setEnvironmentData(limitKey, limitBytes);
   divideMemory(limitBytes);
+  upkeeping ??= setInterval(() => upkeep.run({ cpuMs, collect }), upkeepIntervalMs).unref();
   if (limitBytes >= ampleMemoryBytes) return;
   Bun.unsafe.setJITPolicy(shares.compileDelay);
   gauge.watch(limitBytes, {
     usedBytes,
-    collect: () => Bun.gc(true),
+    collect,
     dropCode: () => Bun.shrink(),
     monotonicMs: () => performance.now(),
   });
@@ -42,6 +45,17 @@ function check(): void {
   if (nowMs - youngCollectedMs < youngIntervalMs) return;
   youngCollectedMs = nowMs;
   edenGC();
+}
+
+function collect(): void {
+  Bun.gc(true);
+}
+
+/** Outside Linux it is that of the whole process, because `threadTime` is elapsed time there. */
+function cpuMs(): number {
+  if (process.platform === "linux") return threadTime.nowMs();
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
 }
 
 /** Leaves out the pages of the executable where the system tells them apart, because it can drop those. */

@@ -11,6 +11,7 @@ import { abridgersOf, readLean, readWhole } from "../../src/readers/shared-readi
 import { contextsOfChat, conversationIdOf, type LongChat, saidIn } from "../conversations/long-chat.ts";
 import { changePayload, damageOf } from "../erasure/erasing.ts";
 import { append } from "../support/ledger-world.ts";
+import { ageCaches } from "../support/upkeep.ts";
 import { type CatalogCall, type CatalogWorld, catalogWorld } from "./catalog-world.ts";
 import { eraseAll, say } from "./chats.ts";
 import { storeEntries } from "./entries-call.ts";
@@ -236,6 +237,33 @@ test("the chat that was used longest ago makes room", async () => {
   for (const id of ["a", "b", "a", "c"]) await shown(world.call(), id);
   await world.clock.advance(3_600_000);
   expect(await Promise.all(["a", "b", "c"].map((id) => isKept(world, id)))).toEqual([true, false, true]);
+});
+
+test("unused readers expire, those of a long chat later, and the chat is then read afresh", async () => {
+  const world = await shownWorld();
+  for (const id of ["ended", "running"]) await say(world.ledger, id, text);
+  for (const _ of [1, 2, 3, 4]) await say(world.ledger, "large", "x".repeat(900_000));
+  for (const id of ["ended", "running", "large"]) await shown(world.call(), id);
+  ageCaches(2);
+  await shown(world.call(), "running");
+  ageCaches(2);
+  const kept = await Promise.all(["ended", "running", "large"].map((id) => isKept(world, id)));
+  expect(kept).toEqual([false, true, true]);
+  ageCaches(31);
+  const { readers } = world.catalog.refresher;
+  expect(readers.isEmpty).toBe(true);
+  expect(traceIds.filter((id) => readers.traceOf(id) !== undefined)).toEqual([]);
+  expect(await decodedBy(() => shown(world.call(), "ended"))).toBe(1);
+  expect(await isKept(world, "ended")).toBe(true);
+});
+
+test("readers on loan do not expire", async () => {
+  const world = await shownWorld();
+  {
+    using _ = await world.catalog.refresher.readers.borrow(longId, { mayWait: true });
+    ageCaches(31);
+  }
+  expect(await isKept(world, longId)).toBe(true);
 });
 
 test("an unchanged trace is confirmed without a read of the store", async () => {

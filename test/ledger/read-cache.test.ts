@@ -28,6 +28,7 @@ import {
 } from "../support/ledger-world.ts";
 import { createMemoryStore } from "../support/memory-store.ts";
 import { withRepeats } from "../support/release-tier.ts";
+import { ageCaches } from "../support/upkeep.ts";
 
 type Question = NonNullable<Parameters<typeof get>[2]>;
 
@@ -73,6 +74,22 @@ function twoServers(news: StoreNews[] = []): [LedgerWorld, LedgerWorld] {
   const server = (): LedgerWorld => ledgerWorld({ store: new FaultyStore(shared), others });
   return [server(), server()];
 }
+
+test("a context leaves the memory after five minutes without a Get, and comes in again", async () => {
+  const { ledger, store } = ledgerWorld();
+  await append(ledger, "c", { payload: "fern" });
+  await reread(ledger);
+  const reads = spyOn(store, "read");
+  const storeReadsAfter = async (minutes: number): Promise<number> => {
+    ageCaches(minutes);
+    reads.mockClear();
+    expect(await read(ledger)).toBe("fern");
+    return reads.mock.calls.length;
+  };
+  expect([await storeReadsAfter(4), await storeReadsAfter(4), await storeReadsAfter(6)]).toEqual([0, 0, 1]);
+  await reread(ledger);
+  expect(await storeReadsAfter(4)).toBe(0);
+});
 
 test.each(
   withRepeats(

@@ -10,6 +10,7 @@
 import { erasureKey } from "../../core/erasure.ts";
 import { limits } from "../../core/limits.ts";
 import { shares } from "../../core/memory-shares.ts";
+import { type ExpiringCache, upkeep } from "../../core/memory-upkeep.ts";
 import { type Holder, noHolder, type Share, SharedPool } from "../../core/shared-pool.ts";
 import { isWellFormed } from "../damage/verification-rows.ts";
 import type { ContextState } from "./context-state.ts";
@@ -28,6 +29,8 @@ interface CachedContext {
   through: number;
   /** The value of `through` at the last Get. */
   readThrough: number;
+  /** When that Get came, in the time of the upkeep. */
+  readMs: number;
   share: Share;
   /** Gets the share at the first hit. */
   heir: Holder | undefined;
@@ -45,8 +48,10 @@ const unreadEntriesMax = 1024;
 const partMax = { run: 1 / 64, context: 1 / 32 };
 /** A context comes in if it is read twice before about as many others as the cache has room for at this size. */
 const usualContextBytes = 16 * 1024;
+/** A context goes after so long without a Get. */
+const lifeMs = 300_000;
 
-export class ReadCache {
+export class ReadCache implements ExpiringCache {
   readonly #parts: CacheParts;
   /** When it is full, the caller with the most loses the context that was read longest ago. */
   readonly #memory = new SharedPool(shares.readCacheBytes);
@@ -59,6 +64,7 @@ export class ReadCache {
   constructor(parts: CacheParts) {
     this.#parts = parts;
     parts.damage.onFound(() => this.forget(undefined));
+    upkeep.add(this);
   }
 
   /** Hits and misses count pages. */
@@ -70,7 +76,10 @@ export class ReadCache {
   prepare(state: ContextState, holder = noHolder): Promise<void> | undefined {
     const { head } = state;
     const cached = this.#valid(state);
-    if (cached !== undefined) cached.readThrough = cached.through;
+    if (cached !== undefined) {
+      cached.readThrough = cached.through;
+      cached.readMs = upkeep.nowMs;
+    }
     if (head === undefined || cached?.through === head.latest) return undefined;
     if (cached === undefined && !this.#candidates.delete(head.log)) return undefined;
     const preparing = cached === undefined ? this.#admit(state, head, holder) : this.#catchUp(cached, head);
@@ -127,6 +136,12 @@ export class ReadCache {
     }
   }
 
+  expire(nowMs: number): number {
+    const bytesBefore = this.#memory.held;
+    for (const [id, { readMs }] of this.#contexts) if (readMs + lifeMs < nowMs) this.forget(id);
+    return bytesBefore - this.#memory.held;
+  }
+
   /** Returns what is kept of a context, unless a load, a truncation or a repair has outdated it. */
   #valid(state: ContextState): CachedContext | undefined {
     const cached = this.#contexts.get(state.id);
@@ -157,6 +172,7 @@ export class ReadCache {
       runs: new Map(),
       through: latest,
       readThrough: latest,
+      readMs: upkeep.nowMs,
       share,
       heir: holder,
     };
