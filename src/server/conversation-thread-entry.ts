@@ -12,7 +12,7 @@ import { inputsTask } from "../answers/inputs/inputs-task.ts";
 import { releaseChangesTask } from "../answers/inputs/release-call.ts";
 import { stepsDerivation } from "../answers/steps/steps-derivation.ts";
 import { transcriptTask } from "../answers/transcript/transcript-task.ts";
-import { namesTask } from "../indexes/catalog/context-names.ts";
+import { namesTask } from "../indexes/catalog/name-scans.ts";
 import { rowTask } from "../indexes/catalog/read-row.ts";
 import { keptOutlineTask } from "../readers/kept-outlines.ts";
 import type { ToThread } from "../readers/threads/messages.ts";

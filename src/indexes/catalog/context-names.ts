@@ -7,11 +7,8 @@
 
 import type { ConversationSource } from "../../readers/conversation.ts";
 import { copyOfData } from "../../readers/formats/otel/plain-data.ts";
-import { type Named, namedAfter } from "../../readers/named-users.ts";
 import { foldersOf, type Keys } from "./keys.ts";
-import { RowPort } from "./row-port.ts";
-import type { ReadingCall } from "../../readers/ledger-port.ts";
-import { type ReadingTask, runTask } from "../../readers/threads/reading-task.ts";
+import type { NameScans } from "./name-scans.ts";
 
 export interface Names {
   readonly through: bigint;
@@ -39,20 +36,6 @@ export interface Watch {
   earlier?: Scan | undefined;
 }
 
-interface NamesRange extends Omit<Scan, "names"> {
-  readonly contextId: string;
-}
-
-/** As `namedAfter`. A damaged entry may name anyone. */
-export const namesTask: ReadingTask<NamesRange, Promise<Named | undefined>> = {
-  name: "names",
-  async run(call, { contextId, source, after }) {
-    using port = new RowPort(call);
-    const named = await namedAfter(port, contextId, source, after);
-    return port.damage.size > 0 ? undefined : named;
-  },
-};
-
 const watchBytes = 400;
 const itemBytes = 48;
 
@@ -60,9 +43,11 @@ export class ContextNames {
   /** An estimate of its size. */
   bytes = 0;
   readonly #keys: Keys;
+  readonly #scans: NameScans;
   readonly #watches = new Map<string, Watch>();
 
-  constructor(keys: Keys) {
+  constructor(keys: Keys, scans: NameScans) {
+    this.#scans = scans;
     this.#keys = keys;
   }
 
@@ -97,17 +82,12 @@ export class ContextNames {
   }
 
   /** Returns at least the names after a sequence; undefined if the entries may name anyone. */
-  namesOf(
-    call: ReadingCall,
-    watch: Watch,
-    source: ConversationSource,
-    after: bigint,
-  ): Promise<Names | undefined> {
+  namesOf(watch: Watch, source: ConversationSource, after: bigint): Promise<Names | undefined> {
     const fits = (scan: Scan | undefined): scan is Scan => scan?.source === source && scan.after === after;
     if (fits(watch.scan)) return watch.scan.names;
     const { id, earlier } = watch;
     const scan = async (): Promise<Names | undefined> =>
-      await this.#scan(call, id, { source, after }, fits(earlier) ? await earlier.names : undefined);
+      await this.#scan(id, { source, after }, fits(earlier) ? await earlier.names : undefined);
     // The reading of the row meets the failure too, and reports it.
     watch.scan = {
       source,
@@ -122,15 +102,14 @@ export class ContextNames {
   }
 
   async #scan(
-    call: ReadingCall,
     contextId: string,
     start: Omit<Scan, "names">,
     earlier: Names | undefined,
   ): Promise<Names | undefined> {
     const range = { contextId, source: start.source, after: earlier?.through ?? start.after };
-    const named = await runTask(namesTask, call, contextId, range);
+    const named = await this.#scans.scan(range);
     if (named === undefined) return undefined;
-    if (named.hasErasure && earlier !== undefined) return await this.#scan(call, contextId, start, undefined);
+    if (named.hasErasure && earlier !== undefined) return await this.#scan(contextId, start, undefined);
     const users = Array.from(named.users, (user) => this.#keys.user(user));
     return {
       through: named.through,

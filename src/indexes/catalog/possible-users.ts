@@ -16,7 +16,6 @@ import type { ContextNames, Watch } from "./context-names.ts";
 import { foldersOf, type Keys } from "./keys.ts";
 import type { RowPort } from "./row-port.ts";
 import { findStored, rowOf } from "./stored-rows.ts";
-import type { ReadingCall } from "../../readers/ledger-port.ts";
 
 /** The part of a stored conversation that need not be examined again. */
 export interface Covered {
@@ -34,7 +33,6 @@ interface SearchParts {
   readonly store: CatalogStore;
   readonly keys: Keys;
   readonly names: ContextNames;
-  readonly call: ReadingCall;
   readonly port: RowPort;
 }
 
@@ -69,7 +67,7 @@ export class UserSearch {
 
   /** Returns the keys of the users; undefined if it may be anyone's. Rejects with StoreError or LedgerError. */
   async run(stored: Covered | undefined): Promise<number[] | undefined> {
-    const { keys, names, call, port } = this.#parts;
+    const { keys, names, port } = this.#parts;
     const id = this.#id;
     this.#watch(id);
     // Only an erasure takes the entry away that has told a framework, and it empties the row.
@@ -90,7 +88,7 @@ export class UserSearch {
     for (const contextId of open) {
       if (unchanged.has(contextId)) continue;
       const after = covered?.through.get(contextId) ?? 0n;
-      const named = await names.namesOf(call, this.#watch(contextId), source, after);
+      const named = await names.namesOf(this.#watch(contextId), source, after);
       if (named === undefined) return undefined;
       for (const user of named.users) users.add(user);
       const further = [

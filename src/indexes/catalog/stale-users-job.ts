@@ -11,7 +11,8 @@ import type { Catalog } from "./catalog.ts";
 import { allIds } from "./id-ranges.ts";
 import { markPages } from "./stored-rows.ts";
 
-const passEveryMs = 500;
+/** Most chats are read within a few seconds anyway, and a question examines the rest of that time in one task. */
+const passEveryMs = 4000;
 /** The job rests at least this multiple of a pass's time. */
 const restFactor = 4;
 /** It sleeps from so long after the last question. */

@@ -15,6 +15,7 @@ import type { CatalogParts } from "./catalog-parts.ts";
 import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
 import { ContextNames, type Watch } from "./context-names.ts";
 import type { Keys } from "./keys.ts";
+import { NameScans } from "./name-scans.ts";
 import { type Covered, coveredBy, UserSearch } from "./possible-users.ts";
 import { RowPort } from "./row-port.ts";
 
@@ -54,6 +55,8 @@ const contextBytes = 100;
 const prunedFrom = 0.75;
 /** After more changes than these, any context counts as changed. */
 const feedPagesMax = 8;
+/** With reading threads, so many searches run side by side, and share their tasks. */
+const sharingLanes = 16;
 
 export class StaleUsers {
   /** Learns of all changes that are marked. Rejects with StoreError or LedgerError. */
@@ -61,6 +64,7 @@ export class StaleUsers {
   readonly #parts: CatalogParts;
   readonly #writer: CatalogWriter;
   readonly #call: ReadingCall;
+  readonly #scans: NameScans;
   #memory: Memory | undefined;
   #askedMs = -Infinity;
   #nextQuestion = Promise.withResolvers<void>();
@@ -72,6 +76,7 @@ export class StaleUsers {
     const { ledger, threads, attributeNames, clock } = parts;
     const hold = (bytes: number): unknown => bytes > 0 && stopped.throwIfAborted();
     this.#call = { ledger, threads, attributeNames, signal: stopped, pause: timeSlices(clock), hold };
+    this.#scans = new NameScans(this.#call, clock);
   }
 
   noteQuestion(): void {
@@ -101,13 +106,18 @@ export class StaleUsers {
     const wanted = new Set(users.map((user) => memory.keys.user(user)));
     // The target may be of an earlier build, whose versions a failover has taken back.
     const version = Math.min(target, memory.version);
-    return await inLanes(marks, this.#parts.lanes, async (mark) => {
-      const found =
-        signal.aborted || mark.first > target || mark.first <= memory.renamedIn
-          ? undefined
-          : await this.#findingOf(memory, mark, version)?.users;
-      return found?.some((user) => wanted.has(user)) ?? true;
-    });
+    const { lanes, threads } = this.#parts;
+    return await inLanes(
+      marks,
+      threads === undefined ? lanes : Math.max(lanes, sharingLanes),
+      async (mark) => {
+        const found =
+          signal.aborted || mark.first > target || mark.first <= memory.renamedIn
+            ? undefined
+            : await this.#findingOf(memory, mark, version)?.users;
+        return found?.some((user) => wanted.has(user)) ?? true;
+      },
+    );
   }
 
   #findingOf(memory: Memory, mark: StaleMark, target: number): Finding | undefined {
@@ -123,7 +133,7 @@ export class StaleUsers {
     if (isFilled(memory, 1)) return undefined;
     const covered = hasSameRow ? known.covered : coveredBy(store, keys, mark.id);
     const port = new RowPort(this.#call);
-    const search = new UserSearch({ store, keys, names, call: this.#call, port }, mark.id);
+    const search = new UserSearch({ store, keys, names, port }, mark.id);
     const run = async (): Promise<number[] | undefined> => {
       using _ = port;
       const row = await covered;
@@ -153,7 +163,7 @@ export class StaleUsers {
     await this.#parts.attributeNames?.reach(version);
     const memory = this.#memory;
     if (now === undefined || memory?.seed !== now.manifest.seed || memory.renamedIn !== markedIn) {
-      this.#memory = now && emptyMemory(now);
+      this.#memory = now && emptyMemory(now, this.#scans);
       return;
     }
     const { position } = now.manifest;
@@ -184,9 +194,12 @@ function isUnchanged({ mark, watches }: Finding, now: StaleMark): boolean {
   return mark.last === now.last && !watches.values().some((each) => each.hasChanged);
 }
 
-function emptyMemory({ keys, version, manifest: { seed, position, attributeNames } }: Snapshot): Memory {
+function emptyMemory(
+  { keys, version, manifest: { seed, position, attributeNames } }: Snapshot,
+  scans: NameScans,
+): Memory {
   const renamedIn = attributeNames?.markedIn ?? 0;
-  const names = new ContextNames(keys);
+  const names = new ContextNames(keys, scans);
   return { seed, renamedIn, keys, position, version, names, findings: new Map(), needed: 0, bytes: 0 };
 }
 
