@@ -4,7 +4,9 @@ import { expect, spyOn, test } from "bun:test";
 import { CatalogJob, type CatalogJobParts } from "../../src/indexes/catalog/catalog-job.ts";
 import type { CatalogParts } from "../../src/indexes/catalog/catalog-parts.ts";
 import {
+  crowdFrom,
   idleMs,
+  inCrowd,
   liveShare,
   overheadMs,
   pauseMs,
@@ -74,6 +76,35 @@ test("in a busy ledger a conversation is read soon after its turn, also one that
   expect(world.reads).toEqual(["old", "quiet"]);
   await goOn(unreadMsMax / 1000);
   expect([...new Set(world.reads)]).toEqual(["old", "quiet", "busy"]);
+  await running.wait(3);
+  expect([world.catalogStore.tables.marks.size, world.clock.pending]).toEqual([0, 0]);
+});
+
+test("in a crowd a turn is read once, a few seconds after its last step", async () => {
+  const world = catalogWorld();
+  using refresh = spyOn(world.catalog.refresher, "refresh");
+  using write = spyOn(world.catalogStore, "write");
+  await using running = start(world);
+  await say(world.ledger, "old", "hello");
+  await running.wait(4);
+  const talkers = Array.from({ length: crowdFrom }, (_, at) => `talker-${at}`);
+  const goOn = async (seconds: number): Promise<void> => {
+    for (let second = 0; second < seconds; second += 1) {
+      for (const id of talkers) await say(world.ledger, id, "more");
+      await running.wait(1);
+    }
+  };
+  const readingsOf = (id: string): number => refresh.mock.calls.filter(([ids]) => ids.includes(id)).length;
+  write.mockClear();
+  for (let step = 0; step < 4; step += 1) {
+    await say(world.ledger, "chat", "a step");
+    await goOn(2);
+  }
+  expect([readingsOf("chat"), write.mock.calls.length]).toEqual([0, 3]);
+  await goOn((2 * inCrowd.pauseMs) / 1000 - 1);
+  expect(readingsOf("chat")).toBe(1);
+  await goOn((2 * inCrowd.pauseMs) / 1000);
+  expect([readingsOf("chat"), readingsOf("talker-0")]).toEqual([1, 1]);
   await running.wait(3);
   expect([world.catalogStore.tables.marks.size, world.clock.pending]).toEqual([0, 0]);
 });

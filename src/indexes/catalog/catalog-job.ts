@@ -8,6 +8,7 @@
 import { asError } from "../../core/errors.ts";
 import type { Notices } from "../../core/log.ts";
 import { gauge } from "../../core/memory-gauge.ts";
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { Pace, type PaceParts } from "../derived/pace.ts";
 import { nodeLogId, StoreError } from "../../record/ledger/store-port.ts";
 import { type BackgroundJob, startJob } from "../../system/tasks/background-job.ts";
@@ -19,7 +20,7 @@ import type { Catalog } from "./catalog.ts";
 import type { Snapshot } from "./catalog-writer.ts";
 import { allIds } from "./id-ranges.ts";
 import { CatalogProgress } from "./progress.ts";
-import { idleMs, QuietMarks } from "./quiet-marks.ts";
+import { crowdFrom, idleMs, inCrowd, QuietMarks } from "./quiet-marks.ts";
 import type { ReadCost } from "./refresher.ts";
 import { ownMarks } from "./shared-marks.ts";
 import { findStored } from "./stored-rows.ts";
@@ -48,6 +49,8 @@ const passRestMs = { min: 500, perMark: 1, max: 5000 } as const;
 const contextsPerStep = { usual: 64, underLoad: 8 } as const;
 /** The job rests to measure the load after this time, if so many entries have arrived. */
 const probeAfter = { ms: 2000, entries: 64 } as const;
+/** In a crowd the job lets changes gather between two looks, up to so many entries. */
+const gatheredEntriesMax = 256;
 /** Small pages might never reach the end of a long or growing backlog. */
 const smallPagesMax = 64;
 /** A large page and its checkpoint stop appends for up to 30 ms. Under a steady load it comes only after so many others. */
@@ -78,6 +81,10 @@ export class CatalogJob {
   /** True while another server has changes to mark. */
   #awaitsMarks = false;
   #hasRetriedGaps = false;
+  /** True if the last pass has met a crowd. */
+  #isCrowded = false;
+  /** The ledger's entries before the last step, and when they were last counted. */
+  readonly #entries = { atStep: 0, latest: 0 };
   /** The contexts of the step at which a pass has first failed. */
   #failedIds: readonly string[] = [];
   #news = Promise.withResolvers<void>();
@@ -124,6 +131,7 @@ export class CatalogJob {
       this.#isIdle = false;
       return idleMs;
     }
+    if (await this.#letsChangesGather()) return idleMs;
     while (!signal.aborted) {
       if (this.#standsBack()) {
         await delayUnlessAborted(clock, standBackMs, signal);
@@ -147,6 +155,15 @@ export class CatalogJob {
     return this.#isIdle ? 0 : idleMs;
   }
 
+  /** While a crowd talks, one look marks and reads the chats of several seconds. Its silence ends the wait. */
+  async #letsChangesGather(): Promise<boolean> {
+    const sinceMs = this.#catalog.parts.clock.monotonicMs() - this.#followedMs;
+    if (!this.#isCrowded || sinceMs >= inCrowd.pauseMs) return false;
+    const { atStep, latest } = this.#entries;
+    const entries = (this.#entries.latest = await this.#parts.entries());
+    return entries > latest && entries - atStep < gatheredEntriesMax;
+  }
+
   #standsBack(): boolean {
     return this.#parts.standsBack?.() === true;
   }
@@ -165,6 +182,7 @@ export class CatalogJob {
       this.#probed = { atMs: clock.monotonicMs(), entries };
     }
     this.#pace.observe(entries);
+    this.#entries.atStep = this.#entries.latest = entries;
   }
 
   async #step(signal: AbortSignal): Promise<StepOutcome> {
@@ -236,10 +254,12 @@ export class CatalogJob {
     const onRead = (id: string, cost: ReadCost): void => this.#quiet.wasRead(id, cost);
     let restMs: number = passRestMs.min;
     const failures: unknown[] = [];
+    let chats = 0;
     try {
       for await (const marks of ownMarks(parts.store, this.#share)) {
         restMs = Math.min(passRestMs.max, restMs + marks.length * passRestMs.perMark);
-        const load = { isBusy: this.#pace.isBusy || !gauge.hasSpareRoom() };
+        chats += marks.filter(({ id }) => tracePrefixOf(id) === undefined).length;
+        const load = { isBusy: this.#pace.isBusy || !gauge.hasSpareRoom(), isCrowded: chats >= crowdFrom };
         const rested = marks.filter((mark) => this.#quiet.isDue(mark, load)).map(({ id }) => id);
         const due = await withoutWaitingTraces(parts.store, rested);
         // A step is long, so a caller who arrives during one does not wait for its end.
@@ -262,6 +282,7 @@ export class CatalogJob {
       if (failures.length > 0) throw failures[0];
     } finally {
       this.#pass = undefined;
+      this.#isCrowded = chats >= crowdFrom;
       this.#nextPassMs = failures.length > 0 ? -Infinity : parts.clock.monotonicMs() + restMs;
     }
   }

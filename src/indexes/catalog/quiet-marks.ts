@@ -15,6 +15,10 @@ import type { ReadCost } from "./refresher.ts";
 export const pauseMs = 1000;
 /** A conversation that never pauses is read when its oldest change has this age. */
 export const unreadMsMax = 5000;
+/** So many stale contexts, traces aside, are a crowd. */
+export const crowdFrom = 9;
+/** In a crowd a reading waits for the end of the turn, whose steps have pauses too. */
+export const inCrowd = { pauseMs: 3000, unreadMsMax: 12_000 } as const;
 /** After so long without a change, a chat may be over, and rests only `quietRestPart` of its time. */
 export const quietMs = 30_000;
 /** Without any rest, chats with slow users would take all time of a server that has no room for their readers. */
@@ -73,7 +77,7 @@ export class QuietMarks {
   }
 
   /** While a reading would delay many appends or take their memory, a chat that keeps talking is read only every `quietMs`. */
-  isDue({ id, first, last }: StaleMark, { isBusy = false } = {}): boolean {
+  isDue({ id, first, last }: StaleMark, { isBusy = false, isCrowded = false } = {}): boolean {
     const nowMs = this.#clock.monotonicMs();
     const { untilMs = nowMs, quietUntilMs = nowMs, idleUntilMs = nowMs } = this.#rests.get(id) ?? {};
     if (this.isLedgerIdle) return idleUntilMs <= nowMs;
@@ -81,7 +85,10 @@ export class QuietMarks {
     // A trace is read with its conversation, and would be decoded twice if it came first.
     if (untilMs > nowMs || tracePrefixOf(id) !== undefined) return false;
     if (isBusy) return first <= this.#versionAt(nowMs - quietMs);
-    return last <= this.#versionAt(nowMs - pauseMs) || first <= this.#versionAt(nowMs - unreadMsMax);
+    const wait = isCrowded ? inCrowd : { pauseMs, unreadMsMax };
+    return (
+      last <= this.#versionAt(nowMs - wait.pauseMs) || first <= this.#versionAt(nowMs - wait.unreadMsMax)
+    );
   }
 
   wasRead(id: string, { cpuMs, isConversation }: ReadCost): void {
