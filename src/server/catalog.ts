@@ -14,7 +14,7 @@ import { erasedAmong } from "../indexes/catalog/erased-contexts.ts";
 import { StoreFeed } from "../indexes/catalog/store-feed.ts";
 import { metricLines } from "../system/exposition.ts";
 import type { Check } from "../api/rpc/health-service.ts";
-import { SqliteCatalog } from "../record/store/catalog/sqlite-catalog.ts";
+import { RememberingCatalog } from "../record/store/catalog/remembering-catalog.ts";
 import { systemRandom } from "../system/system-clock.ts";
 import { allJobs, type BackgroundJob } from "../system/tasks/background-job.ts";
 import { singleFlight } from "../system/tasks/serial.ts";
@@ -122,8 +122,8 @@ function catalogOf(server: Foundation): Catalog {
   return new Catalog(parts, draining);
 }
 
-function fileCatalogOf({ storage, notices }: Foundation): SqliteCatalog {
-  const store = new SqliteCatalog(storage.store);
+function fileCatalogOf({ storage, notices }: Foundation): RememberingCatalog {
+  const store = new RememberingCatalog(storage.store);
   store.onDamage = (damage) => {
     if (damage === undefined) return notices.clear(damageNotice);
     const detail = `questions about conversations are slow, and erasures may stay pending: ${damage.message}`;
