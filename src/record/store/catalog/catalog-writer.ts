@@ -87,7 +87,7 @@ export class CatalogWriter {
 
   #write(write: CatalogWrite): void {
     const sql = this.#sql;
-    this.#lastNumber = Math.max(this.#lastNumber, Number(sql.lastNumber.values()[0]?.[0]));
+    if (this.#lastNumber === 0) this.#lastNumber = Number(sql.lastNumber.values()[0]?.[0]);
     sql.publish.run(write.manifest);
     for (const id of write.deleted ?? []) this.#delete(encodeUtf8(id));
     for (const row of write.rows ?? []) this.#put(row);

@@ -14,6 +14,9 @@ const indexEntriesPerRow = 16;
 /** So many keys are looked up in that time. */
 export const keysPerRow = 4;
 
+/** Up to so many candidates are fetched without counting them first. */
+const usualCandidates = 64;
+
 export interface Candidates {
   /** Of all matching rows, and of others. */
   readonly numbers: readonly bigint[];
@@ -21,21 +24,19 @@ export interface Candidates {
   readonly haveKeys?: boolean;
 }
 
-/** Returns undefined if each index has more than about `few`. The candidates of a query with ids are the rows of these. */
+/** Returns undefined if each index has more than about `few`. */
 export async function fewCandidates(
   run: RunSql,
   query: PartQuery,
   few: number,
 ): Promise<Candidates | undefined> {
-  const { ids, keys, flags, during } = query;
+  const { keys, flags, during } = query;
   const upTo = async (count: number, numbers: Sql): Promise<bigint[] | undefined> => {
+    const first = await run(sql`${numbers} LIMIT ${usualCandidates + 1}`);
+    if (first.length <= usualCandidates) return first.length > count ? undefined : numbersOf(first);
     const beyond = await run(sql`${numbers} LIMIT 1 OFFSET ${count}`);
     return beyond.length > 0 ? undefined : numbersOf(await run(numbers));
   };
-  if (ids !== undefined) {
-    const rows = await run(sql`SELECT number FROM catalog_body WHERE id IN ${listSql(ids)}`);
-    return { numbers: numbersOf(rows) };
-  }
   if (keys !== undefined) {
     // A walk would look up each key for each row.
     const count = few * Math.ceil(keys.length / keysPerRow);

@@ -49,13 +49,14 @@ export class RowPlanner {
 
   /** If an index has few candidates, returns windows over the whole order, each with some of them. */
   async sorted(query: PartQuery): Promise<Window[] | undefined> {
+    if (query.ids !== undefined) {
+      const numbers = sql`(SELECT number FROM catalog_body WHERE id IN ${listSql(query.ids)})`;
+      return [windowOver(numbers, query)];
+    }
     const candidates = await fewCandidates(this.#run, query, this.#windowRows);
     if (candidates === undefined) return undefined;
     const rest = candidates.haveKeys ? { ...query, keys: undefined } : query;
-    return listsOf(candidates.numbers, this.#windowRows).map((numbers) => ({
-      statement: selectFromRows(sql`catalog_row r NOT INDEXED WHERE r.number IN ${listSql(numbers)}`, rest),
-      end: undefined,
-    }));
+    return listsOf(candidates.numbers, this.#windowRows).map((numbers) => windowOver(listSql(numbers), rest));
   }
 
   /** Returns the window that follows `query.after`. */
@@ -108,6 +109,11 @@ export class RowPlanner {
     );
     return row?.[0] as string | undefined;
   }
+}
+
+function windowOver(numbers: Sql, query: PartQuery): Window {
+  const source = sql`catalog_row r NOT INDEXED WHERE r.number IN ${numbers}`;
+  return { statement: selectFromRows(source, query), end: undefined };
 }
 
 /** Sorts the rows of `source`, which ends in a condition, and reads the values of only the first. */

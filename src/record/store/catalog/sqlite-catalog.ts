@@ -91,12 +91,18 @@ export class SqliteCatalog implements CatalogStore {
   }
 
   async usedKeys(keys: readonly number[]): Promise<number[]> {
-    const used: number[] = [];
-    for (const key of keys) {
-      const found = await this.#read(sql`SELECT 1 FROM catalog_key WHERE key = ${key} LIMIT 1`);
-      if (found.length > 0) used.push(key);
-    }
-    return used;
+    const used = new Set<number>();
+    for (const list of listsOf(keys, listLengthMax))
+      // A key with many rows fills the result, and is then left out.
+      for (let open = list; open.length > 0;) {
+        const limit = open.length === 1 ? 1 : 2 * open.length;
+        const found = await this.#read(
+          sql`SELECT key FROM catalog_key WHERE key IN ${listSql(open)} LIMIT ${limit}`,
+        );
+        for (const [key] of found) used.add(Number(key));
+        open = found.length < limit ? [] : open.filter((key) => !used.has(key));
+      }
+    return keys.filter((key) => used.has(key));
   }
 
   async countRows(keys: readonly number[], { from, to }: IdRange): Promise<number> {
