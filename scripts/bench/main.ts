@@ -179,10 +179,10 @@ rows: ${[...rowNames].join(" ")}
   --catalog-data FOLDER  --report, rows live, catalog, forget and phoenix: keeps the filled ledgers there, and uses those that it has
   --catalog-without-index  row catalog: fills and serves the month with --index none, which is quicker
   --live-chats N     rows live, forget and chats: running chats; default 100, in live-endurance 300, in chats 12
-  --live-seconds N   rows live and forget: how long they talk in a round; default 20, in live-endurance 600; rows chats: of one answer, default 10
+  --live-seconds N   rows live and forget: how long they talk in a round; default 20, in live-endurance 600, in live-hour 3600; rows chats: of one answer, default 10
   --live-turns N     rows live, forget and chats: turns of the longest chat; default 200
   --live-tenant      row live-endurance: all calls have the token of one tenant
-  --live-postgres    row live-endurance: the ledger is stored in PostgreSQL
+  --live-postgres    rows live-endurance and live-hour: the ledger is stored in PostgreSQL
   --markdown         prints the table as Markdown
   --json FILE        also writes the lines as JSON`;
 

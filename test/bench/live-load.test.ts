@@ -53,6 +53,18 @@ test("a crowd sends the same steps however its time is divided", async () => {
   expect(divided).toEqual(whole);
 });
 
+test("a chat that has ended gives its place to a new one, and its turns still count", async () => {
+  const crowd = new Crowd(new ScriptedTarget(), { chats: 2, turnsMax: 1, chatsEnd: true });
+  await crowd.sendHistories();
+  const [first, second] = crowd.chats as [RunningChat, RunningChat];
+  await crowd.talk(1);
+  const [successor, other] = crowd.chats as [RunningChat, RunningChat];
+  expect([crowd.endedChats, other]).toEqual([1, second]);
+  expect(successor.user).not.toBe(first.user);
+  expect(successor.certainSteps).toBeGreaterThan(0);
+  expect(crowd.turns).toBeCloseTo(3);
+});
+
 test.each([
   ["the current row", ["current"], true, "fulfilled"],
   ["an earlier row that is called stale", ["earlier"], false, "fulfilled"],
@@ -115,6 +127,15 @@ test.each([
   ["a rise below the floor", [0, 0, 0, 1, 2, 4, 6, 8], "ok"],
 ] as const)("growthLine() judges %s", (what, samples, verdict) => {
   expect(verdictOf(growthLine({ what, unit: "", samples, floor: 10, growthMax: 1.5 }))).toBe(verdict);
+});
+
+test("growthLine() compares thirds on request", () => {
+  const samples = [1, 2, 3, 40, 50, 60, 700, 800, 900];
+  expect(growthLine({ what: "x", unit: "", samples, floor: 0, growthMax: 1, part: "third" })).toMatchObject({
+    what: "x in the last third",
+    ours: { value: 800 },
+    against: { value: 50 },
+  });
 });
 
 test("liveLines() scores a ratio only if it has both sides", () => {

@@ -85,6 +85,18 @@ test(
   limitMs,
 );
 
+test(
+  "live-hour gets true answers while chats end and begin",
+  async () => {
+    expect(await judgedLines("live-hour", "--live-turns", "1", "--live-seconds", "4")).toEqual([
+      ...enduranceLines.slice(0, 2),
+      "memory in the last third",
+      "memory after the silence",
+    ]);
+  },
+  limitMs,
+);
+
 test.skipIf(postgresPrograms === undefined)(
   "live-endurance gets true answers on PostgreSQL (needs initdb)",
   async () => {

@@ -10,7 +10,7 @@ import type { Bench, Row } from "../run/bench.ts";
 import { measureBesidePhoenix } from "./live/beside-phoenix.ts";
 import { measureDownload } from "./live/console-download.ts";
 import { measureCrowd } from "./live/crowd-costs.ts";
-import { enduranceLines } from "./live/endurance.ts";
+import { enduranceLines, hourLines } from "./live/endurance.ts";
 import { liveLines, type Round } from "./live/lines.ts";
 import { measureShow } from "./live/show.ts";
 
@@ -43,4 +43,5 @@ export const liveRows: readonly Row[] = [
     },
   })),
   { name: "live-endurance", needs: [], onRequest: true, run: enduranceLines },
+  { name: "live-hour", needs: [], onRequest: true, run: hourLines },
 ];

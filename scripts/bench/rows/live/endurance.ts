@@ -1,5 +1,5 @@
 /**
- * A large crowd talks for a long time to a server with little memory.
+ * A crowd talks for a long time: to a server with little memory, or to one with default settings.
  *
  * @module
  */
@@ -16,9 +16,10 @@ import type { Bench } from "../../run/bench.ts";
 import { catchUp, filledMonth, storeMonth } from "../catalog/filled-month.ts";
 import { askedUser, monthUntilToday } from "../catalog/month.ts";
 import { Crowd } from "./crowd.ts";
-import { growthLine } from "./growth.ts";
+import { growthLine, type Series } from "./growth.ts";
 import { LedgerTarget, type Tenant } from "./ledger-target.ts";
 import { startOnCopy } from "./on-month.ts";
+import type { CrowdSize } from "./options.ts";
 import { askEndedUser, askTranscript, finishAndCheck } from "./questions.ts";
 import { type Waits, watchedTalk } from "./watched-talk.ts";
 
@@ -28,21 +29,26 @@ const samplesPerLogLine = 30;
 const showPauseMs = 5000;
 /** A server could keep its lag low by making the senders wait. */
 const delaySecondsMax = 30;
+/** The silence after an hour's talk is ten minutes, in which the caches expire. */
+const silencePerTalk = 1 / 6;
+
+interface Talk extends CrowdSize {
+  /** How the memory is judged. */
+  readonly level: Pick<Series, "part" | "growthMax">;
+}
 
 export async function enduranceLines(bench: Bench): Promise<Line[]> {
   const { endurance, turns, asTenant } = bench.live;
   await using stack = new AsyncDisposableStack();
-  const ledger = await startSmallServer(bench, stack);
+  const ledger = await startServer(bench, stack, ["--memory-mib", `${memoryMib}`]);
   const target = new LedgerTarget(ledger, { tenant: asTenant ? await newTenant(ledger) : undefined });
   const crowd = new Crowd(target, { chats: endurance.chats, turnsMax: turns });
   await crowd.sendHistories();
   const peakMb = async (): Promise<number> => (await highestResidentBytes(ledger.pid)) / 1e6;
   const peakBefore = await peakMb();
   const refusalsBefore = { ...target.refusals };
-  const lines = await talkLines(bench, crowd, target);
-  bench.log("checking every list and transcript");
-  await finishAndCheck(crowd);
-  for (const chat of crowd.chats) await askTranscript(target, chat);
+  const lines = await talkLines(bench, crowd, target, { ...endurance, level: { growthMax: 1.1 } });
+  await checkAll(bench, crowd, target);
   // The month is outside the tenant's prefix.
   if (asTenant) await askEndedUser(target, askedUser, []);
   return [
@@ -60,9 +66,48 @@ export async function enduranceLines(bench: Bench): Promise<Line[]> {
   ];
 }
 
-async function startSmallServer(bench: Bench, stack: AsyncDisposableStack): Promise<Ledger> {
+/** Chats end and new ones begin, so the server's work stays the same while the number of chats that it has seen grows. */
+export async function hourLines(bench: Bench): Promise<Line[]> {
+  const { hour, turns } = bench.live;
+  await using stack = new AsyncDisposableStack();
+  const ledger = await startServer(bench, stack, []);
+  const target = new LedgerTarget(ledger);
+  const crowd = new Crowd(target, { chats: hour.chats, turnsMax: turns, chatsEnd: true });
+  await crowd.sendHistories();
+  const lines = await talkLines(bench, crowd, target, { ...hour, level: { part: "third", growthMax: 1 } });
+  const talkMb = (await residentBytes(ledger.pid)) / 1e6;
+  await checkAll(bench, crowd, target);
+  const silentSeconds = Math.ceil(hour.seconds * silencePerTalk);
+  bench.log(`waiting for ${silentSeconds} s`);
+  const { allMs } = await cpuDuring(ledger.pid, () => Bun.sleep(1000 * silentSeconds));
+  const silentMb = (await residentBytes(ledger.pid)) / 1e6;
+  return [
+    ...lines,
+    { what: "chats that ended", ours: { value: crowd.endedChats, unit: "" } },
+    { what: "peak memory", ours: { value: (await highestResidentBytes(ledger.pid)) / 1e6, unit: "MB" } },
+    {
+      what: "memory after the silence",
+      ours: { value: silentMb, unit: "MB" },
+      against: { name: "at the end of the talk", value: talkMb, unit: "MB" },
+      bar: { score: { value: silentMb / talkMb, unit: "x" }, better: "less", atLeast: 0.9 },
+      note: `${silentSeconds} s later`,
+    },
+    { what: "CPU of a second of the silence", ours: { value: allMs / silentSeconds, unit: "ms" } },
+  ];
+}
+
+async function checkAll(bench: Bench, crowd: Crowd, target: LedgerTarget): Promise<void> {
+  bench.log("checking every list and transcript");
+  await finishAndCheck(crowd);
+  for (const chat of crowd.chats) await askTranscript(target, chat);
+}
+
+async function startServer(
+  bench: Bench,
+  stack: AsyncDisposableStack,
+  limit: readonly string[],
+): Promise<Ledger> {
   const { conversations } = bench.catalog;
-  const limit = ["--memory-mib", `${memoryMib}`];
   if (!bench.live.onPostgres)
     return await startOnCopy(await filledMonth(bench, "current", conversations), stack, limit);
   const flags = ["--scrub-rate", "0", ...(await storeFlags(bench, stack.use(await startDatabase(bench))))];
@@ -83,8 +128,12 @@ async function newTenant({ url }: Ledger): Promise<Tenant> {
   return { prefix, token };
 }
 
-async function talkLines(bench: Bench, crowd: Crowd, target: LedgerTarget): Promise<Line[]> {
-  const { chats, seconds } = bench.live.endurance;
+async function talkLines(
+  bench: Bench,
+  crowd: Crowd,
+  target: LedgerTarget,
+  { chats, seconds, level }: Talk,
+): Promise<Line[]> {
   const turnsBefore = crowd.turns;
   const lags: number[] = [];
   const megabytes: number[] = [];
@@ -118,7 +167,7 @@ async function talkLines(bench: Bench, crowd: Crowd, target: LedgerTarget): Prom
       bar: { score: delay, better: "less", atLeast: delaySecondsMax },
     },
     growthLine({ what: "the catalog's lag", unit: "", samples: lags, floor: chats, growthMax: 1.5 }),
-    growthLine({ what: "memory", unit: "MB", samples: megabytes, floor: 0, growthMax: 1.1 }),
+    growthLine({ what: "memory", unit: "MB", samples: megabytes, floor: 0, ...level }),
   ];
 }
 

@@ -9,15 +9,19 @@ export interface Series {
   /** A level that is harmless, so that a rise from nearly nothing does not count. */
   readonly floor: number;
   readonly growthMax: number;
+  /** By default a quarter. */
+  readonly part?: keyof typeof partsOfRun;
 }
 
-/** Compares the median of a run's last quarter with that of its second. Caches fill during the first. */
-export function growthLine({ what, unit, samples, floor, growthMax }: Series): Line {
-  const quarter = samples.length / 4;
-  const early = median(samples.slice(Math.floor(quarter), Math.ceil(2 * quarter)));
-  const late = median(samples.slice(Math.floor(3 * quarter)));
+const partsOfRun = { third: 3, quarter: 4 } as const;
+
+/** Compares the median of a run's last part with that of its second. Caches fill during the first. */
+export function growthLine({ what, unit, samples, floor, growthMax, part = "quarter" }: Series): Line {
+  const length = samples.length / partsOfRun[part];
+  const early = median(samples.slice(Math.floor(length), Math.ceil(2 * length)));
+  const late = median(samples.slice(Math.floor(samples.length - length)));
   return {
-    what: `${what} in the last quarter`,
+    what: `${what} in the last ${part}`,
     ours: { value: late, unit },
     against: { name: "in the second", value: early, unit },
     bar: { score: { value: late / Math.max(floor, early), unit: "x" }, better: "less", atLeast: growthMax },

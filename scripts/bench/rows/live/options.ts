@@ -12,6 +12,7 @@ export interface CrowdSize {
 export interface LiveOptions {
   readonly round: CrowdSize;
   readonly endurance: CrowdSize;
+  readonly hour: CrowdSize;
   /** Of the rows `chats`. The seconds are those of one answer. */
   readonly answers: CrowdSize;
   /** The history of the chat that is shown. No chat of a crowd has a longer one. */
@@ -45,6 +46,7 @@ export function liveOptionsOf(flags: Flags): LiveOptions | string {
   return {
     round: sizeOf({ chats: 100, seconds: 20 }),
     endurance: sizeOf({ chats: 300, seconds: 600 }),
+    hour: sizeOf({ chats: 100, seconds: 3600 }),
     answers: sizeOf({ chats: 12, seconds: 10 }),
     turns: Number(flags["live-turns"] ?? 200),
     asTenant: flags["live-tenant"] === true,

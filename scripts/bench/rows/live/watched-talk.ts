@@ -52,12 +52,13 @@ export async function watchedTalk(
 }
 
 async function keepAsking(
-  { chats }: Crowd,
+  crowd: Crowd,
   { ask, pauseMsAfter }: Asker,
   signal: AbortSignal,
 ): Promise<number[]> {
   const waitsMs: number[] = [];
   while (!signal.aborted) {
+    const { chats } = crowd;
     const chat = chats[(waitsMs.length * chatStride) % chats.length];
     assert(chat !== undefined, "a crowd has chats");
     const beganMs = performance.now();
