@@ -40,6 +40,8 @@ export interface ReadingCall extends HoldingCall, Pick<PortOptions, "onUnanswere
   readonly unchangedAmong?: (ends: ContextEnds) => Promise<boolean[]>;
   /** True if each read waits for another thread. */
   readonly readsAhead?: boolean;
+  /** True if its result goes to another thread, which gets copies of all texts. */
+  readonly copiesResult?: boolean;
   /** Is told the processor time of its tasks on reading threads. */
   readonly onThreadTime?: (ms: number) => void;
   /** Is told the size of each entry. */
@@ -269,6 +271,9 @@ export class LedgerPort implements ConversationPort, Disposable {
 }
 
 export function entryMessageOf(entry: LedgerEntry, contentHash: Uint8Array = new Uint8Array(0)): Entry {
+  const { id, key, payload, appendedAtNs, lamport, erased } = entry;
   const [sequence, metadata] = [BigInt(entry.sequence), Object.fromEntries(entry.metadata)];
-  return create(EntrySchema, { ...entry, sequence, metadata, contentHash });
+  if (erased !== undefined) return create(EntrySchema, { ...entry, sequence, metadata, contentHash });
+  const $typeName = "converge.context.v1.Entry";
+  return { $typeName, id, key, payload, sequence, appendedAtNs, metadata, lamport, contentHash };
 }

@@ -14,6 +14,7 @@ import { stepsDerivation } from "../answers/steps/steps-derivation.ts";
 import { transcriptTask } from "../answers/transcript/transcript-task.ts";
 import { namesTask } from "../indexes/catalog/name-scans.ts";
 import { rowTask } from "../indexes/catalog/read-row.ts";
+import { smallRowsTask } from "../indexes/catalog/small-rows.ts";
 import { keptOutlineTask } from "../readers/kept-outlines.ts";
 import type { ToThread } from "../readers/threads/messages.ts";
 import { serveTasks } from "../readers/threads/serve-tasks.ts";
@@ -27,6 +28,7 @@ declare const self: Worker;
 
 const tasks = [
   rowTask,
+  smallRowsTask,
   namesTask,
   ownerTask,
   transcriptTask,

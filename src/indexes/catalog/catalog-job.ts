@@ -46,7 +46,7 @@ const noticeName = "catalog-updates";
 const pollMs = 10_000;
 /** The rest between two passes over the marks while the ledger is busy. It grows with their number. */
 const passRestMs = { min: 500, perMark: 1, max: 5000 } as const;
-const contextsPerStep = { usual: 64, underLoad: 8 } as const;
+const contextsPerStep = { usual: 64, small: 256, underLoad: 8 } as const;
 /** The job rests to measure the load after this time, if so many entries have arrived. */
 const probeAfter = { ms: 2000, entries: 64 } as const;
 /** In a crowd the job lets changes gather between two looks, up to so many entries. */
@@ -269,7 +269,8 @@ export class CatalogJob {
           return isPostponed;
         };
         do {
-          const ids = due.splice(0, contextsPerStep[this.#pace.isBusy ? "underLoad" : "usual"]);
+          const size = refresher.meetsSmallContexts ? "small" : "usual";
+          const ids = due.splice(0, contextsPerStep[this.#pace.isBusy ? "underLoad" : size]);
           await refresher.refresh(ids, { signal, onRead, postpones }).catch((error: unknown) => {
             if (failures.length === 0) this.#failedIds = ids;
             if (error instanceof StoreError) throw error;

@@ -56,7 +56,8 @@ export function readRow(call: ReadingCall, id: string): Promise<RowReading> {
   return runTask(rowTask, call, id, id);
 }
 
-async function readRowHere(call: ReadingCall, id: string): Promise<RowReading> {
+/** As `readRow`, on this thread. */
+export async function readRowHere(call: ReadingCall, id: string): Promise<RowReading> {
   using port = new RowPort(call);
   try {
     const read = await unlessUndecodable(readEntries(port, id));
@@ -65,15 +66,17 @@ async function readRowHere(call: ReadingCall, id: string): Promise<RowReading> {
     const isStore = isStoreContext(id) && (await sampleOf(port, id)).length > 0;
     call.signal?.throwIfAborted();
     const probed = [...port.probed.difference(new Set(row.members))];
-    // A text may be a slice that keeps its whole payload in memory.
-    const texts = copyOfData({
+    const texts = {
+      line: row.line,
       users: row.users,
       members: row.members,
       probed,
       listed: [...port.listed],
       ...(port.services.size > 0 && { services: [...port.services] }),
-    });
-    return { row: { ...row, ...texts }, ownsMembers: reading.ownsMembers && row.gap === undefined, isStore };
+    };
+    // A text may be a slice that keeps its whole payload in memory.
+    const own = call.copiesResult === true ? texts : copyOfData(texts);
+    return { row: { ...row, ...own }, ownsMembers: reading.ownsMembers && row.gap === undefined, isStore };
   } catch (error) {
     call.signal?.throwIfAborted();
     throw error;
@@ -126,7 +129,7 @@ async function rowOf(port: RowPort, conversation: Conversation, reads?: ContextR
     // The marks count steps, so they do not fit a row that leaves some to another service.
     history: rows.length === steps.length ? historyMarksOf(conversation, steps) : undefined,
     notices,
-    line: copyOfData(lineOf(rated, steps)),
+    line: lineOf(rated, steps),
   };
 }
 
@@ -171,7 +174,7 @@ async function withOutline(port: RowPort, row: ListedRow): Promise<ListedRow> {
     users,
     members: members?.map(({ contextId }) => contextId) ?? row.members,
     steps,
-    line: { ...line, summary: { ...line.summary, source, user: copyOfData(users[0] ?? "") } },
+    line: { ...line, summary: { ...line.summary, source, user: users[0] ?? "" } },
   });
 }
 

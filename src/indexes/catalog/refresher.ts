@@ -15,6 +15,7 @@ import type { CatalogParts } from "./catalog-parts.ts";
 import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
 import { KeptReaders } from "../../readers/kept-readers.ts";
 import { erasedRow, readRow, type RowReading } from "./read-row.ts";
+import { type BatchOrder, RowBatches } from "./row-batches.ts";
 import { planReadings, type Reading } from "./store-readings.ts";
 import { threadTime } from "../../system/thread-time.ts";
 
@@ -41,10 +42,12 @@ export class Refresher {
   readonly #parts: CatalogParts;
   readonly #writer: CatalogWriter;
   readonly #call: ReadingCall;
+  readonly #batches: RowBatches;
   /** The contexts that are being read, or whose reading is not stored yet. Each resolves with the kind of its row. */
   readonly #begun = new Map<string, Promise<Row["kind"]>>();
   readonly #unstored: Reading[] = [];
   readonly #store = singleFlight(() => this.#storeAll());
+  #meetsSmallContexts = false;
 
   /** `stopped` ends all readings. */
   constructor(parts: CatalogParts, writer: CatalogWriter, stopped: AbortSignal) {
@@ -65,6 +68,12 @@ export class Refresher {
       // The lanes bound the small reads, and large ones take turns.
       hold: (bytes) => bytes > 0 && stopped.throwIfAborted(),
     };
+    this.#batches = new RowBatches(this.#call, parts.lanes);
+  }
+
+  /** True if the last call has read many contexts, all in batches. A call for several transactions is then short, and more efficient. */
+  get meetsSmallContexts(): boolean {
+    return this.#meetsSmallContexts;
   }
 
   /**
@@ -78,10 +87,36 @@ export class Refresher {
     if (begun === undefined) return false;
     await this.#parts.attributeNames?.reach(begun.manifest.attributeNames?.version ?? 0);
     const failures: unknown[] = [];
-    const marks = await store.marksOf(ids);
-    const erased = await this.#parts.erasedAmong?.(marks.map(({ id }) => id));
-    await inLanes(marks, lanes, async ({ id }) => {
-      if (signal.aborted || this.#isOwned(id) || postpones?.(id) === true) return;
+    const marked = (await store.marksOf(ids)).map(({ id }) => id);
+    const erased = await this.#parts.erasedAmong?.(marked);
+    const left = new Set(marked);
+    const isDue = (id: string): boolean => {
+      if (signal.aborted || this.#isOwned(id) || postpones?.(id) === true) left.delete(id);
+      return left.has(id);
+    };
+    let batched = 0;
+    const order: BatchOrder = {
+      wants: (id) => erased?.has(id) !== true && !this.#begun.has(id) && isDue(id),
+      onRead: (reading, cpuMs) => {
+        const { id, kind } = reading.row;
+        left.delete(id);
+        batched += 1;
+        if (!this.#begun.has(id)) this.#begun.set(id, Promise.resolve(this.#add(reading, begun)));
+        onRead?.(id, { cpuMs, isConversation: kind !== "part" });
+      },
+    };
+    for (let at = 0; at < marked.length; at += batchRows) {
+      const read = this.#batches.read(marked.slice(at, at + batchRows), order);
+      // The earlier rows are stored while the threads read these.
+      if (at > 0) await this.#store().finally(() => read);
+      await read;
+    }
+    const single = [...left];
+    this.#meetsSmallContexts = marked.length >= batchRows && batched === marked.length;
+    await inLanes(single, lanes, async (id) => {
+      const batchEnd = this.#batches.endOf(id);
+      if (batchEnd !== undefined) await batchEnd;
+      if (!isDue(id)) return;
       const [beganMs, beganCpuMs] = [clock.monotonicMs(), threadTime.nowMs()];
       let threadMs: number | undefined;
       const call = { ...this.#call, onThreadTime: (ms: number) => (threadMs = (threadMs ?? 0) + ms) };
@@ -91,7 +126,7 @@ export class Refresher {
         failures.push(error);
       });
       const allLanesMs = Math.min(clock.monotonicMs() - beganMs, threadTime.nowMs() - beganCpuMs);
-      const cpuMs = threadMs ?? allLanesMs / Math.min(lanes, marks.length);
+      const cpuMs = threadMs ?? allLanesMs / Math.min(lanes, single.length);
       onRead?.(id, { cpuMs, isConversation: kind !== "part" });
       if (this.#isBatchFull) await this.#store();
     });
@@ -112,14 +147,17 @@ export class Refresher {
   #readOnce(id: string, begun: Snapshot, read: () => RowReading | Promise<RowReading>): Promise<Row["kind"]> {
     return this.#begun.getOrInsertComputed(id, async () => {
       try {
-        const reading = await read();
-        this.#unstored.push({ ...reading, begun });
-        return reading.row.kind;
+        return this.#add(await read(), begun);
       } catch (error) {
         this.#begun.delete(id);
         throw error;
       }
     });
+  }
+
+  #add(reading: RowReading, begun: Snapshot): Row["kind"] {
+    this.#unstored.push({ ...reading, begun });
+    return reading.row.kind;
   }
 
   async #storeAll(): Promise<void> {

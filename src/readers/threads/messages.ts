@@ -8,6 +8,7 @@ import { asError, type ErrorCode, type ErrorFacts, LedgerError } from "../../cor
 import { joinBytes } from "../../core/join-bytes.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { GetResult } from "../../record/ledger/reader.ts";
+import type { StoredEntry } from "../../record/ledger/store-port.ts";
 
 /** The parts of a `ReadingCall` that are no functions. */
 export interface CallTerms {
@@ -63,33 +64,63 @@ export type TaskEvent =
 
 export type FromThread = TaskEvent & Usage & { readonly task: number };
 
-/** A clone would copy the whole buffer of each view, so the bytes of a page are joined. */
-export interface PackedPage extends Omit<GetResult, "entries" | "resumeToken"> {
-  /** The hash and the encoding of each entry, and then the resume token. */
+/** A clone would copy the whole buffer of each view, so the bytes of entries are joined. */
+interface PackedEntries {
+  /** The hash and the encoding of each entry, and then any others. */
   readonly bytes: Uint8Array;
   /** For each entry its sequence, and the lengths of its two parts. */
   readonly numbers: readonly number[];
 }
 
+/** Its bytes end with the resume token. */
+export interface PackedPage extends PackedEntries, Omit<GetResult, "entries" | "resumeToken"> {}
+
+export interface PackedContexts extends PackedEntries {
+  readonly contextIds: readonly string[];
+  /** The number of entries of each. */
+  readonly counts: readonly number[];
+}
+
 export function packPage({ entries, resumeToken, latestSequence, more, newestFirst }: GetResult): PackedPage {
-  const bytes = joinBytes([...entries.flatMap(({ contentHash, wire }) => [contentHash, wire]), resumeToken]);
+  return { ...packEntries(entries, resumeToken), latestSequence, more, newestFirst };
+}
+
+export function unpackPage(page: PackedPage): GetResult {
+  const { bytes, latestSequence, more, newestFirst } = page;
+  const { entries, end } = unpackEntries(page);
+  return { entries, resumeToken: bytes.slice(end), latestSequence, more, newestFirst };
+}
+
+export function packContexts(contexts: ReadonlyMap<string, readonly StoredEntry[]>): PackedContexts {
+  const lists = [...contexts.values()];
+  const counts = lists.map(({ length }) => length);
+  return { ...packEntries(lists.flat()), contextIds: [...contexts.keys()], counts };
+}
+
+export function unpackContexts(packed: PackedContexts): Map<string, StoredEntry[]> {
+  const { entries } = unpackEntries(packed);
+  return new Map(packed.contextIds.map((id, at) => [id, entries.splice(0, packed.counts[at])]));
+}
+
+function packEntries(entries: readonly StoredEntry[], ...others: readonly Uint8Array[]): PackedEntries {
+  const bytes = joinBytes([...entries.flatMap(({ contentHash, wire }) => [contentHash, wire]), ...others]);
   const numbers = entries.flatMap(({ sequence, contentHash, wire }) => [
     sequence,
     contentHash.length,
     wire.length,
   ]);
-  return { bytes, numbers, latestSequence, more, newestFirst };
+  return { bytes, numbers };
 }
 
-export function unpackPage({ bytes, numbers, latestSequence, more, newestFirst }: PackedPage): GetResult {
-  let at = 0;
-  const take = (length = 0): Uint8Array => bytes.subarray(at, (at += length));
+function unpackEntries({ bytes, numbers }: PackedEntries): { entries: StoredEntry[]; end: number } {
+  let end = 0;
+  const take = (length = 0): Uint8Array => bytes.subarray(end, (end += length));
   const entries = Array.from({ length: numbers.length / 3 }, (_, index) => ({
     sequence: numbers[3 * index] ?? 0,
     contentHash: take(numbers[3 * index + 1]),
     wire: take(numbers[3 * index + 2]),
   }));
-  return { entries, resumeToken: bytes.slice(at), latestSequence, more, newestFirst };
+  return { entries, end };
 }
 
 const causesMax = 3;

@@ -103,6 +103,7 @@ export class ServedTask {
       signal,
       isAlwaysSmall,
       readsAhead: true,
+      copiesResult: true,
       readers: keepsReaders ? readers : undefined,
       ledger: {
         get: async ({ holder: _holder, resumeToken, ...range }) => {

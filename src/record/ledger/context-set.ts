@@ -195,7 +195,7 @@ function bytesOf({ head }: ContextInfo): number {
 }
 
 /** Answers as the ledger does. Returns undefined for a request that only the ledger can answer, or refuse. */
-function answerFrom(all: readonly StoredEntry[], request: GetRequest): GetResult | undefined {
+export function answerFrom(all: readonly StoredEntry[], request: GetRequest): GetResult | undefined {
   const { key, limit, maxBytes, resumeToken, beforeSequence = 0n, newestFirst = false } = request;
   const latestSequence = all.length;
   const tokenAt = (sequence: number): Uint8Array =>

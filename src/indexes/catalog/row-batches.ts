@@ -1,0 +1,103 @@
+/**
+ * Finds the small ones among stale contexts, and has the reading threads read them in batches.
+ *
+ * @module
+ */
+
+import { tracePrefixOf } from "../../core/trace-contexts.ts";
+import type { ReadingCall } from "../../readers/ledger-port.ts";
+import { inLanes } from "../../system/in-lanes.ts";
+import type { RowReading } from "./read-row.ts";
+import { fetchSmall, readSmallRows, type SmallContext } from "./small-rows.ts";
+
+export interface BatchOrder {
+  /** Asked before a context is fetched. */
+  readonly wants: (id: string) => boolean;
+  /** `cpuMs` is its part of the thread's time. */
+  readonly onRead: (reading: RowReading, cpuMs: number) => void;
+}
+
+/** Fewer contexts, such as those of a question about a few running chats, get a task each. */
+const contextsMin = 8;
+/** The next batch is fetched while a thread reads one. */
+const batchContexts = 16;
+const batchesUnderWayMax = 4;
+const unfitMax = 16_384;
+/** After a call in which no context has fitted, so many others try none. Neighbours by id are usually of one kind. */
+const skipsAfterMiss = 7;
+
+export class RowBatches {
+  readonly #call: ReadingCall;
+  readonly #lanes: number;
+  /** The contexts that a thread has got, each with the end of its batch. */
+  readonly #underWay = new Map<string, Promise<void>>();
+  /** The hashes of contexts that have needed a task of their own, so that a running chat is tried only once. */
+  readonly #unfit = new Set<number>();
+  #skips = 0;
+
+  constructor(call: ReadingCall, lanes: number) {
+    this.#call = call;
+    this.#lanes = lanes;
+  }
+
+  /** Returns the end of the batch that is reading the context, if one is. It never rejects. */
+  endOf(id: string): Promise<void> | undefined {
+    return this.#underWay.get(id);
+  }
+
+  /** Reads some of the contexts, or none. It does not report failures: the task of a single context meets them too. */
+  async read(ids: readonly string[], order: BatchOrder): Promise<void> {
+    if (this.#call.threads === undefined) return;
+    const fit = ids.filter((id) => tracePrefixOf(id) === undefined && !this.#unfit.has(hashOf(id)));
+    if (fit.length < contextsMin) return;
+    if (this.#skips > 0) {
+      this.#skips -= 1;
+      return;
+    }
+    const batches: Promise<void>[] = [];
+    const fetched: SmallContext[] = [];
+    let hasFailed = false;
+    await inLanes(fit, this.#lanes, async (id) => {
+      // After a failure, further reads could each take long.
+      if (hasFailed || this.#underWay.has(id) || !order.wants(id)) return;
+      try {
+        const small = await fetchSmall(this.#call, id);
+        if (small === undefined) this.#noteUnfit(id);
+        else fetched.push(small);
+      } catch {
+        hasFailed = true;
+        this.#noteUnfit(id);
+      }
+      if (fetched.length >= batchContexts) batches.push(this.#start(fetched.splice(0), order));
+      await batches.at(-batchesUnderWayMax);
+    });
+    await Promise.all([...batches, this.#start(fetched, order)]);
+    if (fit.every((id) => this.#unfit.has(hashOf(id)))) this.#skips = skipsAfterMiss;
+  }
+
+  async #start(fetched: readonly SmallContext[], { onRead }: BatchOrder): Promise<void> {
+    const small = fetched.filter(({ id }) => !this.#underWay.has(id));
+    if (small.length === 0) return;
+    const { promise: end, resolve } = Promise.withResolvers<void>();
+    for (const { id } of small) this.#underWay.set(id, end);
+    let cpuMs = 0;
+    const call = { ...this.#call, onThreadTime: (ms: number) => (cpuMs += ms) };
+    const readings = await readSmallRows(call, small).catch(() => []);
+    const readIds = new Set(readings.map(({ row }) => row.id));
+    for (const { id } of small) {
+      this.#underWay.delete(id);
+      if (!readIds.has(id)) this.#noteUnfit(id);
+    }
+    resolve();
+    for (const reading of readings) onRead(reading, cpuMs / small.length);
+  }
+
+  #noteUnfit(id: string): void {
+    if (this.#unfit.size >= unfitMax) this.#unfit.clear();
+    this.#unfit.add(hashOf(id));
+  }
+}
+
+function hashOf(id: string): number {
+  return Bun.hash.xxHash32(id);
+}
