@@ -25,11 +25,44 @@ interface Queue {
 export function pairsOf(messages: readonly Message[]): Pairs {
   const pairs = new Map<ToolResult, ToolCall>();
   if (!messages.some(({ parts }) => parts.some(({ kind }) => kind === "result"))) return pairs;
+  const add = hasDistinctIds(messages) ? addPairsById : addPairs;
   // A result on an abandoned branch must not take the call of the result that replaced it.
-  addPairs(pairs, messages, ({ dropped }) => dropped ?? "");
+  add(pairs, messages, ({ dropped }) => dropped ?? "");
   // A shortened history may have dropped only one of the two.
-  if (messages.some(({ dropped }) => dropped !== undefined)) addPairs(pairs, messages, () => "");
+  if (messages.some(({ dropped }) => dropped !== undefined)) add(pairs, messages, () => "");
   return pairs;
+}
+
+/** True if each call and each result has an id, and no two calls have the same. Names and order then decide nothing. */
+function hasDistinctIds(messages: readonly Message[]): boolean {
+  const ids = new Set([""]);
+  for (const { parts } of messages)
+    for (const part of parts) {
+      if (part.kind === "result" ? part.callId === "" : part.kind === "call" && ids.has(part.id))
+        return false;
+      if (part.kind === "call") ids.add(part.id);
+    }
+  return true;
+}
+
+/** Like {@link addPairs}, in a fraction of its time. */
+function addPairsById(
+  pairs: Map<ToolResult, ToolCall>,
+  messages: readonly Message[],
+  laneOf: (message: Message) => string,
+): void {
+  const answered = new Set(pairs.values());
+  const lanes = new Map<string, Map<string, ToolCall>>();
+  for (const message of messages) {
+    const open = lanes.getOrInsertComputed(laneOf(message), () => new Map());
+    for (const part of message.parts) {
+      if (part.kind === "call" && !answered.has(part)) open.set(part.id, part);
+      if (part.kind !== "result" || pairs.has(part)) continue;
+      const call = open.get(part.callId);
+      if (call !== undefined) pairs.set(part, call);
+      open.delete(part.callId);
+    }
+  }
 }
 
 /** Pairs the calls and results that `pairs` lacks, within each lane. */

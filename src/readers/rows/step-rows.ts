@@ -60,6 +60,9 @@ export interface ConversationSteps {
   readonly notices: readonly string[];
 }
 
+/** Like {@link keptText}, with one copy for all steps. */
+type KeptName = (name: string | undefined) => string | undefined;
+
 /** The catalog stores the positions in this list. */
 export const stepKinds: readonly StepRow["kind"][] = ["user", "model", "tool", "retrieval", "run"];
 
@@ -77,6 +80,8 @@ export async function conversationSteps(
   const occurrences = new Map<string, number>();
   const feedback = feedbackOfSteps(conversation, steps);
   const keptLabels = new Map<Labels, Labels>();
+  const keptNames = new Map<string, string>();
+  const keptName: KeptName = (name) => name && keptNames.getOrInsertComputed(name, keptText);
   for (const step of steps) {
     // An await for each of many steps adds up.
     const paused = pause();
@@ -85,7 +90,7 @@ export async function conversationSteps(
     const owner = (hasServices ? await owners.ownerOf(step.message.contextId) : undefined) ?? id;
     if (owner !== id && conversationSegmentOf(owner) === conversationSegmentOf(id)) continue;
     const labels = step.labels && keptLabels.getOrInsertComputed(step.labels, (all) => all.map(keptText));
-    rows.push(rowOf(step, labels, feedback.get(step), occurrences));
+    rows.push(rowOf(step, labels, feedback.get(step), occurrences, keptName));
   }
   return { rows, notices: noticesOf(conversation) };
 }
@@ -95,6 +100,7 @@ function rowOf(
   labels: Labels | undefined,
   feedback: StepFeedback | undefined,
   occurrences: Map<string, number>,
+  keptName: KeptName,
 ): StepRow {
   const { message, request = message } = step;
   const { contextId, sequence, timeNs = 0n } = message;
@@ -108,11 +114,11 @@ function rowOf(
     kind: step.kind,
     status: step.status,
     isRoutine: step.isRoutine === true,
-    tool: keptText(step.tool),
-    model: keptText(step.model),
-    modelAlias: keptText(step.modelAlias),
-    agent: keptText(request.agent),
-    user: keptText(request.user),
+    tool: keptName(step.tool),
+    model: keptName(step.model),
+    modelAlias: keptName(step.modelAlias),
+    agent: keptName(request.agent),
+    user: keptName(request.user),
     error: keptText(step.error),
     tokens: step.tokens,
     // The difference of two reported totals has the noise of binary fractions.

@@ -13,6 +13,8 @@ import { endsOf } from "../text-ends.ts";
 /** Three unsigned numbers of 32 bits, at the positions of `markAt`. The lowest bit is that of `isDistinctive`. */
 export type StepMarks = readonly (number | undefined)[];
 
+type CharacterClass = "digit" | "small" | "capital";
+
 export const markAt = { responseId: 0, callId: 1, text: 2 } as const;
 
 /** A framework stores the failure of a model as that of its run, and in other words. So all failures have one mark. */
@@ -54,9 +56,24 @@ export function isDistinctive(mark: number): boolean {
 
 /** Tells a drawn id from a counter, a name or a placeholder: it changes often between digits, small letters and capitals. */
 export function looksRandom(id: string): boolean {
-  const words = id.slice(0, 256).split(/[^\da-z]+/i);
-  const runs = words.map((word) => word.match(/\d+|[A-Z]?[a-z]+|[A-Z]+/g)?.length ?? 1);
-  return id.length >= 8 && runs.reduce((changes, count) => changes + count - 1, 0) >= 4;
+  if (id.length < 8) return false;
+  let changes = 0;
+  let before: CharacterClass | undefined;
+  let runLength = 0;
+  for (let at = 0; at < Math.min(id.length, 256) && changes < 4; at += 1) {
+    const now = classOf(id.charAt(at));
+    const isCapitalised = before === "capital" && runLength === 1 && now === "small";
+    if (now !== before && now !== undefined && before !== undefined && !isCapitalised) changes += 1;
+    runLength = now === before ? runLength + 1 : 1;
+    before = now;
+  }
+  return changes >= 4;
+}
+
+function classOf(character: string): CharacterClass | undefined {
+  if (character >= "a" && character <= "z") return "small";
+  if (character >= "A" && character <= "Z") return "capital";
+  return character >= "0" && character <= "9" ? "digit" : undefined;
 }
 
 export function idMarkOf(kind: Step["kind"], id = ""): number | undefined {

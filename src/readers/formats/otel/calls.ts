@@ -64,14 +64,18 @@ export function callsOf<Span extends SpanFacts>(
       `${span.kind} ${span.tool ?? span.tokens?.output}`,
       ...(span.kind === "tool" ? [span.kind] : []),
     ];
-    const earlier = keys
-      .flatMap((key) => byKey.get(key) ?? [])
-      .find((other) => isTracedTwice(other, call, modelCallNs) && agree(other[0], span, isSameRun));
+    const isSameCall = (other: Call<Span>): boolean =>
+      isTracedTwice(other, call, modelCallNs) && agree(other[0], span, isSameRun);
+    let earlier: Call<Span> | undefined;
+    for (const key of keys) earlier ??= byKey.get(key)?.find(isSameCall);
     for (const layer of call) earlier?.push(layer);
     streams.open(earlier ?? call, call);
     if (earlier !== undefined) continue;
     if (span.kind === "llm") modelCallNs = span.startNs;
-    for (const key of keys) byKey.set(key, [...(byKey.get(key) ?? []).slice(1 - candidatesMax), call]);
+    for (const key of keys) {
+      const candidates = byKey.getOrInsert(key, []);
+      if (candidates.push(call) > candidatesMax) candidates.shift();
+    }
     calls.push(call);
   }
   // A layer may lack the usage or a part of it, or may not have seen the failure.
@@ -82,13 +86,20 @@ export function callsOf<Span extends SpanFacts>(
 
 /** Returns the response id, or the id of the tool call. */
 export function idOf(call: Call<SpanFacts>): string | undefined {
-  return call.slice(0, candidatesMax).find(({ callId }) => callId !== undefined)?.callId;
+  for (let at = 0; at < call.length && at < candidatesMax; at += 1) {
+    const id = call[at]?.callId;
+    if (id !== undefined) return id;
+  }
+  return undefined;
 }
 
 /** Without ids, two instrumentations must have seen the same at the same time. A retry of a tool keeps its id. */
 function isTracedTwice(earlier: Call<SpanFacts>, later: Call<SpanFacts>, modelCallNs: bigint): boolean {
-  const [[first], [span], id, otherId] = [earlier, later, idOf(earlier), idOf(later)];
-  if (earlier.length >= candidatesMax) return false;
+  const id = idOf(earlier);
+  const otherId = idOf(later);
+  if (earlier.length >= candidatesMax || (id !== undefined && otherId !== undefined && id !== otherId))
+    return false;
+  const [[first], [span]] = [earlier, later];
   const layers = earlier.filter(({ scope }) => scope === span.scope);
   const overlaps = span.startNs <= first.endNs;
   if (id === undefined || otherId === undefined)
@@ -99,7 +110,7 @@ function isTracedTwice(earlier: Call<SpanFacts>, later: Call<SpanFacts>, modelCa
       ((span.tool ?? span.tokens) !== undefined || isSameAttempt(first, span))
     );
   // Some providers give a tool call of a later answer the same id.
-  if (id !== otherId || (span.kind === "tool" && !overlaps && modelCallNs > first.startNs)) return false;
+  if (span.kind === "tool" && !overlaps && modelCallNs > first.startNs) return false;
   // One instrumentation sees an id again when a cache answers.
   return layers.every(({ traceId }) => traceId !== span.traceId && overlaps);
 }

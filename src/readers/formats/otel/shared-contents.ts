@@ -92,20 +92,28 @@ export class SharedContents {
 
 /** A function of its own, so that the closure has nothing of the parsed record. */
 function unpacking(rest: SpanContents, lists: Record<ListName, Chunks>): ReadContents {
+  if (Object.values(lists).every(({ length }) => length === 0)) return () => rest;
+  const { input: inputChunks, ...others } = lists;
   // Most uses need no history, and joining a long one for each would take a tenth of a reading.
   const input = {
     ...rest.input,
     texts: textsIn(lists.inputTexts),
     get messages() {
-      return messagesIn(lists.input);
+      return messagesIn(inputChunks);
     },
   };
-  return () => ({
+  const read: ReadContents = () => ({
     ...rest,
     input,
-    output: { ...rest.output, messages: messagesIn(lists.output), texts: textsIn(lists.outputTexts) },
-    history: messagesIn(lists.history),
+    output: { ...rest.output, messages: messagesIn(others.output), texts: textsIn(others.outputTexts) },
+    history: messagesIn(others.history),
   });
+  // A list of one chunk is that chunk, so keeping it takes no memory.
+  return Object.values(others).every(({ length }) => length <= 1) ? keeping(read()) : read;
+}
+
+function keeping(contents: SpanContents): ReadContents {
+  return () => contents;
 }
 
 /** A shared message keeps all its members. */

@@ -21,6 +21,7 @@ const chunkLengthMean = 32;
 const chunkLengthMax = 128;
 const referenceBytes = 8;
 const noChunks: Chunks = [];
+const noMessages: readonly Message[] = [];
 
 /** Of two values with one hash, only the later is shared from then on. */
 export class SharedMessages {
@@ -101,8 +102,7 @@ export class SharedMessages {
 }
 
 export function messagesIn(chunks: Chunks): readonly Message[] {
-  const [first = [], ...rest] = chunks;
-  return rest.length === 0 ? first : first.concat(...rest);
+  return chunks.length > 1 ? noMessages.concat(...chunks) : (chunks[0] ?? noMessages);
 }
 
 function joinedHash(before: number, next: number): number {

@@ -111,12 +111,18 @@ function withoutOwnUsage(
   facts: SpanFacts | undefined,
 ): LooseCount[] {
   if (facts?.tokens === undefined || (facts.kind !== "llm" && facts.kind !== "embedding")) return [...counts];
-  const figures = figuresOf(facts.tokens);
+  const { tokens } = facts;
+  const others = counts.filter(({ value }) => value !== tokens.input && value !== tokens.output);
+  // Most spans have no other counts.
+  if (others.length === 0) return others;
+  const figures = figuresOf(tokens);
+  let withAll: string | undefined;
   const matters = (name: string): boolean => {
+    withAll ??= JSON.stringify(tokensOfSpan(stored));
     const { [name]: _left, ...attributes } = stored.attributes;
-    return JSON.stringify(tokensOfSpan({ ...stored, attributes })) !== JSON.stringify(tokensOfSpan(stored));
+    return JSON.stringify(tokensOfSpan({ ...stored, attributes })) !== withAll;
   };
-  return counts
+  return others
     .filter(({ value }) => !figures.includes(value))
     .slice(0, bounds.counts)
     .filter(({ count, name }) => count !== "toolInput" || !matters(name));
@@ -189,6 +195,7 @@ class Finder {
       structure.test(value) && (value.length <= bounds.parsedLength || this.#lacking.length > 0);
     const members = isParsed ? printedValueOf(decoded(value)) : undefined;
     if (typeof members === "object") return this.#addMembers(members, path);
+    if (!this.#wants(path.nature)) return;
     const isSaid = path.isInMessage === true && path.nature === "speech";
     const isProse = (isSaid || prose.test(value.slice(0, proseLength))) && !printedObject.test(value);
     if (isProse && (isParsed || !structure.test(value))) this.#keep(value, path, path.nature);
@@ -215,8 +222,12 @@ class Finder {
     if (count !== undefined && count !== "detail") this.counts.push({ ...place, count, value });
   }
 
+  #wants(nature: TextName | undefined): nature is LooseText["nature"] {
+    return nature !== "aside" && (nature !== undefined || this.#lacking.length > 0);
+  }
+
   #keep(text: string, { place }: Path, nature: TextName | undefined): void {
-    if (nature === "aside" || (nature === undefined && this.#lacking.length === 0)) return;
+    if (!this.#wants(nature)) return;
     if (isRedaction(text) || /^<[^<>]{1,40}>$/.test(text)) return;
     const ends = endsOf(text);
     if (!/\p{L}/u.test(ends.head)) return;

@@ -72,6 +72,7 @@ function likelyExchanges({ exchanges, question }: Run, { mainTemplates, sideTemp
 
 /** Orders exchanges by the signs of being the chat. Helpers answer with a label, a query or a title, so the last sign is length. */
 export function likeliestFirst(exchanges: readonly Exchange[], question = ""): Exchange[] {
+  if (exchanges.length < 2) return [...exchanges];
   const own = new Set<Exchange | undefined>(exchanges);
   const ranked = exchanges.map((exchange, at) => {
     const { first, last, previous } = exchange;

@@ -65,7 +65,7 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
   const source = fullestLayer(layers, "input");
   const parts = isWholeRun
     ? (answerOf(span)?.parts ?? [])
-    : fullestLayer(layers, "output").contents.output.messages.flatMap((message) => message.parts);
+    : partsOf(fullestLayer(layers, "output").contents.output.messages);
   const answer: Message | undefined = parts.length === 0 ? undefined : { role: "assistant", parts };
   const readInput = (): readonly Message[] => {
     const messages = tree.roles.messagesOf(source.contents.input);
@@ -93,6 +93,12 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
     answerIn: layers,
     tokens: isWholeRun ? span.ownUsage : tokensOf(operation),
   };
+}
+
+/** The parts of a single message stay the same list, with which its words and keys are kept. */
+function partsOf(messages: readonly Message[]): Message["parts"] {
+  const only = messages.length === 1 ? messages[0] : undefined;
+  return only?.parts ?? messages.flatMap(({ parts }) => parts);
 }
 
 /** An application may record its list of messages when it has added the answer already. */

@@ -8,7 +8,7 @@ import type { PlacedMessage } from "../../../conversation.ts";
 import { isFlagged } from "../../../endings.ts";
 import type { Finish, Tokens } from "../../../message.ts";
 import { type Call, callsOf } from "../calls.ts";
-import type { Span } from "../trace.ts";
+import type { PlacedRecord, Span } from "../trace.ts";
 import { InferredRoles } from "./inferred-roles.ts";
 import { toolLayerComparison } from "./tool-layers.ts";
 import { failedSpanAround, lastStepsOfFailures } from "./unmarked-failures.ts";
@@ -151,11 +151,18 @@ export function tokensOf({ span: { tokens }, layers }: Operation): Tokens | unde
 
 /** Returns the entries of the layers, and the start of the first. */
 export function placeOf(layers: Call<Span>): Place {
-  const [{ contextId, sequence, startNs }] = layers;
-  const records = layers
-    .flatMap((span) => [span, ...span.logs.filter(({ evaluations }) => evaluations === undefined)])
-    .filter((record) => record.contextId === contextId);
-  const alsoIn = records.flatMap((record) => [record.sequence, ...(record.alsoIn ?? [])]).slice(1);
+  const { contextId, sequence, startNs } = layers[0];
+  const sequences: bigint[] = [];
+  const add = (record: PlacedRecord): void => {
+    if (record.contextId !== contextId) return;
+    sequences.push(record.sequence);
+    for (const further of record.alsoIn ?? []) sequences.push(further);
+  };
+  for (const span of layers) {
+    add(span);
+    for (const log of span.logs) if (log.evaluations === undefined) add(log);
+  }
+  const alsoIn = sequences.slice(1);
   return { contextId, sequence, alsoIn: alsoIn.length > 0 ? alsoIn : undefined, timeNs: startNs };
 }
 

@@ -20,8 +20,9 @@ const startLength = 12;
 const speech = /^(?=.*\s[\p{Ll}\p{Lo}])\S+\s+\S+\s+\S|[\p{sc=Han}\p{sc=Hiragana}\p{sc=Thai}]{5}/su;
 const speechLength = 200;
 const asideRoles: ReadonlySet<string> = new Set(["system", "developer", "summary", "notice"]);
-const keptWords = new WeakMap<Message, string>();
-const keptKeys = new WeakMap<Message, readonly string[]>();
+/** By the parts, which each telling of a chat takes from its kept spans. */
+const keptWords = new WeakMap<Message["parts"], string>();
+const keptKeys = new WeakMap<Message["parts"], { readonly role: string; readonly keys: readonly string[] }>();
 
 export function isStandIn(text: string): boolean {
   return text === notRecorded || text === notRead;
@@ -35,10 +36,10 @@ export function textOf({ parts }: Message): string {
 /** Returns the text without white space, which frameworks trim and join in their own ways. */
 export function wordsOf(message: Message | undefined): string {
   if (message === undefined) return "";
-  const known = keptWords.get(message);
+  const known = keptWords.get(message.parts);
   if (known !== undefined) return known;
   const words = textOf(message).replaceAll(/\s+/g, "");
-  keptWords.set(message, words);
+  keptWords.set(message.parts, words);
   return words;
 }
 
@@ -105,10 +106,11 @@ export function openRequestsOf(history: readonly Message[]): Message[] {
 
 /** Two messages are the same if they share a key. A history may split an answer, and drop its reasoning or the ids of its calls. */
 export function keysOf(message: Message): readonly string[] {
-  const known = keptKeys.get(message);
-  if (known !== undefined) return known;
+  const { role, parts } = message;
+  const known = keptKeys.get(parts);
+  if (known?.role === role) return known.keys;
   const keys = newKeysOf(message);
-  keptKeys.set(message, keys);
+  keptKeys.set(parts, { role, keys });
   return keys;
 }
 
