@@ -166,7 +166,7 @@ export class KeptReaders implements ExpiringCache {
   /** Returns false if there is no room. */
   #add(id: string, readers: Readers, isActive: boolean): boolean {
     const { kept, readBytes } = readers.progress;
-    const bytes = Math.max(kept.bytes, kept.entries * entryBytesMin);
+    const bytes = Math.max(kept.bytes, kept.entries * entryBytesMin) + readers.progress.toldBytes;
     const othersBytesMax = shares.keptReadersBytes * (gauge.hasSpareRoom() ? 1 : partNearLimit) - bytes;
     if (othersBytesMax < 0) return false;
     for (const displacesActive of isActive ? [false, true] : [false])

@@ -31,6 +31,7 @@ import { type OwnDialect, ownDialectOf } from "./formats/otel/own-dialect.ts";
 import { SharedContents } from "./formats/otel/shared-contents.ts";
 import { type ParsedRecord, readNothing, TraceReader } from "./formats/otel/trace-reader.ts";
 import { type PlacedRecord, traceOf } from "./formats/otel/trace.ts";
+import { KeptNarrations } from "./formats/otel/turns/kept-narrations.ts";
 import { readerOf } from "./formats/recognise.ts";
 import {
   type ContextProgress,
@@ -144,6 +145,7 @@ export class ContextReads implements ConversationPort {
     const last = progress.told;
     if (last?.traces.length === traces.length && last.traces.every((trace, at) => trace === traces[at]))
       return last.told;
+    if (last !== undefined) progress.narrations ??= new KeptNarrations();
     progress.told = undefined;
     progress.told = { traces, told: await tell(traces) };
     return progress.told.told;

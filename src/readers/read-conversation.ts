@@ -118,7 +118,7 @@ export async function toldByTraces(
 ): Promise<Told> {
   const spans = spansOfConversation(id, traces);
   const users = usersOfSpans(spans);
-  const telling = tellChats(id, spans, users);
+  const telling = tellChats(id, spans, users, progress?.narrations);
   let step = telling.next();
   for (; step.done !== true; step = telling.next()) await pause?.();
   const arrival = arrivalOf(traces, spans, conversationSegmentOf(id));

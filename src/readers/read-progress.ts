@@ -18,6 +18,7 @@ import type { Candidate } from "./formats/format.ts";
 import { SharedContents } from "./formats/otel/shared-contents.ts";
 import type { ParsedRecord, TraceReader } from "./formats/otel/trace-reader.ts";
 import type { Trace } from "./formats/otel/trace.ts";
+import type { KeptNarrations } from "./formats/otel/turns/kept-narrations.ts";
 
 export type LastEntry = Pick<Entry, "sequence" | "contentHash">;
 
@@ -71,6 +72,8 @@ export class ReadProgress {
   settledSource: ConversationSource | undefined;
   /** What the traces told at the last reading. */
   told: { readonly traces: readonly Trace[]; readonly told: Told } | undefined;
+  /** Set once the traces have grown, so that a conversation at rest takes no memory for them. */
+  narrations: KeptNarrations | undefined;
   readonly #packsSpans: boolean;
   #shared: SharedContents | undefined;
 
@@ -82,6 +85,12 @@ export class ReadProgress {
 
   get shared(): SharedContents {
     return (this.#shared ??= new SharedContents(this.abridgers?.traced, this.#packsSpans));
+  }
+
+  /** The memory that spares the next reading the telling of earlier turns. No limit counts it, because a fresh reading has none. */
+  get toldBytes(): number {
+    const ofTraces = this.narrations?.keptBytes ?? 0;
+    return this.contexts.values().reduce((sum, { reader }) => sum + (reader.format.toldBytes ?? 0), ofTraces);
   }
 
   /** By the id of each trace that was read to its end. One whose reading broke off may have an erasure that has not taken effect. */
@@ -115,6 +124,7 @@ export class ReadProgress {
   discard(): void {
     this.isResumable = false;
     this.told = undefined;
+    this.narrations = undefined;
     this.contexts.clear();
     this.traces.clear();
     this.#shared = undefined;

@@ -54,6 +54,8 @@ export interface FormatReader {
    * this. Without it, they count every value in full. A payload is a view of a larger buffer, so such a reader keeps copies.
    */
   readonly keptBytes?: number | undefined;
+  /** What `history` keeps so that its next call has less to do. It is no part of `keptBytes`. */
+  readonly toldBytes?: number;
   /** Of an abridging reader whose entries may have many messages. Limits count them like entries. */
   readonly keptMessages?: number | undefined;
   /** True if a page may have written some of the values, which only their last entry tells. */

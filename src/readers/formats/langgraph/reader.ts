@@ -14,9 +14,10 @@ import { contentKeyOf } from "../history-order.ts";
 import { caveatOfType, caveatsOf } from "./caveats.ts";
 import { disclosure } from "./disclosure.ts";
 import { messagesOf } from "./messages.ts";
-import { Replay } from "./replay.ts";
+import { Player, type Replay } from "./replay.ts";
 import { versionKinds } from "./store-words.ts";
 import { Thread } from "./thread.ts";
+import { Timeline } from "./timeline.ts";
 import { hasReadableType, typeOf } from "./values.ts";
 import { langGraphEntry } from "./words.ts";
 import { langGraphGuide } from "./sender-guide.ts";
@@ -24,25 +25,13 @@ import { langGraphGuide } from "./sender-guide.ts";
 const markKey = /^id:[^:]*:[^:]/;
 /** An extract, or the beginning of a pruned thread, may have nothing but such pieces. */
 const messagesPieceKey = /^value:[^:]*:messages:[\da-z]{8,13}$/;
-const comparedFacts = [
-  "sequence",
-  "role",
-  "messageId",
-  "agent",
-  "isSideCall",
-  "timeNs",
-  "durationMs",
-  "originId",
-  "dropped",
-  "tokens",
-  "labels",
-] as const;
 
 class LangGraphReader implements FormatReader {
   readonly #thread: Thread;
   readonly #caveats = new Set<Caveat>();
   /** The last result. An unchanged message stays the same object, so that the console does not draw it again. */
   #messages: readonly StoredMessage[] = [];
+  #player: Player | undefined;
 
   constructor(abridger?: Abridger) {
     this.#thread = new Thread(abridger);
@@ -50,6 +39,10 @@ class LangGraphReader implements FormatReader {
 
   get keptBytes(): number {
     return this.#thread.keptBytes;
+  }
+
+  get toldBytes(): number {
+    return this.#player?.keptBytes ?? 0;
   }
 
   add(value: StoredValue): Outcome {
@@ -63,7 +56,7 @@ class LangGraphReader implements FormatReader {
 
   history(): History {
     const thread = this.#thread;
-    const replay = new Replay(thread);
+    const replay = this.#replay();
     this.#messages = messagesOf(replay, thread.nodes).map((message, at) => {
       const known = this.#messages[at];
       return known !== undefined && isSame(known, message) ? known : message;
@@ -75,6 +68,18 @@ class LangGraphReader implements FormatReader {
       lacksBeginning: replay.lacksBeginning,
       caveats: [...this.#caveats, ...caveatsOf(thread, replay, this.#messages)],
     };
+  }
+
+  /** The player is kept once the thread has grown, so that a thread at rest takes no memory for it. */
+  #replay(): Replay {
+    const thread = this.#thread;
+    const timeline = new Timeline(thread.steps());
+    const player =
+      this.#player?.canGoOn(thread, timeline) === true ? this.#player : new Player(thread.chat.name());
+    this.#player = undefined;
+    const replay = player.play(thread, timeline);
+    if (this.#messages.length > 0) this.#player = player;
+    return replay;
   }
 
   #read(kind: string, name: string, subject: string, value: StoredValue): boolean {
@@ -107,9 +112,16 @@ function isCheckpointOrWrite({ key, metadata }: Sample): boolean {
 function isSame(one: StoredMessage, other: StoredMessage | undefined): boolean {
   return (
     other !== undefined &&
-    comparedFacts.every((fact) => one[fact] === other[fact]) &&
+    hasFactsOf(one, other) &&
+    hasFactsOf(other, one) &&
     (one.parts === other.parts || contentKeyOf(one) === contentKeyOf(other)) &&
     one.earlier?.length === other.earlier?.length &&
     (one.earlier ?? []).every((wording, at) => isSame(wording, other.earlier?.[at]))
   );
+}
+
+function hasFactsOf(one: StoredMessage, other: StoredMessage): boolean {
+  let fact: keyof StoredMessage;
+  for (fact in other) if (other[fact] !== one[fact] && fact !== "parts" && fact !== "earlier") return false;
+  return true;
 }

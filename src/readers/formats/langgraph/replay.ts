@@ -13,10 +13,10 @@ import { Signals } from "./signals.ts";
 import type { Slot, Wording } from "./slots.ts";
 import { type Content, followsGap, type Step, type Write } from "./steps.ts";
 import type { Thread } from "./thread.ts";
-import { type Event, isInput, Timeline } from "./timeline.ts";
+import { type Event, isInput, type Timeline } from "./timeline.ts";
 import { functional, functionalChannels, mainChannel } from "./values.ts";
 
-export class Replay {
+export interface Replay {
   readonly events: readonly Event[];
   /** In the order of the conversation. */
   readonly slots: readonly Slot[];
@@ -25,6 +25,24 @@ export class Replay {
   readonly lacksBeginning: boolean;
   /** True if the state's other values stand in for a chat. */
   readonly isRaw: boolean;
+}
+
+/** An event with all that was read for it, and that further entries may change. */
+interface Played {
+  readonly event: Event;
+  readonly checkpoint: Step["checkpoint"];
+  readonly nextCheckpoint: Step["checkpoint"];
+  readonly followsGap: boolean;
+  readonly followsTasks: boolean;
+  readonly callsEntrypoint: boolean;
+}
+
+/** For an event, and for its part of the states and slots. Texts belong to the thread. */
+const eventBytes = 512;
+
+/** Goes on after the events that it has played, as long as the thread only grows. */
+export class Player {
+  readonly #played: Played[] = [];
   readonly #chatChannel: string;
   readonly #recogniser = new Recogniser();
   readonly #signals = new Signals();
@@ -40,25 +58,83 @@ export class Replay {
   /** The chat of the last checkpoint after a gap. A prune leaves a row of these, and each may repeat the one before. */
   #survivor: ChatState | undefined;
 
-  constructor(thread: Thread) {
-    const { events, newest } = new Timeline(thread.steps());
-    this.events = events;
-    this.#chatChannel = thread.chat.name();
-    for (const event of events) {
-      if (event.write === undefined) this.#begin(event);
-      else this.#write(event, event.write);
+  constructor(chatChannel: string) {
+    this.#chatChannel = chatChannel;
+  }
+
+  get keptBytes(): number {
+    return this.#played.length * eventBytes;
+  }
+
+  /** True if the thread's events begin with the played ones, apart from the step that follows the last. */
+  canGoOn(thread: Thread, { events }: Timeline): boolean {
+    const last = this.#played.at(-1);
+    const isOpen = last?.event.write === undefined && last?.event.next === undefined;
+    const isUnchanged = (played: Played, at: number): boolean => {
+      const [event, before] = [events[at], played.event];
+      if (event?.step !== before.step || event.write !== before.write) return false;
+      const { step, next } = event;
+      return (
+        event.outer === before.outer &&
+        event.inner === before.inner &&
+        event.branch === before.branch &&
+        step.checkpoint === played.checkpoint &&
+        followsGap(step) === played.followsGap &&
+        followsTasks(step) === played.followsTasks &&
+        this.#callsEntrypoint(event) === played.callsEntrypoint &&
+        ((next === before.next && next?.checkpoint === played.nextCheckpoint) || (played === last && isOpen))
+      );
+    };
+    return thread.chat.name() === this.#chatChannel && this.#played.every(isUnchanged);
+  }
+
+  /** Requires `canGoOn`. The result is valid until the next call. */
+  play(thread: Thread, { events, newest }: Timeline): Replay {
+    const last = this.#played.pop();
+    if (last !== undefined) {
+      // Slots refer to this object.
+      last.event.next = events[this.#played.length]?.next;
+      if (last.event.write === undefined) this.#heirs.add(last.event.next);
+      this.#note(last.event);
     }
+    for (const event of events.slice(this.#played.length)) this.playEvent(event);
+    return this.#result(thread, newest);
+  }
+
+  playEvent(event: Event): void {
+    if (event.write === undefined) this.#begin(event);
+    else this.#write(event, event.write);
+    this.#note(event);
+  }
+
+  #note(event: Event): void {
+    const { step, next } = event;
+    this.#played.push({
+      event,
+      checkpoint: step.checkpoint,
+      nextCheckpoint: next?.checkpoint,
+      followsGap: followsGap(step),
+      followsTasks: followsTasks(step),
+      callsEntrypoint: this.#callsEntrypoint(event),
+    });
+  }
+
+  #result(thread: Thread, newest: Step | undefined): Replay {
     const { all } = this.#recogniser.slots;
     const hasRole = (role: string): boolean =>
       all.some(({ isInChat, first }) => isInChat === true && first.message.role === role);
-    this.isRaw =
+    const isRaw =
       !thread.chat.isFound && this.#rawSlots.size > 0 && !(hasRole("user") && hasRole("assistant"));
-    const shown = all.filter((slot) => this.isRaw || !this.#rawSlots.has(slot));
-    this.slots = this.#signals.settled(shown.toSorted((a, b) => a.rank - b.rank));
+    const shown = all.filter((slot) => isRaw || !this.#rawSlots.has(slot));
     // Writes may be stored before their checkpoint.
     const last = this.#after.get(this.#latest.get(""));
-    this.lacksBeginning = thread.chat.isFound && (newest === undefined || last?.lacksBeginning === true);
-    this.current = newest && last && reduced(last);
+    return {
+      events: this.#played.map(({ event }) => event),
+      slots: this.#signals.settled(shown.toSorted((a, b) => a.rank - b.rank)),
+      current: newest && last && reduced(last),
+      lacksBeginning: thread.chat.isFound && (newest === undefined || last?.lacksBeginning === true),
+      isRaw,
+    };
   }
 
   #begin(event: Event): void {
@@ -84,7 +160,7 @@ export class Replay {
       this.#markChat(chain, step, channel);
       if (isAsked) state = withWrite(state, chain);
       // Writes tell the changes better, where they are stored.
-      if (isAsked || (cause !== "input" && (parent?.tasks.size ?? 0) === 0))
+      if (isAsked || (cause !== "input" && !followsTasks(step)))
         for (const piece of pieces) this.#addRaw(piece, event);
     }
     this.#before.set(step, state);
@@ -185,6 +261,10 @@ export class Replay {
     const message: Message = { role: "notice", parts: [{ kind: "data", label: channel, value: raw }] };
     this.#rawSlots.add(this.#recogniser.slots.add({ message, event, channel, source }));
   }
+}
+
+function followsTasks({ checkpoint }: Step): boolean {
+  return (checkpoint?.parent?.tasks.size ?? 0) > 0;
 }
 
 function withWrite(

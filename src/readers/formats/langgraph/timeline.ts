@@ -12,8 +12,8 @@ import { functional } from "./values.ts";
 export interface Event {
   readonly step: Step;
   readonly write?: Write;
-  /** The step that first took over the writes of `step`. */
-  readonly next: Step | undefined;
+  /** The step that first took over the writes of `step`. The last event gets it when the thread grows. */
+  next: Step | undefined;
   /** The outermost step around it. */
   readonly outer: Step;
   /** The last step of the subgraph that the write's task has run. */

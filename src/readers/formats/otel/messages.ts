@@ -15,8 +15,9 @@ import { caveatsOfProjects } from "./projects.ts";
 import { droppedAttributes } from "./span-caveats.ts";
 import type { Side, SpanContents } from "./span-contents.ts";
 import type { Span, Trace } from "./trace.ts";
-import { Narrator } from "./turns/narrator.ts";
+import { type KeptNarrations, narrate } from "./turns/kept-narrations.ts";
 import { type Outline, outlineOf } from "./turns/outline.ts";
+import { settingOf } from "./turns/setting.ts";
 import { timelineOf } from "./turns/timeline.ts";
 import { TracedTurns, type TurnSpans } from "./turns/turn-labels.ts";
 
@@ -69,32 +70,35 @@ export type ToldSpans = Pick<Conversation, "messages" | "caveats">;
 export function* tellSpans(
   spans: readonly Span[],
   userOf?: (span: Span) => string,
+  kept?: KeptNarrations,
 ): Generator<void, ToldSpans> {
   const outline = yield* outlineOf(spans);
-  const narrator = new Narrator(outline);
+  const [setting, events] = [settingOf(outline), [...timelineOf(outline)]];
+  const narration = yield* kept?.narrate(spans[0], setting, events) ?? narrate(setting, events);
   // The entry of a message does not tell its user: an answer may be known only from the history of another's turn.
   const users: string[] = [];
   const turns = spans.some(({ labels }) => labels !== undefined) ? new TracedTurns(outline) : undefined;
   const turnsOfMessages: (TurnSpans | undefined)[] = [];
-  for (const event of timelineOf(outline)) {
-    yield narrator.tell(event);
+  for (const [at, event] of events.entries()) {
+    const end = narration.ends[at] ?? 0;
     const turn = turns?.add(event);
-    for (const { fromHistory } of narrator.messages.slice(turnsOfMessages.length))
+    for (const { fromHistory } of narration.messages.slice(turnsOfMessages.length, end))
       turnsOfMessages.push(event.kind === "turn start" && fromHistory !== undefined ? undefined : turn);
     const user = userOf?.(event.kind === "turn start" ? event.turn.opening.first.span : event.span);
-    if (user !== undefined) while (users.length < narrator.messages.length) users.push(user);
+    if (user !== undefined) while (users.length < end) users.push(user);
   }
   const caveats = [...caveatsOfSpans(outline), ...caveatsOfProjects(spans)];
   if (lacksModelCalls(outline) && !endsAtFailedRetrieval(outline)) caveats.push(untracedModel);
-  caveats.push(...lacksOfChat(outline, narrator.messages, caveats));
-  if (narrator.lacksResults)
+  caveats.push(...lacksOfChat(outline, narration.messages, caveats));
+  if (narration.lacksResults)
     caveats.push(
       spans.some(({ kind }) => kind === "tool") ? unrecordedResultOfTracedTools : unrecordedResult,
     );
   if (outline.isGuess) caveats.push(guessedChat);
   else if (outline.hasGuessedQuestion) caveats.push(guessedQuestion);
-  if (narrator.hasUntracedSummary) caveats.push(hasDroppedAnswer(outline) ? droppedSummary : untracedSummary);
-  const messages = narrator.messages.map((message, at) => {
+  if (narration.inputs.hasUntracedSummary)
+    caveats.push(hasDroppedAnswer(outline) ? droppedSummary : untracedSummary);
+  const messages = narration.messages.map((message, at) => {
     const turn = turnsOfMessages[at];
     const labels = turn && turns?.labelsOf(turn);
     return labels === undefined ? message : { ...message, labels };
@@ -135,7 +139,8 @@ function caveatsOfSpans({ tree, turns, purposes }: Outline): Caveat[] {
   return distinctCaveats(
     sources.flatMap((layers) => {
       const all = layers.map(({ contents }) => contents);
-      return all.some(isWhole) ? [] : all.flatMap(({ caveats }) => caveats);
+      const isSound = all.every(({ caveats }) => caveats.length === 0) || all.some(isWhole);
+      return isSound ? [] : all.flatMap(({ caveats }) => caveats);
     }),
   );
 }

@@ -1,19 +1,17 @@
 /**
- * Writes the messages for the events of a conversation.
+ * Writes the messages for the events of a conversation. `cues.ts` must list all that it reads of them.
  *
  * @module
  */
 
 import { defined } from "../../../../core/defined.ts";
-import type { PlacedMessage } from "../../../conversation.ts";
 import { type Message, noticeOf } from "../../../message.ts";
 import { stopped } from "../../ai-sdk/facts.ts";
 import type { Turn } from "./chat.ts";
-import { examplesOf } from "./examples.ts";
-import type { Exchange } from "./exchanges.ts";
-import { Extractions, markFailedAttempts } from "./extractions.ts";
-import { Inputs, withoutResults } from "./inputs.ts";
+import { markFailedAttempts } from "./extractions.ts";
+import { type Inputs, withoutResults } from "./inputs.ts";
 import { neighboursMax } from "./model-calls.ts";
+import type { Narration } from "./narration.ts";
 import type { Request } from "./open-calls.ts";
 import { endOf, errorOf, type Operation, type Place, placeOf } from "./operations.ts";
 import {
@@ -24,11 +22,11 @@ import {
   retrievalOf,
   type ToolRun,
 } from "./outcomes.ts";
-import type { Outline, Purpose } from "./outline.ts";
+import type { Purpose } from "./outline.ts";
 import { RunResults } from "./run-results.ts";
+import type { Setting } from "./setting.ts";
 import type { Event, TurnStart } from "./timeline.ts";
-import { ToolFits } from "./tool-fits.ts";
-import { type Speaker, Transcript } from "./transcript.ts";
+import type { Transcript } from "./transcript.ts";
 import { hasPart, notRecorded, wordsOf } from "./wording.ts";
 
 interface RunningTool extends ToolRun {
@@ -39,39 +37,18 @@ interface RunningTool extends ToolRun {
 const onBranch = { dropped: "branch" } as const;
 
 export class Narrator {
-  readonly messages: PlacedMessage[] = [];
-  readonly #chat = new Transcript(this.messages, {});
-  readonly #others = new Map<string, Transcript>();
+  readonly #setting: Setting;
+  readonly #narration: Narration;
+  readonly #chat: Transcript;
   readonly #inputs: Inputs;
-  readonly #hasTracedModel: boolean;
-  readonly #toolsWithModel: ReadonlySet<Operation | undefined>;
-  /** By the tool within which they ran, the transcripts whose models have asked for tools, the latest first. */
-  readonly #callers = new Map<Operation | undefined, Transcript[]>();
   readonly #running = new Map<Operation, RunningTool>();
-  /** The tool calls in the latest answer of each exchange. */
-  readonly #lastRequests = new Map<Exchange, readonly Request[]>();
-  /** Those in its earlier answers. */
-  readonly #passedRequests = new Map<Exchange, Request[]>();
-  /** The tool calls that had no result when their model went on. */
-  readonly #overdue: Request[] = [];
   readonly #runResults = new RunResults();
-  readonly #fits: ToolFits;
-  readonly #extractions: Extractions;
 
-  constructor({ tree, turns, purposes }: Outline) {
-    this.#fits = new ToolFits(tree);
-    this.#extractions = new Extractions(tree, this.#fits);
-    this.#inputs = new Inputs(this.#chat, examplesOf(turns));
-    this.#toolsWithModel = new Set(purposes.map(({ call }) => call.tool));
-    this.#hasTracedModel = purposes.some(({ call }) => !call.isWholeRun);
-  }
-
-  get hasUntracedSummary(): boolean {
-    return this.#inputs.hasUntracedSummary;
-  }
-
-  get lacksResults(): boolean {
-    return this.#overdue.some(({ resultAt }) => resultAt === undefined);
+  constructor(setting: Setting, narration: Narration) {
+    this.#setting = setting;
+    this.#narration = narration;
+    this.#chat = narration.chat;
+    this.#inputs = narration.inputs;
   }
 
   tell(event: Event): void {
@@ -145,7 +122,7 @@ export class Narrator {
   }
 
   #addInput({ call, exchange, speaker, turn }: Purpose): void {
-    const transcript = this.#transcriptOf(speaker);
+    const transcript = this.#narration.transcriptOf(speaker);
     const place = placeOf(call.layers);
     const request = call === exchange.first ? call.request : undefined;
     this.#inputs.addRest(call, transcript, place, request);
@@ -163,27 +140,28 @@ export class Narrator {
   }
 
   #addOverdueResults({ call, exchange, speaker }: Purpose): void {
-    for (const request of this.#lastRequests.get(exchange) ?? []) {
+    for (const request of this.#narration.lastRequests.get(exchange.first.span) ?? []) {
       request.isPassed = true;
-      this.#passedRequests.getOrInsert(exchange, []).push(request);
+      this.#narration.passedRequests.getOrInsert(exchange.first.span, []).push(request);
       if (request.resultAt !== undefined) continue;
-      this.#overdue.push(request);
+      this.#narration.overdue.push(request);
       const found = this.#runResults.find(request.call.id, call.span);
       if (found === undefined) continue;
       const place = { ...placeOf([found.span]), timeNs: call.startNs };
-      this.#transcriptOf(speaker).addResultOfInput(found.result, place);
+      this.#narration.transcriptOf(speaker).addResultOfInput(found.result, place);
     }
   }
 
   #addAnswer(purpose: Purpose): void {
     const { call, exchange, speaker, turn } = purpose;
     const { tokens, isWholeRun } = call;
-    const answer = this.#extractions.answerOf(purpose) ?? call.answer;
+    const answer = this.#setting.extractions.answerOf(purpose) ?? call.answer;
     if (isWholeRun && answer === undefined && tokens === undefined) return;
-    const transcript = this.#transcriptOf(speaker);
+    const transcript = this.#narration.transcriptOf(speaker);
     const place = { ...placeOf(call.answerIn), timeNs: endOf(call.span).timeNs };
-    const parts = [...(answer?.parts ?? []), ...(call.isAborted ? [stopped] : failureOf(call))];
-    const hasNoCall = isWholeRun && tokens === undefined && this.#hasTracedModel;
+    const [given, ending] = [answer?.parts ?? [], call.isAborted ? [stopped] : failureOf(call)];
+    const parts = ending.length === 0 ? given : [...given, ...ending];
+    const hasNoCall = isWholeRun && tokens === undefined && this.#setting.hasTracedModel;
     const isEmpty = parts.length === 0 && call.isBlank;
     const requests = transcript.add(
       { role: "assistant", parts: parts.length > 0 || isEmpty ? parts : noticeOf(notRecorded).parts },
@@ -201,15 +179,19 @@ export class Narrator {
     if (call.answer !== undefined && answer !== call.answer) {
       // A later history has an extraction as a call again.
       transcript.remember(call.answer);
-      markFailedAttempts(this.messages, call.answer, this.#passedRequests.get(exchange) ?? []);
+      markFailedAttempts(
+        this.#narration.messages,
+        call.answer,
+        this.#narration.passedRequests.get(exchange.first.span) ?? [],
+      );
     }
-    this.#lastRequests.set(exchange, requests);
+    this.#narration.lastRequests.set(exchange.first.span, requests);
     for (const choice of call.span.contents.otherChoices)
-      this.messages.push({ ...choice, ...place, ...speaker, ...onBranch, hasNoCall: true });
+      this.#narration.messages.push({ ...choice, ...place, ...speaker, ...onBranch, hasNoCall: true });
     if (answer !== undefined) this.#inputs.note(answer, transcript);
     if (!hasPart(answer, "call")) return;
-    const callers = new Set([transcript, ...(this.#callers.get(call.tool) ?? [])]);
-    this.#callers.set(call.tool, [...callers].slice(0, neighboursMax));
+    const callers = new Set([transcript, ...(this.#narration.callers.get(call.tool?.span) ?? [])]);
+    this.#narration.callers.set(call.tool?.span, [...callers].slice(0, neighboursMax));
   }
 
   /** The words are in the entry of a later call. They are a message of their own, so that each call keeps its address. */
@@ -227,13 +209,13 @@ export class Narrator {
 
   /** Adds the call, unless a model has asked for it. */
   #startTool(operation: Operation, outer: Operation | undefined): void {
-    const run = this.#fits.runOf(operation);
+    const run = this.#setting.fits.runOf(operation);
     const own = this.#within(outer);
-    const callers = [...new Set([...(this.#callers.get(outer) ?? []), own])];
+    const callers = [...new Set([...(this.#narration.callers.get(outer?.span) ?? []), own])];
     // The AI SDK gives the provider's own tools spans too. Only a failure is not in the answer.
     const isAnswered =
       operation.error === undefined && callers.some((caller) => caller.hasAnswered(run.call));
-    const asked = this.#fits.choose(run, (each) =>
+    const asked = this.#setting.fits.choose(run, (each) =>
       callers.flatMap((transcript) =>
         transcript.candidatesFor(each).map((candidate) => ({ ...candidate, transcript })),
       ),
@@ -266,20 +248,12 @@ export class Narrator {
   /** A tool without a subagent searches for its caller. */
   #searcherIn(tool: Operation | undefined): Transcript {
     const running =
-      tool === undefined || this.#toolsWithModel.has(tool) ? undefined : this.#running.get(tool);
+      tool === undefined || this.#setting.toolsWithModel.has(tool) ? undefined : this.#running.get(tool);
     return running?.transcript ?? this.#within(tool);
   }
 
   #within(tool: Operation | undefined): Transcript {
-    return this.#transcriptOf({ agent: tool?.span.tool });
-  }
-
-  #transcriptOf(speaker: Speaker): Transcript {
-    if (speaker.agent === undefined) return this.#chat;
-    const key = `${speaker.isSideCall} ${speaker.agent}`;
-    const transcript = this.#others.get(key) ?? new Transcript(this.messages, speaker);
-    this.#others.set(key, transcript);
-    return transcript;
+    return this.#narration.transcriptOf({ agent: tool?.span.tool });
   }
 }
 

@@ -10,7 +10,7 @@ import { plainNameOf, Values } from "../tool-likeness.ts";
 
 export interface Request {
   /** A part of a message. It takes the id that its span has, because the framework stores that one. */
-  readonly call: ToolCall & { id: string };
+  call: ToolCall;
   readonly keys: CallKeys;
   readonly values: Values;
   /** The indexes of the messages with the call and with its result. */

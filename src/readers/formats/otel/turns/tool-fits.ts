@@ -83,12 +83,17 @@ export class ToolFits {
     return this.#runsAfter(model).some((run) => (bestFitOf(run, candidates)?.rank ?? 0) > ranks.place);
   }
 
-  *#runsAfter({ span }: Operation): Generator<TracedRun> {
+  /** Yields the tools that may take a request from the operation, or run one of its own. */
+  *toolsAfter({ span }: Operation): Generator<Operation> {
     let next = this.#next.get(span);
     for (let count = 0; next !== undefined && count < neighboursMax; count += 1) {
-      yield this.#ahead.getOrInsertComputed(next, tracedRunOf);
+      yield next;
       next = this.#next.get(next.span);
     }
+  }
+
+  *#runsAfter(operation: Operation): Generator<TracedRun> {
+    for (const tool of this.toolsAfter(operation)) yield this.#ahead.getOrInsertComputed(tool, tracedRunOf);
   }
 }
 

@@ -11,7 +11,7 @@ import { Instructions } from "./instructions.ts";
 import { OpenCalls, type Request, requestOf } from "./open-calls.ts";
 import type { Place } from "./operations.ts";
 import type { Candidate, TracedRun } from "./tool-fits.ts";
-import { keysOf } from "./wording.ts";
+import { hasPart, keysOf } from "./wording.ts";
 
 export type Speaker = Pick<Message, "agent" | "isSideCall">;
 
@@ -50,21 +50,25 @@ export class Transcript {
     const askedAt = this.#messages.length;
     const requests: Request[] = [];
     // A tool that the provider runs has its result in the same answer.
-    const answered = new Set(message.parts.flatMap((part) => (part.kind === "result" ? part.callId : [])));
+    const answered = message.parts.filter((part) => part.kind === "result").map(({ callId }) => callId);
     if (role === "assistant") this.#unmarked.clear();
     if (role === "assistant") for (const id of answered) this.#answered.add(id);
-    const parts = message.parts.map((part, nth): Part => {
-      if (part.kind !== "call" || answered.has(part.id)) return part;
-      const request = requestOf(part, `call-${askedAt}-${nth}`, askedAt);
-      requests.push(request);
-      return request.call;
-    });
+    let { parts } = message;
+    if (hasPart(message, "call")) {
+      const answeredIds = new Set(answered);
+      parts = parts.map((part, nth): Part => {
+        if (part.kind !== "call" || answeredIds.has(part.id)) return part;
+        const request = requestOf(part, `call-${askedAt}-${nth}`, askedAt);
+        requests.push(request);
+        return request.call;
+      });
+      // A call in the role of a tool comes from its span.
+      if (role !== "tool") this.#withoutSpan.put(requests);
+      this.#withoutValue.put(requests);
+    }
     if (role === "assistant" || role === "user") this.awaitsResults = requests.length > 0;
     this.remember(message);
     this.#messages.push({ ...place, ...this.speaker, role, parts });
-    // A call in the role of a tool comes from its span.
-    if (role !== "tool") this.#withoutSpan.put(requests);
-    this.#withoutValue.put(requests);
     return requests;
   }
 
@@ -87,11 +91,21 @@ export class Transcript {
   take(request: Request, { call, hasValue, operation: { startNs } }: TracedRun): void {
     this.#withoutSpan.remove(request);
     if (hasValue) this.#withoutValue.remove(request);
-    if (call.id !== "") request.call.id = call.id;
+    if (call.id !== "" && call.id !== request.call.id) this.#rename(request, call.id);
     // The span of a model may last until the tools that it has asked for have ended.
     const asked = this.#messages[request.askedAt];
     if (asked?.timeNs !== undefined && asked.timeNs > startNs)
       this.#messages[request.askedAt] = { ...asked, timeNs: startNs };
+  }
+
+  /** An earlier reading may still have the message, so it is replaced. */
+  #rename(request: Request, id: string): void {
+    const { call, askedAt } = request;
+    request.call = { ...call, id };
+    const asked = this.#messages[askedAt];
+    if (asked === undefined) return;
+    const parts = asked.parts.map((part) => (part === call ? request.call : part));
+    this.#messages[askedAt] = { ...asked, parts };
   }
 
   /** Leaves a request to a later span, because this one has only asked for an approval. */

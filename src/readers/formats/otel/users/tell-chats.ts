@@ -13,6 +13,7 @@ import { agentSpansAmong, tellSession } from "../coding-agents/tell-session.ts";
 import { tellSpans, type ToldSpans } from "../messages.ts";
 import { caveatsOfProjects } from "../projects.ts";
 import type { Span } from "../trace.ts";
+import type { KeptNarrations } from "../turns/kept-narrations.ts";
 import { chatsAmong, interleaved } from "./separate-chats.ts";
 import { isScrubbed, sharingCaveatOf } from "./shared-id.ts";
 import { ownersOf } from "./span-owners.ts";
@@ -22,19 +23,25 @@ export function* tellChats(
   id: string,
   spans: readonly Span[],
   users: readonly string[],
+  kept?: KeptNarrations,
 ): Generator<void, ToldSpans> {
-  if (users.length > 1) return yield* tellSeveralUsers(id, spans, new Set(users));
-  const told = yield* tellChat(spans);
+  kept?.begin();
+  if (users.length > 1) return yield* tellSeveralUsers(id, spans, new Set(users), kept);
+  const told = yield* tellChat(spans, kept);
   // Nothing tells whose turns these are, but each chat of the application has this id.
   const isShared = users.length === 0 && isScrubbed(id) && told.messages.length > 0;
   return isShared ? { ...told, caveats: [sharingCaveatOf(id), ...told.caveats] } : told;
 }
 
-function* tellChat(spans: readonly Span[], userOf?: (span: Span) => string): Generator<void, ToldSpans> {
+function* tellChat(
+  spans: readonly Span[],
+  kept: KeptNarrations | undefined,
+  userOf?: (span: Span) => string,
+): Generator<void, ToldSpans> {
   const ofAgent = agentSpansAmong(spans);
   if (ofAgent !== undefined) return yield* tellSession(ofAgent, userOf);
   const { traced, logged, caveats } = withoutLoggedCopies(spans);
-  const told = yield* tellSpans(traced, userOf);
+  const told = yield* tellSpans(traced, userOf, kept);
   if (logged.length === 0) return { ...told, caveats: [...told.caveats, ...caveats] };
   const session = yield* tellSession(logged, userOf);
   return {
@@ -47,18 +54,19 @@ function* tellSeveralUsers(
   id: string,
   spans: readonly Span[],
   users: ReadonlySet<string>,
+  kept: KeptNarrations | undefined,
 ): Generator<void, ToldSpans> {
   const traces = [...Map.groupBy(spans, ({ contextId }) => contextId).values()];
   const owners = new Map(traces.flatMap((trace) => [...ownersOf(trace, users)]));
   const [first = noUser, second] = new Set(owners.values());
   // The other users are those of subagents.
-  if (second === undefined) return yield* tellChat(spans, () => first);
+  if (second === undefined) return yield* tellChat(spans, kept, () => first);
 
   const userOf = (span: Span): string => owners.get(span) ?? noUser;
   const chats: (readonly PlacedMessage[])[] = [];
   const caveats: Caveat[] = [];
   for (const own of yield* chatsAmong(spans, owners)) {
-    const told = yield* tellChat(own, userOf);
+    const told = yield* tellChat(own, kept, userOf);
     chats.push(told.messages);
     caveats.push(...told.caveats);
   }
