@@ -83,6 +83,8 @@ export function sharesOf(limitBytes: number) {
     freshSegmentsBytes: share(4 * limits.searchFreshBytesMax, 4),
     /** The messages of the conversations that searches have read. */
     searchedTextsBytes: share(24 * MiB, 8),
+    /** The parts of usage reports. In full, for about two reports on 100,000 conversations. */
+    usagePartsBytes: share(96 * MiB, 8),
     /** In full, 100,000 vectors of 384 dimensions. */
     vectorCacheBytes: share(40 * MiB, 8),
 

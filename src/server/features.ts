@@ -26,6 +26,7 @@ import { groupsFeature } from "./groups.ts";
 import { postgresFeature } from "./on-postgres.ts";
 import { searchIndexFeature } from "./search-index.ts";
 import { keptTextsOf } from "./searched-texts.ts";
+import { keptUsagePartsOf } from "./usage-parts.ts";
 import { quotasFeature } from "./tenant-limits.ts";
 
 export interface Features {
@@ -75,6 +76,7 @@ export async function createFeatures(server: Foundation): Promise<Features> {
   });
   const scans = new ScanPool(createSystemClock());
   scans.threads = threads;
+  scans.usageParts = keptUsagePartsOf(server, conversations.catalog);
   scans.attributeNames = attributeNames;
   const erasure = erasureFeature(server, quotas.charges, {
     scans,

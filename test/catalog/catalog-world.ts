@@ -18,6 +18,7 @@ import type { ConversationCall } from "../../src/answers/conversation-call.ts";
 import { isFeedbackContext } from "../../src/readers/feedback/contexts.ts";
 import { Prices } from "../../src/readers/prices/prices.ts";
 import { ScanPool } from "../../src/answers/scan/scan-pool.ts";
+import { KeptParts } from "../../src/answers/usage/kept-parts.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
 import { hasher, ledgerWorld, type LedgerWorld } from "../support/ledger-world.ts";
 import { MemoryCatalog } from "./memory-catalog.ts";
@@ -71,7 +72,10 @@ export function catalogWorld(
   );
   ledger.erasures.addDerived(catalog);
   const pool = new ScanPool(clock);
+  const usageParts = new KeptParts(clock);
   pool.threads = parts.threads;
+  pool.usageParts = usageParts;
+  catalog.onErasure(() => usageParts.clear());
   const prices = new Prices(ledger, clock);
   const call = (...patterns: string[]): CatalogCall => {
     const caller =

@@ -9,6 +9,8 @@ import {
   type CatalogState,
   type CatalogStore,
   type CatalogWrite,
+  type EndingQuery,
+  type EndingRow,
   type IdRange,
   type RowGroup,
   type RowPage,
@@ -16,6 +18,7 @@ import {
   type RowQuery,
   type StaleMark,
   type TallyQuery,
+  type TimeRange,
   type WrittenRow,
 } from "../../src/record/store/catalog-store.ts";
 import { compareCodePoints } from "../../src/core/entry.ts";
@@ -78,7 +81,8 @@ export class MemoryCatalog implements CatalogStore {
       .filter((row) => matches(row, query) && (order === "id" || row.flags !== 0))
       .map((row) => {
         const rank = order === "id" ? 0n : BigInt(row[order]);
-        return { id: row.id, body: row.body, line: withLines ? row.line : undefined, rank };
+        const times = query.withTimes === true ? { firstMs: row.firstMs, lastMs: row.lastMs } : undefined;
+        return { id: row.id, body: row.body, line: withLines ? row.line : undefined, rank, times };
       })
       .filter((row) => after === undefined || compare(after, row) < 0)
       .sort(compare);
@@ -100,6 +104,24 @@ export class MemoryCatalog implements CatalogStore {
       const isSure = !(row.flags & rowFlags.unsure) && [row.firstMs, row.lastMs].every(isInside);
       return { flags: row.flags, count: 1, unsureId: isSure ? undefined : row.id };
     });
+  }
+
+  async countEnding(ranges: readonly TimeRange[]): Promise<number[]> {
+    return ranges.map((range) => this.#endingIn(range).length);
+  }
+
+  async rowsEnding({ firstMsMax, limit, ...range }: EndingQuery): Promise<EndingRow[]> {
+    const rows = this.#endingIn(range).filter(({ firstMs }) => firstMs <= firstMsMax);
+    return rows
+      .sort((a, b) => a.lastMs - b.lastMs)
+      .slice(0, limit)
+      .map(({ id, lastMs }) => ({ id, lastMs }));
+  }
+
+  #endingIn({ fromMs, toMs }: TimeRange): WrittenRow[] {
+    return [...this.tables.rows.values()].filter(
+      ({ flags, lastMs }) => flags & rowFlags.conversation && lastMs >= fromMs && lastMs < toMs,
+    );
   }
 
   async usedKeys(keys: readonly number[]): Promise<number[]> {

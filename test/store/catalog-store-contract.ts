@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { pagesOf } from "../../src/indexes/catalog/pages.ts";
 import {
   type CatalogStore,
   rowFlags,
@@ -69,6 +70,37 @@ export function testCatalogStoreContract(open: () => CatalogStore): void {
     expect(await tallyOf(0, 9)).toEqual(["1 of 1", "1 of 35", "c", "d"]);
     expect(await tallyOf(0, 1)).toEqual(["1 of 1"]);
     expect(await tallyOf(rowFlags.flagged, 9)).toEqual(["1 of 35", "c"]);
+  });
+
+  test("counts and lists conversations by their last time, and gives rows with their times", async () => {
+    const store = await emptied(open());
+    const never = Number.MAX_SAFE_INTEGER;
+    const rows = [
+      catalogRow("a", { flags: 1, firstMs: 10, lastMs: 30 }),
+      catalogRow("b", { flags: 3, firstMs: 12, lastMs: 20, body: Buffer.alloc(9000, 1) }),
+      catalogRow("c", { flags: 1, firstMs: 25, lastMs: 29 }),
+      catalogRow("gap", { flags: 1, firstMs: 0, lastMs: never }),
+      catalogRow("part", { flags: 0, firstMs: 20, lastMs: 21 }),
+    ];
+    await writeNext(store, { rows });
+    const ranges = Array.from({ length: 11 }, (_, at) => ({ fromMs: 20 + at, toMs: 30 + at }));
+    expect(await store.countEnding(ranges)).toEqual([2, 2, 2, 2, 2, 2, 2, 2, 2, 2, 1]);
+    const query = { fromMs: 20, toMs: never + 1, firstMsMax: 12, limit: 9 };
+    expect(await store.rowsEnding(query)).toEqual([
+      { id: "b", lastMs: 20 },
+      { id: "a", lastMs: 30 },
+      { id: "gap", lastMs: never },
+    ]);
+    expect(await store.rowsEnding({ ...query, limit: 1 })).toEqual([{ id: "b", lastMs: 20 }]);
+    for (const ids of [undefined, rows.map(({ id }) => id)]) {
+      const found: unknown[] = [];
+      const wishes = { ids, order: "id", limit: 2, withLines: false, withTimes: true } as const;
+      for await (const page of pagesOf((after) => store.rows({ ...wishes, after })))
+        found.push(...page.rows.map(({ id, body, times }) => ({ id, bytes: body.length, ...times })));
+      expect(found).toEqual(
+        rows.map(({ id, body, firstMs, lastMs }) => ({ id, bytes: body.length, firstMs, lastMs })),
+      );
+    }
   });
 
   test("finds marks by their key, also after their rows were marked", async () => {

@@ -29,6 +29,7 @@ const bucketsInOctave = 2 ** fractionBits;
 /** The upper half of a double has 20 bits of the fraction. */
 const droppedBits = 20 - fractionBits;
 const usualRunLength = 2048;
+const sealedRunShareMin = 1 / 8;
 const emptyBytes = 160;
 /** With the spare room of a growing array. */
 const pendingBytes = 12;
@@ -64,8 +65,14 @@ export class Distribution {
     const values = new Float64Array(this.#pending);
     this.#pending = [];
     memory.bytes -= this.#runLength * pendingBytes;
+    this.#addRun({ values: values.byteLength <= memory.freeRunBytes ? values.sort() : values });
+  }
+
+  #addRun(run: Run): void {
+    const memory = this.#memory;
+    const { values } = run;
     if (values.byteLength <= memory.freeRunBytes) {
-      this.#runs.push({ values: values.sort() });
+      this.#runs.push(run);
       memory.freeRunBytes -= values.byteLength;
       memory.bytes += values.byteLength;
     } else for (const each of values) this.#addRounded(each);
@@ -82,6 +89,24 @@ export class Distribution {
       const own = this.#countsOf(octave);
       for (const [fraction, count] of counts.entries()) own[fraction] = (own[fraction] ?? 0) + count;
       memory.bytes -= counts.byteLength;
+    }
+  }
+
+  /** Sorts the numbers that wait for their run, unless they are few, so that `merge` need not copy them. */
+  seal(): void {
+    if (this.#pending.length < this.#runLength * sealedRunShareMin) return;
+    const values = new Float64Array(this.#pending).sort();
+    this.#runs.push({ values });
+    this.#memory.bytes += values.byteLength - values.length * pendingBytes;
+    this.#pending = [];
+  }
+
+  /** Adds the numbers of an exact one, which it leaves as it is. They share their runs. */
+  merge(other: Distribution): void {
+    for (const value of other.#pending) this.add(value);
+    for (const run of other.#runs) {
+      this.#size += run.values.length;
+      this.#addRun(run);
     }
   }
 

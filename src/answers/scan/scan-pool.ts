@@ -14,6 +14,7 @@ import { refused } from "../../core/reasons.ts";
 import { type Holder, type Share, SharedPool } from "../../core/shared-pool.ts";
 import { Turns } from "../../system/tasks/turns.ts";
 import { PageStates } from "../page-states.ts";
+import type { KeptParts } from "../usage/kept-parts.ts";
 import { KeptOrigins } from "./counted-origins.ts";
 import { threadTime } from "../../system/thread-time.ts";
 
@@ -64,6 +65,8 @@ export class ScanPool {
   /** For the conversations that its scans read. */
   threads: ReadingCall["threads"];
   attributeNames: ReadingCall["attributeNames"];
+  /** Without them, each usage report counts all its rows. */
+  usageParts: KeptParts | undefined;
   readonly #clock: ScanClock;
   readonly #turns: Turns;
   readonly #places: SharedPool;

@@ -16,8 +16,8 @@ import type { Comparison, StepMatcher } from "../steps/step-matcher.ts";
 import { countedStepsOf, isDuplicate, type OverlapScope } from "../../readers/overlaps/overlap.ts";
 import type { StepCursor, StepRow } from "../../readers/rows/step-rows.ts";
 import { type Chat, type Half, stepValuesOf, timeNsOf } from "../../readers/rows/step-values.ts";
+import type { ClaimLog, Claims } from "./claim-log.ts";
 import type { CountPart } from "./count-part.ts";
-import type { CountedOrigins } from "./counted-origins.ts";
 import { type Counted, isOfEntry } from "./grouping.ts";
 
 /** So many take well under a time slice. */
@@ -26,17 +26,26 @@ const stepsAtOnceMax = 1000;
 export class StepAdder {
   readonly #part: CountPart;
   readonly #matcher: StepMatcher;
-  readonly #origins: CountedOrigins;
+  readonly #unlogged: Claims;
   readonly #needsEntry: boolean;
   readonly #scope: OverlapScope;
   readonly #packed = new PackedCursor();
+  #origins: Claims;
+  #log: ClaimLog | undefined;
 
-  constructor(part: CountPart, matcher: StepMatcher, origins: CountedOrigins) {
+  constructor(part: CountPart, matcher: StepMatcher, origins: Claims) {
     this.#part = part;
     this.#matcher = matcher;
+    this.#unlogged = origins;
     this.#origins = origins;
     this.#needsEntry = matcher.needsEntry || part.options.counter.fields.some(isOfEntry);
     this.#scope = matcher.filter.overlapScope(part.options.observer?.narrowing.users !== undefined);
+  }
+
+  /** Notes the claims and notices of the following conversations there. */
+  logIn(log: ClaimLog | undefined): void {
+    this.#log = log;
+    this.#origins = log?.around(this.#unlogged) ?? this.#unlogged;
   }
 
   /** Tells if all steps of a conversation count in others. */
@@ -75,8 +84,12 @@ export class StepAdder {
   #addNotices(half: Half): void {
     const { notices } = this.#part;
     // The test of the period decodes all steps, and many conversations have the same notice.
-    for (const notice of half.notices)
-      if (!notices.has(notice) && this.#matcher.filter.mayOverlapPeriod(half.steps)) notices.add(notice);
+    for (const notice of half.notices) {
+      const isKnown = this.#log?.hasNotice(notice) ?? notices.has(notice);
+      if (isKnown || !this.#matcher.filter.mayOverlapPeriod(half.steps)) continue;
+      notices.add(notice);
+      this.#log?.addNotice(notice);
+    }
   }
 
   async #addWithPauses(cursor: StepCursor, comparison: Comparison): Promise<void> {

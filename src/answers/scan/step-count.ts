@@ -9,7 +9,7 @@ import type { Backlog, CatalogView, ViewQuery } from "../../indexes/catalog/cata
 import { LiveOverlaps } from "../../indexes/catalog/live-overlaps.ts";
 import { chatIdOf } from "../../indexes/catalog/relatives.ts";
 import { openRows, type RowSource } from "../../indexes/catalog/row-source.ts";
-import type { ListedRow, Row, RowGap } from "../../readers/rows/row.ts";
+import type { Row, RowGap } from "../../readers/rows/row.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import { reservedPrefix } from "../../core/own-contexts.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
@@ -17,7 +17,7 @@ import { isInPart } from "../../indexes/search/selection.ts";
 import { halvesOf, neededRelatives } from "../../readers/rows/chat-pairing.ts";
 import type { StepMatcher } from "../steps/step-matcher.ts";
 import { chatOf, type Half } from "../../readers/rows/step-values.ts";
-import type { ChatObserver } from "./chat-observer.ts";
+import type { ChatObserver, LineReader, RowKeeper } from "./chat-observer.ts";
 import type { CountPart } from "./count-part.ts";
 import { CountedOrigins } from "./counted-origins.ts";
 import { StepAdder } from "./step-adder.ts";
@@ -70,8 +70,11 @@ export class StepCount {
     const source = await this.#open();
     if (source.kind === "backlog") return { ...this.#from, waitToken: source.waitToken };
     const { view } = source;
-    const cut = await (view === undefined ? this.#countContexts() : this.#countRows(view));
-    if (view !== undefined) await this.#observer?.settle((ids) => this.#linesOf(ids, view));
+    const keeper = (await this.#observer?.keeper?.begin(view?.stretched))
+      ? this.#observer?.keeper
+      : undefined;
+    const cut = await (view === undefined ? this.#countContexts() : this.#countRows(view, keeper));
+    if (view !== undefined) await this.#observer?.settle(this.#linesIn(view));
     this.#part.behind = view?.behind;
     // The number changes from part to part, so only the first has the notice. An observer reports `behind` itself.
     const notice = this.#from.afterRow === undefined && this.#observer === undefined && view?.behind.notice;
@@ -106,7 +109,7 @@ export class StepCount {
     });
   }
 
-  async #countRows(view: CatalogView): Promise<CountPlace | undefined> {
+  async #countRows(view: CatalogView, keeper: RowKeeper | undefined): Promise<CountPlace | undefined> {
     const [part, matcher] = [this.#part, this.#matcher];
     const { slot } = part.options;
     let { afterRow } = this.#from;
@@ -116,7 +119,10 @@ export class StepCount {
       after: afterRow === undefined ? undefined : { id: afterRow, rank: 0n },
       limit: pageRows,
     } as const;
-    for await (const page of view.pages(query)) {
+    const { stretched } = view;
+    const tally = { origins: this.#origins, notices: part.notices };
+    for await (const page of (stretched && keeper?.pages(stretched, query, this.#linesIn(view))) ??
+      view.pages(query)) {
       const rows = page.filter((row) => matcher.filter.hasMemberOf(row));
       const relatives = await this.#relativesOf(rows, view);
       for (const row of rows) {
@@ -124,16 +130,22 @@ export class StepCount {
         if (part.isSpent) return { afterRow, waitToken: this.#from.waitToken };
         part.spend(1);
         afterRow = row.id;
+        while (keeper?.repeatBefore(row.id, tally) === false) await slot.reading.pause();
+        this.#adder.logIn(keeper?.beginRow(row, row.gap === undefined && !this.#needsRelatives(row)));
         const adding = this.#countRow(row, relatives);
         if (adding !== undefined) await adding;
       }
     }
+    while (keeper?.repeatBefore(undefined, tally) === false) await slot.reading.pause();
+    await keeper?.finish(this.#linesIn(view), slot);
     return undefined;
   }
 
-  async #linesOf(ids: readonly string[], view: CatalogView): Promise<ListedRow[]> {
-    await this.#part.options.slot.reading.pause();
-    return await view.listedRowsOf(ids);
+  #linesIn(view: CatalogView): LineReader {
+    return async (ids) => {
+      await this.#part.options.slot.reading.pause();
+      return await view.listedRowsOf(ids);
+    };
   }
 
   /** Returns a promise only if it must wait. */
@@ -199,17 +211,20 @@ export class StepCount {
 
   /** Returns the rows that have relatives, and those that they need. */
   async #relativesOf(rows: readonly Row[], view: CatalogView): Promise<Map<string, Row>> {
-    const related = rows.filter(
-      (row) =>
-        hasRelatives(row) &&
-        this.#standInOf(row) === undefined &&
-        (row.gap !== undefined || !this.#countsWithTwin(row)),
-    );
+    const related = rows.filter((row) => this.#needsRelatives(row));
     const found = new Map(related.map((row) => [row.id, row]));
     const ids = related.flatMap(neededRelatives).filter((id) => !found.has(id));
     await this.#part.options.slot.reading.pause();
     if (ids.length > 0) for (const row of await view.rowsOf(ids)) found.set(row.id, row);
     return found;
+  }
+
+  #needsRelatives(row: Row): boolean {
+    return (
+      hasRelatives(row) &&
+      this.#standInOf(row) === undefined &&
+      (row.gap !== undefined || !this.#countsWithTwin(row))
+    );
   }
 
   async #countContexts(): Promise<CountPlace | undefined> {

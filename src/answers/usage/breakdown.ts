@@ -5,6 +5,7 @@ import type { CallUsage, GetUsageReportRequest, UsageReport } from "../../gen/co
 import { isCall, type Pricer } from "../../readers/prices/pricer.ts";
 import type { DistributionMemory } from "../scan/distribution.ts";
 import type { ScanSlot } from "../scan/scan-pool.ts";
+import type { TimeZone } from "../scan/time-buckets.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { CallGroups } from "./call-groups.ts";
 import { Comparison } from "./comparison.ts";
@@ -35,7 +36,8 @@ export type UsageLists = Pick<
   | "timelineUnit"
 >;
 
-export interface BreakdownParts extends Pick<GetUsageReportRequest, "timeZone" | "compareBy"> {
+export interface BreakdownParts extends Pick<GetUsageReportRequest, "compareBy"> {
+  readonly zone: TimeZone;
   readonly period: Period;
   readonly nowMs: number;
   readonly pricer: Pricer;
@@ -67,16 +69,16 @@ export class Breakdown {
   #hasSharedCalls = false;
 
   constructor(parts: BreakdownParts) {
-    const { period, nowMs, timeZone, compareBy, pricer, memory, turnMemory } = parts;
+    const { period, nowMs, zone, compareBy, pricer, memory, turnMemory } = parts;
     const newUsage = (): TurnUsage => new TurnUsage(pricer, new DurationSet(turnMemory, turnRunLength));
     this.#parts = parts;
     this.comparison = new Comparison(compareBy, newUsage);
-    this.#timeline = new Timeline(period, nowMs, timeZone, newUsage);
+    this.#timeline = new Timeline(period, nowMs, zone, newUsage);
     this.spenders = new Spenders(pricer);
     this.#tools = new CallGroups("tools", memory);
     this.#models = new CallGroups("models", memory);
     this.#sameModels = new SameModels(pricer);
-    this.#days = new ModelDays(pricer, timeZone);
+    this.#days = new ModelDays(pricer, zone);
     this.#providers = new UnpricedProviders(pricer);
   }
 
@@ -93,6 +95,12 @@ export class Breakdown {
       this.#timeline.hasExactDurations &&
       this.comparison.hasExactDurations
     );
+  }
+
+  /** True if a list has reached a limit at which the order of counting decides what it has. */
+  get isCut(): boolean {
+    const ofCalls = [this.#tools, this.#models, this.#sameModels, this.#days, this.#providers];
+    return [...ofCalls, this.comparison, this.labelNames, this.#timeline].some(({ isCut }) => isCut);
   }
 
   get notices(): string[] {
@@ -146,6 +154,24 @@ export class Breakdown {
     if (!isListed) return;
     for (const value of chat.values) value.conversations += 1;
     for (const value of chat.failedValues) value.failedConversations += 1;
+  }
+
+  seal(): void {
+    for (const list of [this.#tools, this.#models, this.#timeline, this.comparison]) list.seal();
+  }
+
+  merge(other: Breakdown): void {
+    this.spenders.merge(other.spenders);
+    this.comparison.merge(other.comparison);
+    this.labelNames.merge(other.labelNames);
+    this.#timeline.merge(other.#timeline);
+    this.#failures.merge(other.#failures);
+    this.#tools.merge(other.#tools);
+    this.#models.merge(other.#models);
+    this.#sameModels.merge(other.#sameModels);
+    this.#days.merge(other.#days);
+    this.#providers.merge(other.#providers);
+    this.#hasSharedCalls ||= other.#hasSharedCalls;
   }
 
   async toLists(slot: ScanSlot): Promise<UsageLists> {

@@ -35,6 +35,10 @@ export class CallGroups {
     return this.#groups.values().every(({ durations }) => durations.isExact);
   }
 
+  get isCut(): boolean {
+    return this.#omittedCalls > 0;
+  }
+
   get notices(): string[] {
     if (this.#omittedCalls === 0) return [];
     return [
@@ -53,6 +57,24 @@ export class CallGroups {
     if (status === "error") group.failures += 1;
     group.durations.add(durationMs);
     return true;
+  }
+
+  seal(): void {
+    for (const { durations } of this.#groups.values()) durations.seal();
+  }
+
+  merge(other: CallGroups): void {
+    this.#omittedCalls += other.#omittedCalls;
+    for (const [name, { calls, failures, durations }] of other.#groups) {
+      const group = this.#groups.get(name) ?? this.#newGroup(name);
+      if (group === undefined) {
+        this.#omittedCalls += calls;
+        continue;
+      }
+      group.calls += calls;
+      group.failures += failures;
+      group.durations.merge(durations);
+    }
   }
 
   /** Gives several names one row, which has them as its parts. No call may be added afterwards. */

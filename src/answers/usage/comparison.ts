@@ -20,6 +20,7 @@ import { timeNsOf } from "../../readers/rows/step-values.ts";
 import { unsigned } from "../../readers/summary.ts";
 import type { ScanSlot } from "../scan/scan-pool.ts";
 import { type FailureCount, failureGroupKeyOf } from "./failure-groups.ts";
+import { heaviestFirst } from "./heaviest.ts";
 import { NewFailures } from "./new-failures.ts";
 import type { Turn } from "./turn-follower.ts";
 import type { TurnUsage } from "./turn-usage.ts";
@@ -32,6 +33,17 @@ const severalValuesNotice =
   "a turn with several values counts under each, so the rows add up to more than the totals";
 const hiddenPastNotice =
   '"first seen" is within the period, and a failure is new if no earlier value had it in this period or the one before; choose all time to look further back';
+
+/** The comparison as the period before uses it. */
+export type LaterComparison = Pick<
+  Comparison,
+  "addEarlierTurn" | "addEarlierFailure" | "addEarlierFailureKey"
+>;
+
+/** Without a name, releases are compared. */
+export function comparedNameOf(compareBy: string): string {
+  return compareBy || defaultLabel;
+}
 
 export class Comparison {
   readonly #name: string;
@@ -49,9 +61,8 @@ export class Comparison {
   #valuesInPeriod = 0;
   #hasSeveralValues = false;
 
-  /** Without a name it compares releases. */
   constructor(name: string, newUsage: () => TurnUsage) {
-    this.#name = name || defaultLabel;
+    this.#name = comparedNameOf(name);
     this.#isAsked = name !== "";
     this.#prefix = labelOf(this.#name, "");
     this.#newUsage = newUsage;
@@ -66,6 +77,10 @@ export class Comparison {
 
   get hasExactDurations(): boolean {
     return !this.#isShown || this.#listed().every(({ usage }) => usage.answerTimes.isExact);
+  }
+
+  get isCut(): boolean {
+    return this.#values.size === limits.usageNamesMax || this.#failures.isCut;
   }
 
   get #isShown(): boolean {
@@ -104,13 +119,36 @@ export class Comparison {
   }
 
   /** Takes a turn of the period before, which is counted second. */
-  addEarlierTurn({ labels, beganMs }: Turn): void {
+  addEarlierTurn({ labels, beganMs }: Pick<Turn, "labels" | "beganMs">): void {
     if (!this.#isShown) return;
     for (const value of this.valuesOf(labels)) value.earlierFirstMs = Math.min(value.earlierFirstMs, beganMs);
   }
 
   addEarlierFailure(step: StepRow, labels: Labels | undefined): void {
-    if (this.#isShown) this.#failures.addEarlier(failureGroupKeyOf(step), this.valuesOf(labels));
+    if (this.#isShown) this.addEarlierFailureKey(failureGroupKeyOf(step), labels);
+  }
+
+  addEarlierFailureKey(key: string, labels: Labels | undefined): void {
+    if (this.#isShown) this.#failures.addEarlier(key, this.valuesOf(labels));
+  }
+
+  seal(): void {
+    for (const { usage } of [...this.#values.values(), this.#unlabelled]) usage.answerTimes.seal();
+  }
+
+  /** Takes another part of the same period. */
+  merge(other: Comparison): void {
+    const own = new Map([
+      [other.#unlabelled, this.#unlabelled],
+      [other.#omitted, this.#omitted],
+    ]);
+    for (const [label, value] of other.#values) own.set(value, this.#valueOf(label));
+    for (const [value, sum] of own) {
+      if (!sum.isInPeriod && value.isInPeriod && sum.value !== "") this.#valuesInPeriod += 1;
+      sum.merge(value);
+    }
+    this.#failures.merge(other.#failures, (value) => own.get(value) ?? this.#omitted);
+    this.#hasSeveralValues ||= other.#hasSeveralValues;
   }
 
   async toMessage(
@@ -183,7 +221,7 @@ function messageOf(value: ValueUsage, newFailures: readonly FailureCount[] | und
     ...usage.consumption.fields(),
     newFailureCount: newFailures?.length,
     newFailures: (newFailures ?? [])
-      .toSorted((a, b) => b.weight - a.weight)
+      .toSorted(heaviestFirst)
       .slice(0, limits.usageNewFailuresMax)
       .map((count) => count.toMessage()),
   });

@@ -28,6 +28,16 @@ export class DurationSet {
     this.#distribution.absorb(other.#distribution);
   }
 
+  seal(): void {
+    this.#distribution.seal();
+  }
+
+  /** Leaves `other` as it is, which must be exact. */
+  merge(other: DurationSet): void {
+    this.#measured += other.#measured;
+    this.#distribution.merge(other.#distribution);
+  }
+
   toDurations(): Durations | undefined {
     if (this.#measured === 0) return undefined;
     const [medianMs = 0, p95Ms = 0] = this.#distribution.percentiles([50, 95]);

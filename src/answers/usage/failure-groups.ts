@@ -14,14 +14,15 @@ export function failureGroupKeyOf(step: StepRow): string {
 
 /** The occurrences of one error. */
 export class FailureCount {
-  readonly #key: string;
+  /** The result of `failureGroupKeyOf`. */
+  readonly id: string;
   #count = 0;
   #firstMs = Infinity;
   #lastMs = -Infinity;
   #isRoutine = true;
 
   constructor(key: string) {
-    this.#key = key;
+    this.id = key;
   }
 
   /** Routine failures come below all others. */
@@ -36,8 +37,15 @@ export class FailureCount {
     this.#isRoutine &&= isRoutine;
   }
 
+  merge(other: FailureCount): void {
+    this.#count += other.#count;
+    this.#firstMs = Math.min(this.#firstMs, other.#firstMs);
+    this.#lastMs = Math.max(this.#lastMs, other.#lastMs);
+    this.#isRoutine &&= other.#isRoutine;
+  }
+
   toMessage(): FailureGroup {
-    const [kind, name, error] = JSON.parse(this.#key) as [string, string, string];
+    const [kind, name, error] = JSON.parse(this.id) as [string, string, string];
     return create(FailureGroupSchema, {
       kind,
       name,
@@ -71,6 +79,10 @@ export class FailureGroups {
 
   add(key: string, step: StepRow): void {
     this.#groups.groupOf(key).add(step);
+  }
+
+  merge(other: FailureGroups): void {
+    this.#groups.merge(other.#groups, (sum, count) => sum.merge(count));
   }
 
   toMessages(): FailureGroup[] {

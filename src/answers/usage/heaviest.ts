@@ -5,12 +5,19 @@
  */
 
 import { firstIndexWhere } from "../../core/bisect.ts";
+import { compareCodePoints } from "../../core/entry.ts";
 
 export interface Weighted {
+  readonly id: string;
   readonly weight: number;
 }
 
-/** The heaviest of the items that it was offered. Of equal ones the earlier comes first. */
+/** Equal weights are in the order of the ids, so that the order of counting does not matter. */
+export function heaviestFirst(a: Weighted, b: Weighted): number {
+  return b.weight - a.weight || compareCodePoints(a.id, b.id);
+}
+
+/** The heaviest of the items that it was offered. */
 export class Top<Item extends Weighted> {
   readonly items: Item[] = [];
   readonly #size: number;
@@ -21,9 +28,8 @@ export class Top<Item extends Weighted> {
 
   offer(item: Item): void {
     const { items } = this;
-    const { weight } = item;
-    if (items.length === this.#size && weight <= (items.at(-1)?.weight ?? weight)) return;
-    const place = firstIndexWhere(items.length, (at) => (items[at]?.weight ?? weight) < weight);
+    if (items.length === this.#size && heaviestFirst(item, items.at(-1) ?? item) >= 0) return;
+    const place = firstIndexWhere(items.length, (at) => heaviestFirst(item, items[at] ?? item) < 0);
     items.splice(place, 0, item);
     if (items.length > this.#size) items.pop();
   }
@@ -63,6 +69,11 @@ export class HeaviestGroups<Group extends Weighted> {
     if (shard.bytes > this.#bytesMax / shardCount) this.#forgetLighterHalf(shard);
     this.#account(shard, key, 1);
     return shard.groups.getOrInsert(key, this.#newGroup(key));
+  }
+
+  merge(other: HeaviestGroups<Group>, add: (sum: Group, group: Group) => void): void {
+    this.hasForgotten ||= other.hasForgotten;
+    for (const shard of other.#shards) shard?.groups.forEach((group, key) => add(this.groupOf(key), group));
   }
 
   top(size: number): Group[] {

@@ -10,6 +10,10 @@ export class LabelNames {
   #last: Labels = [];
   #isCut = false;
 
+  get isCut(): boolean {
+    return this.#isCut;
+  }
+
   get notices(): string[] {
     return this.#isCut
       ? [
@@ -24,15 +28,24 @@ export class LabelNames {
       if (label === this.#last[at] || label.startsWith(this.#prefixes[at] ?? "=")) continue;
       const { name } = splitLabel(label);
       this.#prefixes[at] = `${name}=`;
-      if (this.#names.size < limits.usageLabelNamesMax || builtInLabelNames.includes(name))
-        this.#names.add(name);
-      else this.#isCut ||= !this.#names.has(name);
+      this.#addName(name);
     }
     this.#last = labels;
   }
 
+  merge(other: LabelNames): void {
+    this.#isCut ||= other.#isCut;
+    for (const name of other.#names) this.#addName(name);
+  }
+
   toList(): string[] {
     return orderedLabelNames([...this.#names]);
+  }
+
+  #addName(name: string): void {
+    if (this.#names.size < limits.usageLabelNamesMax || builtInLabelNames.includes(name))
+      this.#names.add(name);
+    else this.#isCut ||= !this.#names.has(name);
   }
 }
 

@@ -4,7 +4,7 @@ import { limits } from "../../core/limits.ts";
 import { type DayUsage, DayUsageSchema } from "../../gen/converge/ledger/v1/usage_pb.ts";
 import type { Pricer } from "../../readers/prices/pricer.ts";
 import type { ScanSlot } from "../scan/scan-pool.ts";
-import { TimeZone } from "../scan/time-buckets.ts";
+import type { TimeZone } from "../scan/time-buckets.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { Consumption } from "./consumption.ts";
 
@@ -25,13 +25,17 @@ export class ModelDays {
   #cells = 0;
   #hasRunTotals = false;
 
-  constructor(pricer: Pricer, timeZone: string) {
+  constructor(pricer: Pricer, zone: TimeZone) {
     this.#pricer = pricer;
-    this.#dayOf = new TimeZone(timeZone).labeller("day");
+    this.#dayOf = zone.labeller("day");
   }
 
   get bytes(): number {
     return this.#cells * cellBytes;
+  }
+
+  get isCut(): boolean {
+    return this.#lastUnlistedDay !== "";
   }
 
   get notices(): string[] {
@@ -47,6 +51,16 @@ export class ModelDays {
     this.#hasRunTotals ||= step.isCostInTotal === true;
     const day = this.#dayOf(step.timeMs) ?? "";
     (this.#days.get(day)?.get(model) ?? this.#cellFor(day, model)).merge(call);
+  }
+
+  /** If `other` is cut, only `isCut` is right afterwards. */
+  merge(other: ModelDays): void {
+    this.#hasRunTotals ||= other.#hasRunTotals;
+    this.#lastUnlistedDay ||= other.#lastUnlistedDay;
+    this.#merge(this.#unlisted, other.#unlisted);
+    for (const [day, models] of other.#days)
+      for (const [model, consumption] of models)
+        (this.#days.get(day)?.get(model) ?? this.#cellFor(day, model)).merge(consumption);
   }
 
   totalsByModel(): ByModel {

@@ -14,6 +14,10 @@ export class NewFailures {
   readonly #errors = new Map<string, Map<ValueUsage, FailureCount | undefined>>();
   #isFull = false;
 
+  get isCut(): boolean {
+    return this.#isFull;
+  }
+
   get notices(): string[] {
     return this.#isFull
       ? [
@@ -23,18 +27,15 @@ export class NewFailures {
   }
 
   add(key: string, step: StepRow, values: readonly ValueUsage[]): void {
-    if (!this.#errors.has(key)) {
-      if (!this.#reserve(errorBytes + 2 * key.length)) return;
-      this.#errors.set(key, new Map());
-    }
-    for (const value of values) {
-      const counts = this.#errors.get(key);
-      if (counts?.has(value) === false) {
-        if (this.#reserve(countBytes)) counts.set(value, new FailureCount(key));
-        else this.#errors.delete(key);
-      }
-      counts?.get(value)?.add(step);
-    }
+    for (const value of values) this.#countOf(key, value)?.add(step);
+  }
+
+  /** `ownOf` gives the value here for one of `other`. */
+  merge(other: NewFailures, ownOf: (value: ValueUsage) => ValueUsage): void {
+    this.#isFull ||= other.#isFull;
+    for (const [key, counts] of other.#errors)
+      for (const [value, count] of counts)
+        if (count !== undefined) this.#countOf(key, ownOf(value))?.merge(count);
   }
 
   /** Takes a failure of the period before, after all those of the period. */
@@ -59,6 +60,17 @@ export class NewFailures {
         if (count !== undefined && value.sinceMs === earliestMs) found.getOrInsert(value, []).push(count);
     }
     return found;
+  }
+
+  #countOf(key: string, value: ValueUsage): FailureCount | undefined {
+    if (!this.#errors.has(key) && this.#reserve(errorBytes + 2 * key.length))
+      this.#errors.set(key, new Map());
+    const counts = this.#errors.get(key);
+    if (counts?.has(value) === false) {
+      if (this.#reserve(countBytes)) counts.set(value, new FailureCount(key));
+      else this.#errors.delete(key);
+    }
+    return counts?.get(value);
   }
 
   #reserve(bytes: number): boolean {

@@ -27,9 +27,10 @@ import { halvesOf } from "../../readers/rows/chat-pairing.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { userOf, userValueOf } from "../../readers/rows/step-values.ts";
 import type { Breakdown } from "./breakdown.ts";
-import type { Comparison } from "./comparison.ts";
+import type { LaterComparison } from "./comparison.ts";
 import { Consumption } from "./consumption.ts";
 import { DurationSet } from "./durations.ts";
+import type { EarlierLabels } from "./earlier-labels.ts";
 import { ChatUsage } from "./spenders.ts";
 import { StopAllowances } from "./stop-allowances.ts";
 import { isTalk, type Turn, TurnFollower } from "./turn-follower.ts";
@@ -41,7 +42,9 @@ export interface PeriodParts extends Pick<GetUsageReportRequest, "prefix" | "use
   readonly memory: DistributionMemory;
   readonly breakdown?: Breakdown;
   /** Given for the period before, which tells what is new. */
-  readonly laterComparison?: Comparison;
+  readonly laterComparison?: LaterComparison;
+  /** Takes the place of that in a part of the period before. */
+  readonly earlierLabels?: EarlierLabels;
 }
 
 const undecidedMax = 4096;
@@ -51,6 +54,7 @@ export class PeriodUsage implements ChatObserver {
   readonly period: Period;
   readonly narrowing: ChatObserver["narrowing"];
   readonly #parts: PeriodParts;
+  readonly #later: LaterComparison | EarlierLabels | undefined;
   /** As a step has it. */
   readonly #user: string;
   readonly #turns = new TurnFollower((turn) => this.#addTurn(turn));
@@ -79,6 +83,7 @@ export class PeriodUsage implements ChatObserver {
           : millisecondsOf(parts.period),
     };
     this.#parts = parts;
+    this.#later = parts.laterComparison ?? parts.earlierLabels;
     this.#user = userValueOf(parts.user);
     this.#usage = new TurnUsage(parts.pricer, new DurationSet(parts.memory));
     this.#stops = new StopAllowances(parts.pricer);
@@ -91,7 +96,13 @@ export class PeriodUsage implements ChatObserver {
   }
 
   get bytes(): number {
-    return this.#parts.memory.bytes + (this.#parts.breakdown?.bytes ?? 0);
+    const { memory, breakdown, earlierLabels } = this.#parts;
+    return memory.bytes + (breakdown?.bytes ?? 0) + (earlierLabels?.bytes ?? 0);
+  }
+
+  /** True if it has reached a limit at which the order of counting decides what it has. */
+  get isCut(): boolean {
+    return this.#stops.isCut || this.#parts.breakdown?.isCut === true;
   }
 
   get mustSettle(): boolean {
@@ -123,8 +134,7 @@ export class PeriodUsage implements ChatObserver {
     this.#stops.add(step);
     this.#turns.add(step, labels, false);
     this.#parts.breakdown?.addStep(step, call, labels, chat);
-    if (step.status === "error" && !step.isRoutine)
-      this.#parts.laterComparison?.addEarlierFailure(step, labels);
+    if (step.status === "error" && !step.isRoutine) this.#later?.addEarlierFailure(step, labels);
   }
 
   addCopy(step: StepRow): void {
@@ -170,18 +180,42 @@ export class PeriodUsage implements ChatObserver {
   #addTurn(turn: Turn): void {
     this.#usage.addTurn(turn);
     this.#parts.breakdown?.addTurn(turn);
-    this.#parts.laterComparison?.addEarlierTurn(turn);
+    this.#later?.addEarlierTurn(turn);
   }
 
   async settle(linesOf: LineReader): Promise<void> {
+    await this.endChats(linesOf, 0);
+    await this.#parts.breakdown?.spenders.readTitles(linesOf, this.#parts.user);
+  }
+
+  /** Leaves up to `waitingMax` of the chats that need their lines for a later call. */
+  async endChats(linesOf: LineReader, waitingMax: number): Promise<void> {
     this.#endChat();
-    while (this.#undecided.length > 0) {
+    while (this.#undecided.length > waitingMax) {
       const chats = this.#undecided.splice(0, linesPerRead);
       const rows = await linesOf(chats.flatMap(({ halfIds }) => halfIds));
       const byId = new Map(rows.map((row) => [row.id, row]));
       for (const chat of chats) this.#addChat(chat, this.#isListed(halvesOf(chat.halfIds, byId)));
     }
-    await this.#parts.breakdown?.spenders.readTitles(linesOf, this.#parts.user);
+  }
+
+  /** Makes `merge` quicker for a part that gets no further chat. */
+  seal(): void {
+    this.#usage.answerTimes.seal();
+    this.#parts.breakdown?.seal();
+  }
+
+  /** Adds other chats of the period, which have all ended. It leaves `other` as it is. */
+  merge(other: PeriodUsage): void {
+    const { breakdown, laterComparison } = this.#parts;
+    this.#usage.merge(other.#usage);
+    this.#stops.merge(other.#stops);
+    this.#conversations += other.#conversations;
+    this.#failedConversations += other.#failedConversations;
+    this.#failedCallsWithoutUsage += other.#failedCallsWithoutUsage;
+    this.#callsWithoutTokens += other.#callsWithoutTokens;
+    if (other.#parts.breakdown !== undefined) breakdown?.merge(other.#parts.breakdown);
+    if (laterComparison !== undefined) other.#parts.earlierLabels?.tell(laterComparison);
   }
 
   toTotals(): UsageTotals {

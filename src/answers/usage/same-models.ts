@@ -34,6 +34,10 @@ export class SameModels {
     this.#pricer = pricer;
   }
 
+  get isCut(): boolean {
+    return this.#answerers.size === limits.usageNamesMax;
+  }
+
   /** The caller bounds the number of models. */
   add({ model, modelAlias, status, isStopped, timeMs }: StepRow): void {
     if (!model) return;
@@ -41,10 +45,19 @@ export class SameModels {
     if (timeMs > seen.lastMs) seen.lastMs = timeMs;
     if (status === "error") seen.failures += 1;
     else if (isStopped !== true) seen.hasAnswered = true;
-    if (modelAlias === undefined) return;
-    const answerers = this.#answerers.get(modelAlias);
-    if (answerers !== undefined) answerers.add(seen);
-    else if (this.#answerers.size < limits.usageNamesMax) this.#answerers.set(modelAlias, new Set([seen]));
+    if (modelAlias !== undefined) this.#addAnswerer(modelAlias, seen);
+  }
+
+  merge(other: SameModels): void {
+    for (const { name, lastMs, failures, hasAnswered } of other.#seen.values()) {
+      const seen = this.#seen.getOrInsertComputed(name, unseen);
+      seen.lastMs = Math.max(seen.lastMs, lastMs);
+      seen.failures += failures;
+      seen.hasAnswered ||= hasAnswered;
+    }
+    for (const [alias, answerers] of other.#answerers)
+      for (const { name } of answerers)
+        this.#addAnswerer(alias, this.#seen.getOrInsertComputed(name, unseen));
   }
 
   /** Only a failure joins names: without one, the figures of each name are right. */
@@ -62,13 +75,21 @@ export class SameModels {
     return [...new Set(groupOf.values())].filter(({ length }) => length > 1).map(joinedOf);
   }
 
+  #addAnswerer(alias: string, seen: Seen): void {
+    const answerers = this.#answerers.get(alias);
+    if (answerers !== undefined) answerers.add(seen);
+    else if (!this.isCut) this.#answerers.set(alias, new Set([seen]));
+  }
+
   #answerersOf(asked: Seen, ofSameBase: readonly Seen[]): Seen[] {
     // A sender that answers with its provider in the name tells that provider's calls from the others.
     const byName = ofSameBase.filter(
       (other) => mayAnswerAs(asked, other) && (!asked.hasAnswered || asked.route === other.route),
     );
     const proven = [...(this.#answerers.get(asked.name) ?? [])];
-    const [fullest] = proven.toSorted((a, b) => b.route.length - a.route.length);
+    const [fullest] = proven.toSorted(
+      (a, b) => b.route.length - a.route.length || compareCodePoints(a.name, b.name),
+    );
     // A router or a fallback answers a request with other models.
     if (fullest === undefined || proven.some((other) => !isSameModel(other, fullest))) return byName;
     const isOtherModel =

@@ -24,8 +24,6 @@ export class ChatUsage extends Consumption {
   readonly twins: readonly string[];
   /** Only of a chat of several users: the sum of each, and that of `noUser`. */
   byUser: Map<string, Consumption> | undefined;
-  /** Undefined until its line has been read. */
-  title: string | undefined;
   hasFailed = false;
   /** True if one of its steps shows that something was said or failed. */
   hasTalk = false;
@@ -81,6 +79,8 @@ const forgottenNotice =
 
 export class Spenders {
   readonly #chats = new Top<ChatUsage>(limits.usageSpendersMax);
+  /** Of those whose lines have been read. */
+  readonly #titles = new WeakMap<ChatUsage, string>();
   readonly #users: HeaviestGroups<UserUsage>;
 
   constructor(pricer: Pricer) {
@@ -102,6 +102,14 @@ export class Spenders {
     else for (const [user, own] of chat.byUser) this.#charge(user, own, isListed);
   }
 
+  merge(other: Spenders): void {
+    for (const chat of other.#chats.items) this.#chats.offer(chat);
+    this.#users.merge(other.#users, (sum, user) => {
+      sum.merge(user);
+      sum.conversations += user.conversations;
+    });
+  }
+
   #charge(id: string = noUser, consumption: Consumption, isListed: boolean): void {
     if (id === noUser) return;
     const user = this.#users.groupOf(id);
@@ -111,7 +119,7 @@ export class Spenders {
 
   /** `user` is that of the report, or empty. */
   async readTitles(linesOf: LineReader, user: string): Promise<void> {
-    const untitled = this.#chats.items.filter(({ title }) => title === undefined);
+    const untitled = this.#chats.items.filter((chat) => !this.#titles.has(chat));
     const rows = await linesOf(untitled.flatMap(({ halfIds }) => halfIds));
     const byId = new Map(rows.map((row) => [row.id, row]));
     for (const chat of untitled) {
@@ -125,7 +133,7 @@ export class Spenders {
         ...excerpts.map(({ title }) => title),
         ...excerpts.map(({ firstQuestion }) => firstQuestion),
       ];
-      chat.title = names.find(Boolean) ?? "";
+      this.#titles.set(chat, names.find(Boolean) ?? "");
     }
   }
 
@@ -133,7 +141,7 @@ export class Spenders {
     return this.#chats.items.map((chat) =>
       create(SpenderSchema, {
         id: chat.id,
-        title: chat.title ?? "",
+        title: this.#titles.get(chat) ?? "",
         user: chat.user ?? "",
         ...chat.fields(),
       }),

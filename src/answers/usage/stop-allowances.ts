@@ -5,7 +5,9 @@
  */
 
 import { create } from "@bufbuild/protobuf";
+import { compareCodePoints } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
+import { roundingLoss } from "../../core/rounding-loss.ts";
 import { type StopAllowance, StopAllowanceSchema } from "../../gen/converge/ledger/v1/usage_pb.ts";
 import type { Tokens } from "../../readers/message.ts";
 import { type Pricer, reportedCostOf, roundedCost } from "../../readers/prices/pricer.ts";
@@ -40,8 +42,8 @@ const unpricedModelsMax = 5;
 
 export class StopAllowances {
   readonly #pricer: Pricer;
-  /** The models that have answered in the period. */
-  readonly #models = new Map<string, Terms>();
+  /** The models that have answered in the period, each with its first call in the first chat by id. */
+  readonly #models = new Map<string, Terms & { readonly chatId: string }>();
   readonly #billed = new Set<string>();
   /** The stops that no rates are known for, by their model. That is empty if their chat names none. */
   readonly #unrated = new Map<string, { stops: number; input: number; output: number }>();
@@ -51,9 +53,14 @@ export class StopAllowances {
   #callsWithoutTokens = 0;
   #tokens = 0;
   #cost = 0;
+  #costLoss = 0;
 
   constructor(pricer: Pricer) {
     this.#pricer = pricer;
+  }
+
+  get isCut(): boolean {
+    return Math.max(this.#models.size, this.#unrated.size) >= limits.usageNamesMax;
   }
 
   /** Takes no rows at the end of a chat. */
@@ -66,16 +73,33 @@ export class StopAllowances {
     if (step.isStopped === true && (step.kind !== "model" || isStoppedCall(step))) return this.#addStop(step);
     const { model } = step;
     if (model === undefined || !step.tokens?.output) return;
+    const chatId = this.#halves[0]?.id ?? "";
     if (!this.#models.has(model) && this.#models.size < limits.usageNamesMax)
-      this.#models.set(model, termsOf(model, step));
+      this.#models.set(model, { ...termsOf(model, step), chatId });
     if (reportedCostOf(step) !== undefined && this.#models.has(model)) this.#billed.add(model);
+  }
+
+  merge(other: StopAllowances): void {
+    for (const [model, terms] of other.#models) {
+      const known = this.#models.get(model);
+      if (known === undefined || compareCodePoints(terms.chatId, known.chatId) < 0)
+        this.#models.set(model, terms);
+    }
+    for (const model of other.#billed) this.#billed.add(model);
+    for (const [model, { stops, ...size }] of other.#unrated) this.#addUnrated(model, stops, size);
+    this.#stops += other.#stops;
+    this.#callsWithoutTokens += other.#callsWithoutTokens;
+    this.#tokens += other.#tokens;
+    this.#addCost(other.#cost);
+    this.#costLoss += other.#costLoss;
   }
 
   toMessage(): StopAllowance | undefined {
     if (this.#stops === 0) return undefined;
     const unpricedModels: string[] = [];
-    let cost = this.#cost;
-    for (const [model, { stops, input, output }] of this.#unrated) {
+    let cost = this.#cost + this.#costLoss;
+    const unrated = [...this.#unrated].sort(([a], [b]) => compareCodePoints(a, b));
+    for (const [model, { stops, input, output }] of unrated) {
       const size = { input: input / stops, output: output / stops };
       if (model === "") cost += stops * this.#dearestCostOf(size);
       else if (this.#billed.has(model)) cost += stops * highCostOf(size);
@@ -99,13 +123,21 @@ export class StopAllowances {
     this.#tokens += size.input + size.output;
     const terms = { ...(byModel.get(model) ?? termsOf(model, step)), timeMs: step.timeMs };
     const cost = model === "" ? undefined : this.#costOf(terms, size);
-    if (cost !== undefined || billed.has(model)) this.#cost += cost ?? highCostOf(size);
-    else if (this.#unrated.has(model) || model === "" || this.#unrated.size <= limits.usageNamesMax + 1) {
-      const sum = this.#unrated.getOrInsert(model, { stops: 0, input: 0, output: 0 });
-      sum.stops += 1;
-      sum.input += size.input;
-      sum.output += size.output;
-    }
+    if (cost !== undefined || billed.has(model)) this.#addCost(cost ?? highCostOf(size));
+    else if (this.#unrated.has(model) || model === "" || this.#unrated.size <= limits.usageNamesMax + 1)
+      this.#addUnrated(model, 1, size);
+  }
+
+  #addCost(cost: number): void {
+    this.#costLoss += roundingLoss(this.#cost, cost);
+    this.#cost += cost;
+  }
+
+  #addUnrated(model: string, stops: number, { input, output }: Size): void {
+    const sum = this.#unrated.getOrInsert(model, { stops: 0, input: 0, output: 0 });
+    sum.stops += stops;
+    sum.input += input;
+    sum.output += output;
   }
 
   #dearestCostOf(size: Size): number {

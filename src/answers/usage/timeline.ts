@@ -15,7 +15,7 @@ import {
 } from "../../gen/converge/ledger/v1/usage_pb.ts";
 import { unsigned } from "../../readers/summary.ts";
 import type { ScanSlot } from "../scan/scan-pool.ts";
-import { TimeZone } from "../scan/time-buckets.ts";
+import type { TimeZone } from "../scan/time-buckets.ts";
 import type { TurnUsage } from "./turn-usage.ts";
 
 interface Interval {
@@ -42,6 +42,8 @@ const units = [
 const [hours, days, weeks, , years] = units;
 
 export class Timeline {
+  /** True if it was given a part whose intervals are too long for it. */
+  isCut = false;
   readonly #zone: TimeZone;
   readonly #newUsage: () => TurnUsage;
   readonly #periodSinceMs: number;
@@ -53,9 +55,12 @@ export class Timeline {
   #nameOf: (timeMs: number) => string | undefined;
   #intervals = new Map<string, Interval>();
   #last: Interval | undefined;
+  /** Of the times that have an interval. */
+  #firstMs = Infinity;
+  #lastMs = -Infinity;
 
-  constructor(period: Period, nowMs: number, timeZone: string, newUsage: () => TurnUsage) {
-    this.#zone = new TimeZone(timeZone);
+  constructor(period: Period, nowMs: number, zone: TimeZone, newUsage: () => TurnUsage) {
+    this.#zone = zone;
     this.#newUsage = newUsage;
     this.#nameOf = this.#namerOf(hours);
     this.#periodSinceMs = period.sinceNs === undefined ? -Infinity : Number(period.sinceNs / nsPerMs);
@@ -73,6 +78,26 @@ export class Timeline {
 
   /** Returns undefined for a time that is unknown, before 1970 or no date. */
   at(timeMs: number): TurnUsage | undefined {
+    const usage = this.#usageAt(timeMs);
+    if (usage === undefined) return undefined;
+    if (timeMs < this.#firstMs) this.#firstMs = timeMs;
+    if (timeMs > this.#lastMs) this.#lastMs = timeMs;
+    return usage;
+  }
+
+  seal(): void {
+    for (const { usage } of this.#intervals.values()) usage.answerTimes.seal();
+  }
+
+  merge(other: Timeline): void {
+    if (other.#intervals.size === 0) return;
+    for (const timeMs of [other.#firstMs, other.#lastMs]) this.at(timeMs);
+    this.isCut ||= units.indexOf(other.#unit) > units.indexOf(this.#unit);
+    for (const { sinceMs, usage } of other.#intervals.values())
+      this.at(Math.max(sinceMs, other.#firstMs))?.merge(usage);
+  }
+
+  #usageAt(timeMs: number): TurnUsage | undefined {
     const last = this.#last;
     if (last !== undefined && timeMs >= last.sinceMs && timeMs < last.untilMs) return last.usage;
     const name = timeMs > 0 ? this.#nameOf(timeMs) : undefined;
@@ -81,7 +106,7 @@ export class Timeline {
     if (this.#last !== undefined) return this.#last.usage;
     const { sinceMs, untilMs } = this.#intervalOf(name, timeMs);
     this.#cover(sinceMs, untilMs);
-    return this.at(timeMs);
+    return this.#usageAt(timeMs);
   }
 
   async toFields(slot: ScanSlot): Promise<Pick<UsageReport, "timeline" | "timelineUnit">> {

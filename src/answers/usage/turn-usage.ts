@@ -61,8 +61,18 @@ export class TurnUsage {
 
   /** `other` must not be used afterwards. */
   absorb(other: TurnUsage): void {
-    this.consumption.merge(other.consumption);
     this.answerTimes.absorb(other.answerTimes);
+    this.#addSums(other);
+  }
+
+  /** Leaves `other` as it is. */
+  merge(other: TurnUsage): void {
+    this.answerTimes.merge(other.answerTimes);
+    this.#addSums(other);
+  }
+
+  #addSums(other: TurnUsage): void {
+    this.consumption.merge(other.consumption);
     for (const name of Object.keys(this.#counts) as CountName[]) this.#counts[name] += other.#counts[name];
   }
 

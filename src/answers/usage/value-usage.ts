@@ -32,6 +32,15 @@ export class ValueUsage {
   get sinceMs(): number {
     return Math.min(this.firstMs, this.earlierFirstMs);
   }
+
+  /** Takes the same value in another part of the period. */
+  merge(other: ValueUsage): void {
+    this.usage.merge(other.usage);
+    this.firstMs = Math.min(this.firstMs, other.firstMs);
+    this.lastMs = Math.max(this.lastMs, other.lastMs);
+    this.conversations += other.conversations;
+    this.failedConversations += other.failedConversations;
+  }
 }
 
 export const noValues: readonly ValueUsage[] = [];

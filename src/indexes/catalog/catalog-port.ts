@@ -5,7 +5,14 @@
  */
 
 import type { ReadingCall } from "../../readers/ledger-port.ts";
-import type { RowGroup, RowPosition, RowQuery, TallyQuery } from "../../record/store/catalog-store.ts";
+import type {
+  RowGroup,
+  RowPosition,
+  RowQuery,
+  RowTimes,
+  TallyQuery,
+  TimeRange,
+} from "../../record/store/catalog-store.ts";
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
 import type { Behind } from "./rows-behind.ts";
 
@@ -71,6 +78,36 @@ export interface ViewPage<Found> {
   readonly next: RowPosition | undefined;
 }
 
+export interface TimedPage {
+  readonly rows: readonly Row[];
+  /** The columns of the stored rows, also of those that have given no row. */
+  readonly times: ReadonlyMap<string, RowTimes>;
+  /** The stored rows that could not answer for their conversations, or are outdated. */
+  readonly unsettledIds: ReadonlySet<string>;
+  readonly next: RowPosition | undefined;
+}
+
+export interface StretchStates {
+  /** Of the catalog. */
+  readonly version: number;
+  /** For each stretch: a text that is the same only while its rows are. */
+  readonly states: readonly string[];
+}
+
+/** The rows by their stretches of time, as `stretches.ts` describes them. */
+export interface StretchedRows {
+  /** Equal for views in which the same stored rows look the same. */
+  readonly key: string;
+  statesOf(stretches: readonly TimeRange[]): Promise<StretchStates>;
+  /**
+   * Returns the ids of the conversations whose `lastMs` lies in the range, also of those that the view lacks. Returns undefined if they
+   * are more than `limit`, or too many have the same time.
+   */
+  idsEnding(range: TimeRange, firstMsMax: number, limit: number): Promise<string[] | undefined>;
+  /** In the order of ids. With `ids` it has no other rows. */
+  page(query: Omit<ViewQuery, "order">, ids?: readonly string[]): Promise<TimedPage>;
+}
+
 /**
  * Has every erasure that was acknowledged before it was asked for, and every such append unless `behind` says otherwise. A row has only
  * what the caller may read, and names only relatives whose main context the caller may read.
@@ -81,6 +118,7 @@ export interface CatalogView {
   readonly readsAll: boolean;
   /** Read it after the rows. */
   readonly behind: Behind;
+  readonly stretched?: StretchedRows;
   rows(query: ViewQuery): Promise<ViewPage<Row>>;
   /** Yields all rows from `query.after` on, in pages that may be empty. The call pauses after each. */
   pages(query: ViewQuery): AsyncGenerator<Row[], void>;

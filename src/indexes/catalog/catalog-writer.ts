@@ -20,6 +20,7 @@ import {
   oldestDecodableRevision,
 } from "./manifest.ts";
 import { afterPromotion } from "./promotion.ts";
+import { stampsAfter } from "./stretches.ts";
 
 /** One version of a catalog that this server can read and write. */
 export interface Snapshot {
@@ -102,7 +103,12 @@ export class CatalogWriter {
         const edit = snapshot && (await plan(snapshot));
         if (snapshot === undefined || edit === undefined) return snapshot;
         const { version, keys } = snapshot;
-        const { manifest = snapshot.manifest, ...write } = withOutdatedRows(snapshot, edit);
+        const { manifest: planned = snapshot.manifest, ...write } = withOutdatedRows(snapshot, edit);
+        const newId = (): number => randomId(this.#parts.random);
+        const manifest = {
+          ...planned,
+          stamps: stampsAfter(snapshot.manifest.stamps, write.rows ?? [], newId),
+        };
         if (await this.#parts.store.write({ ...write, version, manifest: encodeManifest(manifest) }))
           return { version: version + 1, manifest, keys };
       }

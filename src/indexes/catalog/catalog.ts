@@ -24,6 +24,7 @@ export class Catalog implements DerivedData {
   readonly staleUsers: StaleUsers;
   readonly upgrade: CatalogUpgrade;
   readonly #erased: (readonly SequenceRange[])[] = [];
+  readonly #erasureListeners: (() => void)[] = [];
   readonly #forgetSoon = singleFlight(() => this.#forgetWaiting());
 
   /** `stopped` fires when the server stops. */
@@ -45,6 +46,11 @@ export class Catalog implements DerivedData {
     return new GuardedCatalog(this, new Rights(pass), "questions");
   }
 
+  /** Calls back when an erasure begins, and again when the rows have lost it. */
+  onErasure(listener: () => void): void {
+    this.#erasureListeners.push(listener);
+  }
+
   /** Calls that wait share their writes. */
   forget(erased: () => readonly SequenceRange[]): Promise<void> {
     this.#erased.push(erased());
@@ -53,12 +59,18 @@ export class Catalog implements DerivedData {
 
   forgetInMemory(erased: readonly SequenceRange[]): void {
     this.refresher.readers.forget(erased.map(({ contextId }) => contextId));
+    this.#tellErasure();
+  }
+
+  #tellErasure(): void {
+    for (const listener of this.#erasureListeners) listener();
   }
 
   async #forgetWaiting(): Promise<void> {
     const ranges = this.#erased.splice(0).flat();
     const contextIds = [...new Set(ranges.map(({ contextId }) => contextId))];
     this.refresher.readers.forget(contextIds);
-    await forgetContexts(this.parts, this.writer, contextIds);
+    this.#tellErasure();
+    await forgetContexts(this.parts, this.writer, contextIds).finally(() => this.#tellErasure());
   }
 }

@@ -46,6 +46,8 @@ export interface CatalogManifest {
   readonly erased: readonly (readonly [key: number, version: number])[];
   /** `erased` has all erasures after this version. */
   readonly erasedAfter: number;
+  /** See `stretches.ts`. */
+  readonly stamps?: string | undefined;
 }
 
 const erasedMax = 64;

@@ -25,6 +25,11 @@ export class Rights {
     this.readsAll = covers(pass.caller.scopes, onAll("read"));
   }
 
+  /** Equal for callers with the same scopes. */
+  get key(): string {
+    return this.readsAll ? "" : JSON.stringify(this.#pass.caller.scopes);
+  }
+
   /** Throws UNAUTHENTICATED if the caller was revoked or has expired. */
   check(): void {
     this.#pass.demand("caller");

@@ -9,14 +9,25 @@ import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { refused } from "../../core/reasons.ts";
 import { isBadPage } from "../../record/ledger/store-port.ts";
 import { rethrowForClient } from "../../record/ledger/store-failure.ts";
-import type { CatalogView, ViewPage, ViewQuery } from "./catalog-port.ts";
+import type {
+  CatalogView,
+  StretchedRows,
+  StretchStates,
+  TimedPage,
+  ViewPage,
+  ViewQuery,
+} from "./catalog-port.ts";
 import {
   type CatalogStore,
   type IdRange,
   rowFlags,
   type RowGroup,
+  type RowPage,
+  type RowQuery,
+  type RowTimes,
   type StoredRow,
   type TallyQuery,
+  type TimeRange,
 } from "../../record/store/catalog-store.ts";
 import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
 import { pagesOf } from "./pages.ts";
@@ -25,6 +36,7 @@ import type { Rights } from "./rights.ts";
 import { type Behind, behindInUpgrade, noneBehind } from "./rows-behind.ts";
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
 import { findStored, listedRowOf, rowOf } from "./stored-rows.ts";
+import { stampOf } from "./stretches.ts";
 
 export interface ViewParts {
   readonly store: CatalogStore;
@@ -45,6 +57,7 @@ interface Decoding<Found extends Row> {
 const bodies: Decoding<Row> = { withLines: false, decode: rowOf };
 const lines: Decoding<ListedRow> = { withLines: true, decode: listedRowOf };
 const contextsPerLookUp = 64;
+const idsPerStatement = 1024;
 const countedOutdatedMax = 10_000;
 const askAgain = { remedy: "ask again", retryAfterMs: 100 };
 
@@ -67,6 +80,16 @@ export class View implements CatalogView {
     return {
       ...behind,
       ...behindInUpgrade(this.readsAll ? upgrade.left : this.#outdatedIds.size, this.readsAll),
+    };
+  }
+
+  get stretched(): StretchedRows {
+    const { snapshot, rights } = this.#parts;
+    return {
+      key: `${snapshot.manifest.seed} ${rights.key}`,
+      statesOf: (stretches) => this.#statesOf(stretches),
+      idsEnding: (range, firstMsMax, limit) => this.#idsEnding(range, firstMsMax, limit),
+      page: (query, ids) => this.#timedPage(query, ids),
     };
   }
 
@@ -130,9 +153,60 @@ export class View implements CatalogView {
   }
 
   async #page<Found extends Row>(
-    { users, conversations, flags = 0, ...query }: ViewQuery,
+    query: ViewQuery,
     { withLines, decode }: Decoding<Found>,
   ): Promise<ViewPage<Found | ListedRow>> {
+    const { rows, next } = await this.#storedPage(query, { withLines });
+    return { rows: await this.#visible(rows, decode), next };
+  }
+
+  async #timedPage(query: Omit<ViewQuery, "order">, ids: readonly string[] | undefined): Promise<TimedPage> {
+    const page = await this.#storedPage(
+      { ...query, order: "id" },
+      { ids, withLines: false, withTimes: true },
+    );
+    const times = new Map<string, RowTimes>();
+    for (const stored of page.rows) if (stored.times !== undefined) times.set(stored.id, stored.times);
+    const unsettledIds = new Set<string>();
+    const rows = await this.#visible(page.rows, rowOf, unsettledIds);
+    return { rows: rows.map(({ row }) => row), times, unsettledIds, next: page.next };
+  }
+
+  /** The stamps are read before and after the counts, because a row that comes in between may hide one that leaves. */
+  async #statesOf(stretches: readonly TimeRange[]): Promise<StretchStates> {
+    const before = await this.#currentSnapshot();
+    const counts = await this.#parts.store.countEnding(stretches).catch(rethrowFailedRead);
+    const after = await this.#currentSnapshot();
+    this.#parts.rights.check();
+    const stateOf = (stretch: TimeRange, at: number): string =>
+      `${stampOf(before.manifest.stamps, stretch)} ${stampOf(after.manifest.stamps, stretch)} ${counts[at]}`;
+    return { version: after.version, states: stretches.map(stateOf) };
+  }
+
+  /** It goes forward in time, as the row of a chat does that goes on. */
+  async #idsEnding(
+    { fromMs, toMs }: TimeRange,
+    firstMsMax: number,
+    limit: number,
+  ): Promise<string[] | undefined> {
+    const { store, call } = this.#parts;
+    const ids = new Set<string>();
+    for (let atMs = fromMs; ;) {
+      await call.pause();
+      const query = { fromMs: atMs, toMs, firstMsMax, limit: idsPerStatement };
+      const rows = await store.rowsEnding(query).catch(rethrowFailedRead);
+      for (const { id } of rows) ids.add(id);
+      const last = rows[idsPerStatement - 1];
+      if (ids.size > limit || last?.lastMs === atMs) return undefined;
+      if (last === undefined) return [...ids];
+      atMs = last.lastMs;
+    }
+  }
+
+  async #storedPage(
+    { users, conversations, flags = 0, ...query }: ViewQuery,
+    wishes: Pick<RowQuery, "ids" | "withLines" | "withTimes">,
+  ): Promise<RowPage> {
     const { store, snapshot, ranges } = this.#parts;
     if (ranges?.length === 0) return { rows: [], next: undefined };
     const { keys } = snapshot;
@@ -141,8 +215,7 @@ export class View implements CatalogView {
         ? conversations?.flatMap((id) => keys.names(id))
         : [keys.undecided, ...users.map((user) => keys.user(user))];
     const filter = { ranges, keys: wanted, flags: flags | rowFlags.conversation };
-    const { rows, next } = await store.rows({ ...query, ...filter, withLines }).catch(rethrowFailedRead);
-    return { rows: await this.#visible(rows, decode), next };
+    return await store.rows({ ...query, ...filter, ...wishes }).catch(rethrowFailedRead);
   }
 
   async #rowsOf<Found extends Row>(
@@ -160,6 +233,7 @@ export class View implements CatalogView {
   async #visible<Found extends Row>(
     page: readonly StoredRow[],
     decode: Decoding<Found>["decode"],
+    unsettledIds?: Set<string>,
   ): Promise<ViewPage<Found | ListedRow>["rows"]> {
     const { rights } = this.#parts;
     await this.checkBuild();
@@ -170,6 +244,7 @@ export class View implements CatalogView {
       const answers =
         found.kind === "conversation" && found.gap?.cause !== "damaged" && rights.mayReadWhole(found);
       const row = answers ? found : await this.#readInstead(found);
+      if (!answers || row.isOutdated === true) unsettledIds?.add(stored.id);
       if (row.isOutdated === true && !this.readsAll && this.#outdatedIds.size < countedOutdatedMax)
         this.#outdatedIds.add(row.id);
       if (row.kind === "conversation")
@@ -197,9 +272,13 @@ export class View implements CatalogView {
 
   /** The rows of a catalog that was emptied meanwhile would give a part of the answer as the whole. */
   async checkBuild(): Promise<void> {
+    await this.#currentSnapshot();
+  }
+
+  async #currentSnapshot(): Promise<Snapshot> {
     const { writer, snapshot } = this.#parts;
     const now = await writer.snapshot().catch(rethrowFailedRead);
-    if (now?.manifest.seed === snapshot.manifest.seed) return;
+    if (now?.manifest.seed === snapshot.manifest.seed) return now;
     throw refused("SCAN_INCOMPLETE", "the catalog of conversations was emptied while it was read", askAgain);
   }
 }

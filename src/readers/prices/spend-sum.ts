@@ -1,5 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { type Spend, SpendSchema } from "../../gen/converge/ledger/v1/prices_pb.ts";
+import { roundingLoss } from "../../core/rounding-loss.ts";
 import { isStoppedCall } from "../stops.ts";
 import { MissingRates } from "./missing-rates.ts";
 import { isCall, type PricedStep, type Pricer, reportedCostOf, roundedCost } from "./pricer.ts";
@@ -11,6 +12,9 @@ export class SpendSum {
   readonly #pricer: Pricer;
   #reported = 0;
   #estimated = 0;
+  /** What the two sums have lost by rounding. With it they do not depend on the order of the calls. */
+  #reportedLoss = 0;
+  #estimatedLoss = 0;
   #calls = 0;
   #estimatedCalls = 0;
   #unpricedCalls = 0;
@@ -30,7 +34,9 @@ export class SpendSum {
   /** Undefined if no call has a price of its own: a call that another step's total includes was not free. */
   get total(): number | undefined {
     const hasPrice = this.#calls > this.#unpricedCalls + this.#callsInTotals;
-    return hasPrice ? this.#reported + this.#estimated : undefined;
+    return hasPrice
+      ? this.#reported + this.#reportedLoss + (this.#estimated + this.#estimatedLoss)
+      : undefined;
   }
 
   /** As `CallUsage.neededRates`. */
@@ -45,12 +51,13 @@ export class SpendSum {
     if (step.isCostInTotal === true) this.#callsInTotals += 1;
     const reported = reportedCostOf(step);
     if (reported === undefined) this.#addEstimate(step);
-    else this.#reported += reported;
+    else this.#addCosts(reported, 0);
   }
 
   merge(other: SpendSum): void {
-    this.#reported += other.#reported;
-    this.#estimated += other.#estimated;
+    this.#addCosts(other.#reported, other.#estimated);
+    this.#reportedLoss += other.#reportedLoss;
+    this.#estimatedLoss += other.#estimatedLoss;
     this.#calls += other.#calls;
     this.#estimatedCalls += other.#estimatedCalls;
     this.#unpricedCalls += other.#unpricedCalls;
@@ -66,6 +73,8 @@ export class SpendSum {
   clear(): void {
     this.#reported = 0;
     this.#estimated = 0;
+    this.#reportedLoss = 0;
+    this.#estimatedLoss = 0;
     this.#calls = 0;
     this.#estimatedCalls = 0;
     this.#unpricedCalls = 0;
@@ -81,7 +90,7 @@ export class SpendSum {
     const { total } = this;
     return create(SpendSchema, {
       ...(total !== undefined && { total: roundedCost(total) }),
-      estimated: roundedCost(this.#estimated),
+      estimated: roundedCost(this.#estimated + this.#estimatedLoss),
       calls: this.#calls,
       estimatedCalls: this.#estimatedCalls,
       unpricedCalls: this.#unpricedCalls,
@@ -103,10 +112,17 @@ export class SpendSum {
       if (isStoppedCall(step)) this.#stoppedCalls += 1;
       return;
     }
-    this.#estimated += cost;
+    this.#addCosts(0, cost);
     this.#estimatedCalls += 1;
     this.#missing.add(tariff, tokens);
     this.#useList(tariff.listDate ?? "");
+  }
+
+  #addCosts(reported: number, estimated: number): void {
+    this.#reportedLoss += roundingLoss(this.#reported, reported);
+    this.#estimatedLoss += roundingLoss(this.#estimated, estimated);
+    this.#reported += reported;
+    this.#estimated += estimated;
   }
 
   #useList(date: string): void {

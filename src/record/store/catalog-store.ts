@@ -72,7 +72,25 @@ export interface StoredRow extends Pick<WrittenRow, "id" | "body"> {
   readonly line?: Uint8Array | undefined;
   /** The value of the column that orders the rows; 0 in the order of ids. */
   readonly rank: bigint;
+  /** Set if they were asked for. */
+  readonly times?: RowTimes | undefined;
 }
+
+export type RowTimes = Pick<RowColumns, "firstMs" | "lastMs">;
+
+/** From inclusive to exclusive. */
+export interface TimeRange {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** Selects the conversations whose `lastMs` lies in the range. */
+export interface EndingQuery extends TimeRange {
+  readonly firstMsMax: number;
+  readonly limit: number;
+}
+
+export type EndingRow = Pick<WrittenRow, "id" | "lastMs">;
 
 /** Ids in the order of their bytes, from inclusive to exclusive. The bounds need not be valid UTF-8. */
 export interface IdRange {
@@ -102,6 +120,8 @@ export interface RowQuery {
   readonly after?: RowPosition | undefined;
   readonly limit: number;
   readonly withLines: boolean;
+  /** Only in the order of ids, and without lines. */
+  readonly withTimes?: boolean | undefined;
 }
 
 export interface RowPage {
@@ -164,6 +184,10 @@ export interface CatalogStore {
   clear(version: number): Promise<boolean>;
   rows(query: RowQuery): Promise<RowPage>;
   tally(query: TallyQuery): Promise<RowGroup[]>;
+  /** Returns for each range the number of conversations whose `lastMs` lies in it. */
+  countEnding(ranges: readonly TimeRange[]): Promise<number[]>;
+  /** Returns the first in the order of `lastMs`, as they are at one moment. */
+  rowsEnding(query: EndingQuery): Promise<EndingRow[]>;
   /** Returns those of the keys that a row has. */
   usedKeys(keys: readonly number[]): Promise<number[]>;
   /** Counts the rows of a range once for each of the keys that they have. It reads no bodies. */

@@ -18,7 +18,7 @@ import { compareCodePoints } from "../../../core/entry.ts";
 /** A query with one range, short lists that are not empty, and defaults for the other conditions. */
 export interface PartQuery extends Pick<
   RowQuery,
-  "ids" | "keys" | "order" | "after" | "limit" | "withLines"
+  "ids" | "keys" | "order" | "after" | "limit" | "withLines" | "withTimes"
 > {
   readonly range: IdRange;
   readonly flags: number;
@@ -66,6 +66,7 @@ function* partsOf(query: RowQuery, listLengthMax: number): Generator<PartQuery, 
     order,
     after: after !== undefined && after.rank > rankMax ? undefined : after,
     withLines,
+    withTimes: query.withTimes,
     limit: Math.min(query.limit, pageRowsMax),
     flags: order === "id" ? flags : flags | rowFlags.conversation,
     updatedSinceNs: updatedSinceNs > 0n ? updatedSinceNs : 0n,

@@ -20,7 +20,7 @@ import { idSql, listSql, type RunSql, Sql, sql } from "./sql-text.ts";
 
 /** The stretch of the order that one statement reads. */
 export interface Window {
-  /** Selects id, body, rank and line. Large values are null; the last two are left out where they are not needed. */
+  /** Selects id, body, and then either the two times, or rank and line where they are needed. Large values are null. */
   readonly statement: Sql;
   /** Undefined if it reaches the end of the order. */
   readonly end: RowPosition | undefined;
@@ -128,7 +128,7 @@ function selectFromRows(source: Sql, query: PartQuery): Sql {
   const direction = order === "id" ? sql`id` : sql`rank DESC, id DESC`;
   const body = sql`(SELECT body FROM catalog_body WHERE id = r.id)`;
   return sql`SELECT ${resultColumns(body, sql`rank`, query)} FROM (
-      SELECT r.number, r.id, ${rank} AS rank FROM ${source} AND ${idsBetween(from, to)} AND ${isAfter} AND ${filter(query)}
+      SELECT r.number, r.id, ${rank} AS rank${timeColumns(query)} FROM ${source} AND ${idsBetween(from, to)} AND ${isAfter} AND ${filter(query)}
       ORDER BY ${direction} LIMIT ${limit}
     ) r ORDER BY ${direction}`;
 }
@@ -138,10 +138,15 @@ function selectFromBodies(condition: Sql, direction: Sql, query: PartQuery): Sql
     WHERE ${condition} AND ${filter(query)} ORDER BY ${direction} LIMIT ${query.limit}`;
 }
 
-function resultColumns(smallBody: Sql, rank: Sql, { order, withLines }: PartQuery): Sql {
+function resultColumns(smallBody: Sql, rank: Sql, query: PartQuery): Sql {
+  const { order, withLines } = query;
   const idAndBody = sql`r.id, coalesce(${smallBody}, ${unlessLarge(sql`large_body`)})`;
   if (withLines) return sql`${idAndBody}, ${rank}, ${unlessLarge(sql`line`)}`;
-  return order === "id" ? idAndBody : sql`${idAndBody}, ${rank}`;
+  return order === "id" ? sql`${idAndBody}${timeColumns(query)}` : sql`${idAndBody}, ${rank}`;
+}
+
+function timeColumns({ withTimes }: PartQuery): Sql {
+  return new Sql(withTimes === true ? ", r.first_ms, r.last_ms" : "");
 }
 
 function unlessLarge(column: Sql): Sql {

@@ -4,13 +4,14 @@
  * @module
  */
 
-import type { RowPage, RowPosition, StoredRow } from "../catalog-store.ts";
+import type { RowPage, RowPosition, RowTimes, StoredRow } from "../catalog-store.ts";
 import { bytesOf, merged, pageBytesMax, type PartQuery, type PartReader } from "./row-pages.ts";
 import { RowPlanner, type Window } from "./row-plans.ts";
 import { idSql, listLengthMax, type RunSql, sql } from "./sql-text.ts";
 
 /** The columns of `Window.statement`. */
 type Selected = [id: string, body: Uint8Array | null, rank?: bigint, line?: Uint8Array | null];
+type SelectedWithTimes = [id: string, body: Uint8Array | null, firstMs: bigint, lastMs: bigint];
 
 /** A page ends after so many windows, even if it is empty. */
 const pageWindowsMax = 64;
@@ -43,11 +44,13 @@ export class CatalogRowReader implements PartReader {
     for (let windows = 0; windows < pageWindowsMax; windows++) {
       let limit = query.limit - rows.length;
       const window = await windowOf({ ...query, after, limit });
-      for (const [id, body, rank = 0n, line] of (await this.#run(window.statement)) as Selected[]) {
+      for (const columns of await this.#run(window.statement)) {
+        const times = query.withTimes === true ? timesOf(columns as SelectedWithTimes) : undefined;
+        const [id, body, rank = 0n, line] = (times === undefined ? columns : columns.slice(0, 2)) as Selected;
         const row =
           body === null || line === null
-            ? await this.#large({ id, rank }, query.withLines)
-            : { id, body, line, rank };
+            ? await this.#large({ id, rank }, query.withLines, times)
+            : { id, body, line, rank, times };
         if (row !== undefined) {
           rows.push(row);
           bytes += bytesOf(row);
@@ -61,11 +64,21 @@ export class CatalogRowReader implements PartReader {
   }
 
   /** Returns undefined if the row was deleted meanwhile. Body and line are of the same write. */
-  async #large({ id, rank }: RowPosition, withLine: boolean): Promise<StoredRow | undefined> {
+  async #large(
+    { id, rank }: RowPosition,
+    withLine: boolean,
+    times?: RowTimes,
+  ): Promise<StoredRow | undefined> {
     const columns = withLine ? sql`coalesce(body, large_body), line` : sql`coalesce(body, large_body)`;
     const [found] = await this.#run(
       sql`SELECT ${columns} FROM catalog_body b CROSS JOIN catalog_row USING (number) WHERE b.id = ${idSql(id)}`,
     );
-    return found && { id, body: found[0] as Uint8Array, line: found[1] as Uint8Array | undefined, rank };
+    return (
+      found && { id, body: found[0] as Uint8Array, line: found[1] as Uint8Array | undefined, rank, times }
+    );
   }
+}
+
+function timesOf(columns: SelectedWithTimes): RowTimes {
+  return { firstMs: Number(columns[2]), lastMs: Number(columns[3]) };
 }

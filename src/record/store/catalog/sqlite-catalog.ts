@@ -9,12 +9,15 @@ import type {
   CatalogState,
   CatalogStore,
   CatalogWrite,
+  EndingQuery,
+  EndingRow,
   IdRange,
   RowGroup,
   RowPage,
   RowQuery,
   StaleMark,
   TallyQuery,
+  TimeRange,
 } from "../catalog-store.ts";
 import { isBadPage, StoreError } from "../../ledger/store-port.ts";
 import { SerialQueue } from "../../../system/tasks/serial.ts";
@@ -22,6 +25,7 @@ import { damagedCatalogError } from "../indexes/index-damage.ts";
 import { DamageError, sqliteCode } from "../sqlite-failure.ts";
 import type { CatalogFile } from "../sqlite-store.ts";
 import type { CatalogChange, CatalogOutcome } from "./catalog-writer.ts";
+import { countEnding, rowsEnding } from "./row-endings.ts";
 import { listsOf, readPage } from "./row-pages.ts";
 import { CatalogRowReader } from "./row-reader.ts";
 import { tallyRows } from "./row-tally.ts";
@@ -30,6 +34,7 @@ import { zeroReachableTexts } from "./zero-texts.ts";
 
 /** Reads let the event loop turn after so much work. An append needs several turns. */
 const turnMs = 0.5;
+const byTime = { table: "catalog_row INDEXED BY catalog_row_by_time", isConversation: "flags & 1" };
 
 export class SqliteCatalog implements CatalogStore {
   /** Called for each damaged page that is met, and with undefined when the tables have been emptied. */
@@ -88,6 +93,14 @@ export class SqliteCatalog implements CatalogStore {
       table,
       isConversation: "flags & 1",
     });
+  }
+
+  countEnding(ranges: readonly TimeRange[]): Promise<number[]> {
+    return countEnding((statement) => this.#read(statement), ranges, byTime);
+  }
+
+  rowsEnding(query: EndingQuery): Promise<EndingRow[]> {
+    return rowsEnding((statement) => this.#read(statement), query, byTime);
   }
 
   async usedKeys(keys: readonly number[]): Promise<number[]> {

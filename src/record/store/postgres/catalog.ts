@@ -15,6 +15,7 @@ import {
   readPage,
   remainingRange,
 } from "../catalog/row-pages.ts";
+import { countEnding, rowsEnding } from "../catalog/row-endings.ts";
 import { tallyRows } from "../catalog/row-tally.ts";
 import type { Sql } from "../catalog/sql-text.ts";
 import { batchedCalls } from "./batched.ts";
@@ -36,6 +37,9 @@ const stateSql = `SELECT version, manifest, ledger.catalog_is_usable(), ${inheri
 const writeSql = "SELECT ledger.write_catalog($1, $2, $3, $4, $5, $6, $7, $8, $9)";
 const rowsSql = `SELECT * FROM ledger.catalog_rows(
   ROW($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)::ledger.catalog_query, $13, $14, $15, $16)`;
+const timedRowsSql = `SELECT r.id, r.rank, r.body, r.line, t.first_ms, t.last_ms FROM ledger.catalog_rows(
+  ROW($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)::ledger.catalog_query, $13, $14, $15, $16) WITH ORDINALITY r
+  LEFT JOIN LATERAL (SELECT first_ms, last_ms FROM ledger.catalog_row WHERE id = r.id OFFSET 0) t ON true ORDER BY r.ordinality`;
 const countSql = `SELECT count(*) FROM unnest($1::bigint[]) k,
   LATERAL (SELECT FROM ledger.catalog_row WHERE keys && ARRAY[k] AND id >= $2 AND id < $3 OFFSET 0) r`;
 const marksWithSql = `SELECT a.n::int, m.id, m.first, m.last
@@ -66,6 +70,9 @@ export function postgresCatalog(query: Query, statementRows: StatementRows = usu
     clear: (version) => ask("SELECT ledger.clear_catalog($1)", BigInt(version)),
     rows: (asked) => readPage(asked, { listLengthMax, read: (part) => readPart(query, part, statementRows) }),
     tally: (asked) => tallyRows((statement) => runWithIntegers(query, statement), asked, tallyDialect),
+    countEnding: (ranges) =>
+      countEnding((statement) => runWithIntegers(query, statement), ranges, tallyDialect),
+    rowsEnding: (asked) => rowsEnding((statement) => runWithIntegers(query, statement), asked, tallyDialect),
     async usedKeys(keys) {
       const rows = await query<[bigint]>("SELECT ledger.used_catalog_keys($1)", array(keys));
       return rows.map(([key]) => Number(key));
@@ -116,12 +123,16 @@ function writeArguments(write: CatalogWrite): Parameter[] {
 
 async function readPart(query: Query, part: PartQuery, { sorted, walked }: StatementRows): Promise<RowPage> {
   const values = [...queryFields(part), part.limit, pageBytesMax, sorted, walked];
-  const found = await query<[Buffer, bigint, Buffer | null, Buffer | null]>(rowsSql, ...values);
+  const found = await query<[Buffer, bigint, Buffer | null, Buffer | null, bigint?, bigint?]>(
+    part.withTimes === true ? timedRowsSql : rowsSql,
+    ...values,
+  );
   const rows: StoredRow[] = [];
-  for (const [idBytes, rank, body, line] of found) {
+  for (const [idBytes, rank, body, line, firstMs, lastMs] of found) {
     const id = idBytes.toString();
     if (body === null) return { rows, next: { id, rank } };
-    rows.push({ id, body, line: line ?? undefined, rank });
+    const times = lastMs === undefined ? undefined : { firstMs: Number(firstMs), lastMs: Number(lastMs) };
+    rows.push({ id, body, line: line ?? undefined, rank, times });
   }
   return { rows, next: undefined };
 }
