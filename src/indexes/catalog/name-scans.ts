@@ -6,7 +6,6 @@
  */
 
 import type { NameTable } from "../../core/attribute-names.ts";
-import type { Clock } from "../../core/ports.ts";
 import { type ConversationSource, sampleEntries } from "../../readers/conversation.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import { type Named, namedAfter } from "../../readers/named-users.ts";
@@ -14,7 +13,7 @@ import { bytesOfPage } from "../../readers/read-ahead.ts";
 import { type PackedPage, packPage, unpackPage } from "../../readers/threads/messages.ts";
 import { type ReadingTask, runTask } from "../../readers/threads/reading-task.ts";
 import { getDefaults, type GetRequest } from "../../record/ledger/ledger-api.ts";
-import { singleFlight } from "../../system/tasks/serial.ts";
+import type { Rounds } from "./rounds.ts";
 import { RowPort } from "./row-port.ts";
 
 export interface NamesRange {
@@ -26,11 +25,6 @@ export interface NamesRange {
 interface Order extends NamesRange {
   /** All entries of the range, if they are few. */
   readonly page?: PackedPage | undefined;
-}
-
-interface Waiting {
-  readonly order: Order;
-  named?: Named | undefined;
 }
 
 /** A range with more has a task of its own, and so holds up no other. */
@@ -55,23 +49,20 @@ export const namesTask: ReadingTask<readonly Order[], Promise<(Named | undefined
 
 export class NameScans {
   readonly #call: ReadingCall;
-  readonly #clock: Pick<Clock, "yield">;
-  readonly #waiting: Waiting[] = [];
-  readonly #runSoon = singleFlight(() => this.#runWaiting());
+  readonly #scanWithOthers: (order: Order) => Promise<Named | undefined>;
 
-  constructor(call: ReadingCall, clock: Pick<Clock, "yield">) {
+  constructor(call: ReadingCall, rounds: Rounds) {
     this.#call = call;
-    this.#clock = clock;
+    this.#scanWithOthers = rounds.step((orders) =>
+      runTask(namesTask, call, orders[0]?.contextId ?? "", orders),
+    );
   }
 
   /** Has at least the entries that were there when it was called. Rejects with LedgerError. */
   async scan(range: NamesRange): Promise<Named | undefined> {
     const page = this.#call.threads && (await this.#pageIfSmall(range));
     if (page === undefined) return (await runTask(namesTask, this.#call, range.contextId, [range]))[0];
-    const waiting: Waiting = { order: { ...range, page } };
-    this.#waiting.push(waiting);
-    await this.#runSoon();
-    return waiting.named;
+    return await this.#scanWithOthers({ ...range, page });
   }
 
   async #pageIfSmall({ contextId, after }: NamesRange): Promise<PackedPage | undefined> {
@@ -80,19 +71,6 @@ export class NameScans {
     const page = await ledger.get({ ...getDefaults, ...range }, signal);
     const isWhole = !page.more && page.entries.length < sampleEntries;
     return isWhole && bytesOfPage(page) <= smallRangeBytes ? packPage(page) : undefined;
-  }
-
-  /** The lanes of a question come one after the other, so it waits while further ones come. */
-  async #runWaiting(): Promise<void> {
-    for (let count = 0; count < this.#waiting.length;) {
-      count = this.#waiting.length;
-      await this.#clock.yield();
-    }
-    const batch = this.#waiting.splice(0);
-    const orders = batch.map(({ order }) => order);
-    if (orders[0] === undefined) return;
-    const results = await runTask(namesTask, this.#call, orders[0].contextId, orders);
-    for (const [at, waiting] of batch.entries()) waiting.named = results[at];
   }
 }
 

@@ -11,9 +11,10 @@ import { isFeedbackContext } from "../../readers/feedback/contexts.ts";
 import { frameworkFormatOf } from "../../readers/formats/formats.ts";
 import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
 import { layoutOf, ownSourceOf, sampleOf } from "../../readers/members.ts";
-import type { CatalogStore } from "../../record/store/catalog-store.ts";
+import type { CatalogStore, StoredRow } from "../../record/store/catalog-store.ts";
 import type { ContextNames, Watch } from "./context-names.ts";
 import { foldersOf, type Keys } from "./keys.ts";
+import type { Rounds } from "./rounds.ts";
 import type { RowPort } from "./row-port.ts";
 import { findStored, rowOf } from "./stored-rows.ts";
 
@@ -29,16 +30,40 @@ export interface Covered {
   readonly through: ReadonlyMap<string, bigint>;
 }
 
+/** The searches that run side by side share their statements. Both reject with StoreError. */
+export interface SearchLookUps {
+  readonly storedRow: (id: string) => Promise<StoredRow | undefined>;
+  /** Returns those of a conversation's members that have changed since its row was read. */
+  readonly changedAmong: (members: readonly string[]) => Promise<ReadonlySet<string>>;
+}
+
 interface SearchParts {
-  readonly store: CatalogStore;
+  readonly lookUps: SearchLookUps;
   readonly keys: Keys;
   readonly names: ContextNames;
   readonly port: RowPort;
 }
 
-/** Returns undefined unless the context has the row of a whole conversation, from this revision. Rejects with StoreError. */
-export async function coveredBy(store: CatalogStore, keys: Keys, id: string): Promise<Covered | undefined> {
-  const [stored] = await findStored(store, { ids: [id], withLines: false });
+export function searchLookUps(store: CatalogStore, rounds: Rounds): SearchLookUps {
+  const rowsOf = (ids: readonly string[]): Promise<StoredRow[]> =>
+    findStored(store, { ids, withLines: false });
+  return {
+    storedRow: rounds.step(async (ids) => {
+      const rows = new Map((await rowsOf(ids)).map((row) => [row.id, row]));
+      return ids.map((id) => rows.get(id));
+    }),
+    // Such a member has a mark, or the row of a part: see `store-readings.ts`. Marks come first, because a reading turns one into a row.
+    changedAmong: rounds.step(async (lists) => {
+      const ids = [...new Set(lists.flat())];
+      const marks = await store.marksOf(ids);
+      const changed = new Set([...marks, ...(await rowsOf(ids))].map(({ id }) => id));
+      return lists.map((members) => new Set(members).intersection(changed));
+    }),
+  };
+}
+
+/** Returns undefined unless it is the row of a whole conversation, from this revision. */
+export function coveredBy(stored: StoredRow | undefined, keys: Keys): Covered | undefined {
   const row = stored && rowOf(stored);
   if (row?.source === undefined || row.gap !== undefined || row.isOutdated === true) return undefined;
   const through = new Map<string, bigint>();
@@ -67,7 +92,7 @@ export class UserSearch {
 
   /** Returns the keys of the users; undefined if it may be anyone's. Rejects with StoreError or LedgerError. */
   async run(stored: Covered | undefined): Promise<number[] | undefined> {
-    const { keys, names, port } = this.#parts;
+    const { lookUps, keys, names, port } = this.#parts;
     const id = this.#id;
     this.#watch(id);
     // Only an erasure takes the entry away that has told a framework, and it empties the row.
@@ -81,7 +106,7 @@ export class UserSearch {
     const owner = frameworkFormatOf(source)?.userOf?.(id);
     const users = new Set([...(covered?.users ?? []), ...(owner === undefined ? [] : [keys.user(owner)])]);
     const { members = [], probed = [] } = covered ?? {};
-    const changed = await this.#changedAmong(members);
+    const changed = members.length === 0 ? new Set<string>() : await lookUps.changedAmong(members);
     const unchanged = new Set(members).difference(changed);
     // Contexts that are added on the way are visited too.
     const open = new Set([id, ...changed, ...probed]);
@@ -99,17 +124,6 @@ export class UserSearch {
       for (const each of further) open.add(each);
     }
     return [...users];
-  }
-
-  /**
-   * A member that has changed since the row of its conversation was read has a mark, or the row of a part: see `store-readings.ts`.
-   * Marks come first, because a reading turns one into a row.
-   */
-  async #changedAmong(ids: readonly string[]): Promise<Set<string>> {
-    const { store } = this.#parts;
-    if (ids.length === 0) return new Set();
-    const marks = await store.marksOf(ids);
-    return new Set([...marks, ...(await findStored(store, { ids, withLines: false }))].map(({ id }) => id));
   }
 
   /** Each service in a trace may list further traces of the conversation. */

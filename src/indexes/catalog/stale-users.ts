@@ -16,7 +16,8 @@ import type { CatalogWriter, Snapshot } from "./catalog-writer.ts";
 import { ContextNames, type Watch } from "./context-names.ts";
 import type { Keys } from "./keys.ts";
 import { NameScans } from "./name-scans.ts";
-import { type Covered, coveredBy, UserSearch } from "./possible-users.ts";
+import { type Covered, coveredBy, type SearchLookUps, searchLookUps, UserSearch } from "./possible-users.ts";
+import { Rounds } from "./rounds.ts";
 import { RowPort } from "./row-port.ts";
 
 interface Finding {
@@ -65,6 +66,7 @@ export class StaleUsers {
   readonly #writer: CatalogWriter;
   readonly #call: ReadingCall;
   readonly #scans: NameScans;
+  readonly #lookUps: SearchLookUps;
   #memory: Memory | undefined;
   #askedMs = -Infinity;
   #nextQuestion = Promise.withResolvers<void>();
@@ -73,10 +75,16 @@ export class StaleUsers {
   constructor(parts: CatalogParts, writer: CatalogWriter, stopped: AbortSignal) {
     this.#parts = parts;
     this.#writer = writer;
-    const { ledger, threads, attributeNames, clock } = parts;
+    const { threads, attributeNames, clock } = parts;
+    const rounds = new Rounds(clock);
+    const ledger: ReadingCall["ledger"] = {
+      get: (request, signal) => rounds.track(parts.ledger.get(request, signal)),
+      list: (range) => rounds.track(parts.ledger.list(range)),
+    };
     const hold = (bytes: number): unknown => bytes > 0 && stopped.throwIfAborted();
     this.#call = { ledger, threads, attributeNames, signal: stopped, pause: timeSlices(clock), hold };
-    this.#scans = new NameScans(this.#call, clock);
+    this.#lookUps = searchLookUps(parts.store, rounds);
+    this.#scans = new NameScans(this.#call, rounds);
   }
 
   noteQuestion(): void {
@@ -121,7 +129,7 @@ export class StaleUsers {
   }
 
   #findingOf(memory: Memory, mark: StaleMark, target: number): Finding | undefined {
-    const { store } = this.#parts;
+    const lookUps = this.#lookUps;
     const { keys, names, findings } = memory;
     const known = findings.get(mark.id);
     const hasSameRow = known?.mark.first === mark.first;
@@ -131,9 +139,11 @@ export class StaleUsers {
     }
     memory.needed += 1;
     if (isFilled(memory, 1)) return undefined;
-    const covered = hasSameRow ? known.covered : coveredBy(store, keys, mark.id);
+    const covered = hasSameRow
+      ? known.covered
+      : lookUps.storedRow(mark.id).then((stored) => coveredBy(stored, keys));
     const port = new RowPort(this.#call);
-    const search = new UserSearch({ store, keys, names, port }, mark.id);
+    const search = new UserSearch({ lookUps, keys, names, port }, mark.id);
     const run = async (): Promise<number[] | undefined> => {
       using _ = port;
       const row = await covered;
