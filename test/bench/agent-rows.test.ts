@@ -19,6 +19,7 @@ async function runRows(rows: readonly string[], messages?: string): Promise<read
     const { report } = await capture([
       ...[bun, "scripts/bench/main.ts", ...rows, "--server", await builtExecutable(), "--json", json],
       ...["--agent-contexts", "130", "--agent-seconds", "0.05", "--rounds", "1"],
+      ...(rows.includes("indexed-against-older") ? ["--older-server", await builtExecutable()] : []),
       ...["--conversations", "100", "--catalog-parts", "memory,erasure"],
       ...(messages === undefined ? [] : ["--messages", messagesFile]),
     ]);
@@ -74,6 +75,20 @@ test.skipIf(Bun.which("gcc") === null)(
       ["the index catches up after full speed", undefined, undefined, undefined],
     ]);
     expect(lines.filter(({ ours }) => !(ours.value > 0))).toEqual([]);
+  },
+);
+
+test.skipIf(Bun.which("gcc") === null)(
+  "indexed-against-older measures single messages and turns until all has caught up",
+  async () => {
+    const lines = await runRows(["indexed-against-older"]);
+    expect(lines.map(({ what, bar }) => [what, bar?.atLeast, bar?.aim])).toEqual([
+      ["single messages, with index and catalog keeping up", 1.5, 4],
+      ["CPU for each of them", undefined, undefined],
+      ["messages in turns of 4, with index and catalog keeping up", undefined, undefined],
+      ["CPU for each of them", undefined, undefined],
+    ]);
+    expect(lines.filter(({ ours }) => !Number.isFinite(ours.value))).toEqual([]);
   },
 );
 

@@ -4,10 +4,18 @@ import { appendAgents } from "./agents/append.ts";
 import { agentsDisk } from "./agents/disk.ts";
 import { agentsIdle } from "./agents/idle.ts";
 import { appendIndexed } from "./agents/indexed.ts";
+import { indexedAgainstOlder } from "./agents/keeping-up.ts";
 import { agentsStored } from "./agents/stored.ts";
 
 /** The load of agents: many contexts, idempotency keys, JSON of 0.3 to 8 KB. */
-export const agentRows: readonly Row[] = [appendAgents, agentsStored, agentsIdle, agentsDisk, appendIndexed];
+export const agentRows: readonly Row[] = [
+  appendAgents,
+  agentsStored,
+  agentsIdle,
+  agentsDisk,
+  appendIndexed,
+  indexedAgainstOlder,
+];
 
 export interface AgentOptions {
   readonly "agent-contexts": string;
