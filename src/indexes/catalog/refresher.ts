@@ -107,9 +107,12 @@ export class Refresher {
     };
     for (let at = 0; at < marked.length; at += batchRows) {
       const read = this.#batches.read(marked.slice(at, at + batchRows), order);
-      // The earlier rows are stored while the threads read these.
-      if (at > 0) await this.#store().finally(() => read);
-      await read;
+      try {
+        // The earlier rows are stored while the threads read these.
+        if (at > 0) await this.#store();
+      } finally {
+        await read;
+      }
     }
     const single = [...left];
     this.#meetsSmallContexts = marked.length >= batchRows && batched === marked.length;
