@@ -1,6 +1,7 @@
 /** A report that takes kept parts over equals one that counts all rows, and reads few of them. */
 
 import { afterEach, expect, setSystemTime, spyOn, test } from "bun:test";
+import { ClaimLog } from "../../src/answers/scan/claim-log.ts";
 import { ScanPool } from "../../src/answers/scan/scan-pool.ts";
 import type { ScanCall } from "../../src/answers/scan/scan.ts";
 import { KeptParts, keptPartsLifeMs } from "../../src/answers/usage/kept-parts.ts";
@@ -162,6 +163,17 @@ test("a chat that goes on while the report looks for changes counts once", async
   const report = await reportOf([world.call()], { during: "30d" });
   expect(report.totals?.outcomes?.turns).toBe(41);
   expect(report).toEqual(await freshReport(world, world.call(), { during: "30d" }));
+});
+
+test("a fork with an earlier id takes the shared calls from a kept part", async () => {
+  const { world, month } = settingOf(7);
+  await month.fill(12, 20, ["coding"]);
+  using repeat = spyOn(ClaimLog.prototype, "repeat");
+  for (let forks = 0; forks < 6; forks += 1) {
+    await rowsRead(world, { during: "30d" });
+    await month.fork();
+  }
+  expect(repeat.mock.results.map(({ value }) => value)).toContain(false);
 });
 
 test("a catalog whose versions come a second time has other stamps", async () => {

@@ -34,7 +34,7 @@ export interface ReusePlan {
 
 /** Older chats are counted each time. */
 const keptSpanMs = 400 * dayMs;
-const listingsMax = 4;
+const listingsMax = 16;
 const nsPerMs = 1_000_000n;
 
 export async function planReuse(request: ReuseRequest): Promise<ReusePlan> {
