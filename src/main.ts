@@ -31,6 +31,7 @@ import { endWithLauncher } from "./system/launcher.ts";
 import { createLog, lineOutput, logStyle } from "./system/log.ts";
 import { isMemoryDirectory, memoryDirectory } from "./system/memory-directory.ts";
 import { findMemoryLimit, type MemoryLimit } from "./system/memory-limit.ts";
+import { runtimeSettings, wantsRuntimeSettings } from "./system/runtime-settings.ts";
 import { UncaughtErrors } from "./system/uncaught-errors.ts";
 
 const workerUrl = new URL("./server/store-writer.ts", import.meta.url);
@@ -93,10 +94,15 @@ async function postgresOf(
 }
 
 /** Runs a server until a signal or a part that keeps failing ends it. */
-async function serve({ config, settings, warnings }: Resolved<"server">): Promise<number> {
+async function serve({ config, settings, warnings, settingsPath }: Resolved<"server">): Promise<number> {
+  const memory = findMemoryLimit(config.memoryMib);
+  if (
+    Bun.isStandaloneExecutable &&
+    wantsRuntimeSettings({ env: process.env, memoryBytes: memory.bytes, settingsPath })
+  )
+    (await import("./system/restart.ts")).restartWith(runtimeSettings);
   const log = createProcessLog(config);
   for (const warning of warnings) log.warn(warning);
-  const memory = findMemoryLimit(config.memoryMib);
   if (memory.bytes < memoryBytesMin)
     log.warn(
       "the memory limit is below the minimum of 256 MB, so large calls may be refused or kill the server",

@@ -84,6 +84,8 @@ export interface Resolved<S extends Scope> {
   readonly data: string;
   /** Things that look like mistakes and are not used, one sentence each. */
   readonly warnings: readonly string[];
+  /** Of the settings file, if one was read. */
+  readonly settingsPath: string | undefined;
 }
 
 /**
@@ -109,7 +111,8 @@ export function resolveConfig<S extends Scope>(scope: S, input: ConfigInput): Re
   const [data = ""] = fields
     .filter(({ name }) => name === "data")
     .map((field) => resolveField(field, input, table, []).text);
-  return { config: Object.freeze(config) as unknown as Config[S], settings, data, warnings };
+  const settingsPath = input.file?.path;
+  return { config: Object.freeze(config) as unknown as Config[S], settings, data, warnings, settingsPath };
 }
 
 function hasRestingScrub(settings: readonly Setting[]): boolean {

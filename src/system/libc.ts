@@ -31,6 +31,8 @@ function open(library: string) {
     socket: { args: ["i32", "i32", "i32"], returns: "i32" },
     dup2: { args: ["i32", "i32"], returns: "i32" },
     poll: { args: ["ptr", "u64", "i32"], returns: "i32" },
+    getauxval: { args: ["u64"], returns: "ptr" },
+    execve: { args: ["ptr", "ptr", "ptr"], returns: "i32" },
     sched_yield: { args: [], returns: "i32" },
     shutdown: { args: ["i32", "i32"], returns: "i32" },
   });
