@@ -38,7 +38,7 @@ interface Played {
 }
 
 /** For an event, and for its part of the states and slots. Texts belong to the thread. */
-const eventBytes = 512;
+const eventBytes = 1024;
 
 /** Goes on after the events that it has played, as long as the thread only grows. */
 export class Player {

@@ -18,7 +18,7 @@ interface Kept {
 }
 
 /** For the cues of an event and for the narrator's notes of it. Texts belong to the spans. */
-const eventBytes = 512;
+const eventBytes = 1024;
 
 export class KeptNarrations {
   /** By the first span of each chat. A conversation of unrelated users has several. */
