@@ -16,6 +16,7 @@ import { intakeLines } from "./catalog/intake.ts";
 import { labelLines } from "./catalog/labels.ts";
 import type { CatalogPart } from "./catalog/options.ts";
 import { ask, type Question, questions, questionsAboutUser } from "./catalog/questions.ts";
+import { repeatedUsageLines } from "./catalog/repeated-usage.ts";
 
 const olderName = "the older version";
 const memoryMib = 256;
@@ -30,6 +31,9 @@ const parts: Readonly<Record<CatalogPart, (bench: Bench) => AsyncIterable<Line>>
   },
   async *labels(bench) {
     yield* labelLines(await currentMonth(bench));
+  },
+  async *usage(bench) {
+    yield* await repeatedUsageLines(await currentMonth(bench), await olderMonth(bench), olderName);
   },
   memory: memoryLines,
   disk: diskLines,

@@ -9,6 +9,7 @@ export const catalogParts = [
   "growth",
   "postgres",
   "labels",
+  "usage",
   "memory",
   "disk",
   "intake",
@@ -35,7 +36,7 @@ interface Flags {
 }
 
 const conversationsMin = 100;
-const partsWithOlder: readonly CatalogPart[] = ["disk", "intake", "appends"];
+const partsWithOlder: readonly CatalogPart[] = ["usage", "disk", "intake", "appends"];
 
 /** Returns a refusal as text. */
 export function catalogOptionsOf(flags: Flags): CatalogOptions | string {
