@@ -24,7 +24,9 @@ test("the few new entries of several chats take one task, and each large range i
   const { conversations } = await listOf(call(), { user: "me" });
   expect(conversations.map(({ id }) => id).toSorted()).toEqual(["long", "many", "small-7"]);
   expect([...catalogStore.tables.marks.keys()].toSorted()).toEqual(small.toSpliced(7, 1));
-  const sizes = run.mock.calls.flatMap(([{ name, input }]) => (name === "names" ? (input as []).length : []));
+  const sizes = run.mock.calls.flatMap(([{ name, input }]) =>
+    name === "names" ? (input as unknown[]).length : [],
+  );
   expect(sizes.toSorted((a, b) => a - b)).toEqual([1, 1, 10]);
 });
 
