@@ -124,8 +124,10 @@ async function serve({ config, settings, warnings, settingsPath }: Resolved<"ser
   }
   hangUps?.answer(() => server.reload());
   const hasPortFlag = settings.some(({ source }) => source === portFlag.flag);
+  // A program may send a signal as soon as it has read the announcement.
+  const signalled = stopSignal(hangUps);
   await announce(config, server, { isNew, hasPortFlag, memory });
-  return await ended(server, log, hangUps);
+  return await ended(server, log, signalled, hangUps);
 }
 
 async function demo(options: DemoOptions): Promise<void> {
@@ -250,13 +252,10 @@ function hasTerminal(): boolean {
   return [0, 1, 2].some((descriptor) => isatty(descriptor));
 }
 
-/**
- * Resolves with the exit code once the server has stopped; rejects with ConfigError if it has the wrong settings for its
- * cluster. A second signal ends the process at once.
- */
-async function ended(server: Server, log: Log, hangUps: HangUps | undefined): Promise<number> {
+/** Resolves with the first signal that stops the server. A second one ends the process at once. */
+function stopSignal(hangUps: HangUps | undefined): Promise<string> {
   const signals = ["SIGTERM", "SIGINT", ...(hangUps === undefined ? (["SIGHUP"] as const) : [])] as const;
-  const signalled = new Promise<string>((resolve) => {
+  return new Promise<string>((resolve) => {
     let first = true;
     for (const signal of signals) {
       process.on(signal, () => {
@@ -266,6 +265,15 @@ async function ended(server: Server, log: Log, hangUps: HangUps | undefined): Pr
       });
     }
   });
+}
+
+/** Resolves with the exit code once the server has stopped; rejects with ConfigError if it has the wrong settings for its cluster. */
+async function ended(
+  server: Server,
+  log: Log,
+  signalled: Promise<string>,
+  hangUps: HangUps | undefined,
+): Promise<number> {
   const end = await Promise.race([signalled, server.crashed, server.misfit]);
   hangUps?.ignore();
   if (end instanceof ConfigError) {
