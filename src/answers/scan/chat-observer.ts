@@ -20,6 +20,8 @@ export interface SharedTally {
 
 /** Keeps the sums of rows for later counts, and spares a count the rows whose sums it has. */
 export interface RowKeeper {
+  /** The number of claims that it will repeat. */
+  readonly claimCount: number;
   /** Begins each call. Returns false if the call must find its rows itself. */
   begin(rows: StretchedRows | undefined): Promise<boolean>;
   /** Yields the rows that must be counted, in the order of their ids. */

@@ -25,6 +25,8 @@ const claimBytes = 14;
 export class ClaimLog {
   /** Of the rows that have claimed or noted anything, ascending. */
   readonly ids: string[] = [];
+  /** True if `<` may order an id otherwise than its code points do. */
+  hasSurrogates = false;
   /** Where the claims of each row end. */
   readonly #ends: number[] = [];
   readonly #notices: string[] = [];
@@ -38,6 +40,10 @@ export class ClaimLog {
   /** An estimate of its memory. */
   get bytes(): number {
     return this.ids.length * rowBytes + this.#size * claimBytes + this.#textBytes;
+  }
+
+  get size(): number {
+    return this.#size;
   }
 
   beginRow(id: string): void {
@@ -91,6 +97,7 @@ export class ClaimLog {
   #note(code: number, value: number): number {
     if (this.ids.at(-1) !== this.#id) {
       this.ids.push(this.#id);
+      this.hasSurrogates ||= /[\u{10000}-\u{10ffff}]/u.test(this.#id);
       this.#textBytes += this.#id.length;
     }
     if (this.#size === this.#codes.length) this.#grow();

@@ -64,6 +64,11 @@ export class CountedOrigins {
     this.#origins = new OriginSet(earlier);
   }
 
+  /** Prepares for so many origins, with those of the earlier parts. */
+  expect(origins: number): void {
+    this.#origins.makeRoom(Math.min(origins, this.#store.bytesMax / originBytes));
+  }
+
   /** Returns false if the origin is counted already. */
   add(origin: number): boolean {
     if ((this.#origins.size + 1) * originBytes > this.#store.bytesMax) {

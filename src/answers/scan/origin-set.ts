@@ -11,6 +11,7 @@ const tableCount = 256;
 const placesMin = 8;
 const loadMax = 0.8;
 const growth = 1.5;
+const placesPerOrigin = originBytes / Float64Array.BYTES_PER_ELEMENT;
 /** Every table has a free place, at which a search ends. */
 const noTable = new Float64Array(1);
 
@@ -36,6 +37,16 @@ export class OriginSet {
   has(origin: number): boolean {
     const table = this.#tables[tableIndexOf(origin)] ?? noTable;
     return table[placeOf(table, origin)] === origin;
+  }
+
+  /** Grows once for so many origins in all, instead of many times on the way. */
+  makeRoom(origins: number): void {
+    const places = Math.ceil((origins / tableCount) * placesPerOrigin);
+    for (const [index, table] of this.#tables.entries()) {
+      if (table.length >= places) continue;
+      this.#tables[index] = grown(table, places);
+      this.#isOwn[index] = 1;
+    }
   }
 
   /** Returns false if it has the origin already. */
@@ -79,8 +90,8 @@ function placeOf(table: Float64Array, origin: number): number {
   return place;
 }
 
-function grown(table: Float64Array): Float64Array {
-  const larger = new Float64Array(Math.max(placesMin, Math.ceil(growth * table.length)));
+function grown(table: Float64Array, places = Math.ceil(growth * table.length)): Float64Array {
+  const larger = new Float64Array(Math.max(placesMin, places));
   for (let place = 0; place < table.length; place += 1) {
     const origin = table[place] ?? 0;
     if (origin !== 0) larger[placeOf(larger, origin)] = origin;

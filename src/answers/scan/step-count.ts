@@ -120,6 +120,7 @@ export class StepCount {
       limit: pageRows,
     } as const;
     const { stretched } = view;
+    if (keeper !== undefined) this.#origins.expect(keeper.claimCount);
     const tally = { origins: this.#origins, notices: part.notices };
     for await (const page of (stretched && keeper?.pages(stretched, query, this.#linesIn(view))) ??
       view.pages(query)) {

@@ -60,7 +60,11 @@ export class HeaviestGroups<Group extends Weighted> {
   }
 
   groupOf(key: string): Group {
-    const shard = (this.#shards[Bun.hash.xxHash32(key) % shardCount] ??= {
+    return this.#groupIn(Bun.hash.xxHash32(key) % shardCount, key);
+  }
+
+  #groupIn(place: number, key: string): Group {
+    const shard = (this.#shards[place] ??= {
       groups: new Map<string, Group>(),
       bytes: 0,
     });
@@ -73,7 +77,8 @@ export class HeaviestGroups<Group extends Weighted> {
 
   merge(other: HeaviestGroups<Group>, add: (sum: Group, group: Group) => void): void {
     this.hasForgotten ||= other.hasForgotten;
-    for (const shard of other.#shards) shard?.groups.forEach((group, key) => add(this.groupOf(key), group));
+    for (const [place, shard] of other.#shards.entries())
+      shard?.groups.forEach((group, key) => add(this.#groupIn(place, key), group));
   }
 
   top(size: number): Group[] {

@@ -43,6 +43,7 @@ export class PartedUsage implements ChatObserver, RowKeeper {
   /** True if its sums are wrong, because a part that it has taken over does not fit. The count must begin again. */
   isSpoiled = false;
   hasMerged = false;
+  claimCount = 0;
   readonly #options: PartedOptions;
   readonly #kept: KeptParts;
   readonly #epoch: number;
@@ -186,7 +187,11 @@ export class PartedUsage implements ChatObserver, RowKeeper {
         this.#growing.add(part);
         this.#kept.add(part);
       }
-    this.#claimants = this.#claimants.sort((a, b) => compareCodePoints(a.id, b.id)).reverse();
+    const logs = plan.parts.filter(({ isComplete }) => isComplete).map(({ claims }) => claims);
+    // The engine's own comparison is several times as fast.
+    const compare = logs.some(({ hasSurrogates }) => hasSurrogates) ? compareCodePoints : compareUnits;
+    this.#claimants = this.#claimants.sort((a, b) => compare(a.id, b.id)).reverse();
+    this.claimCount = logs.reduce((sum, { size }) => sum + size, 0);
     this.#plan = plan;
   }
 
@@ -217,4 +222,9 @@ export class PartedUsage implements ChatObserver, RowKeeper {
     this.#options.total.merge(usage);
     this.hasMerged = true;
   }
+}
+
+/** Takes different ids. */
+function compareUnits(a: string, b: string): number {
+  return a < b ? -1 : 1;
 }

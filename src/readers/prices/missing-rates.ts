@@ -39,12 +39,6 @@ export class MissingRates {
     if (other.#tiers !== this.#tiers) for (const tier of other.#tiers) this.addTier(tier);
   }
 
-  clear(): void {
-    this.#base = noRates;
-    this.#kinds = 0;
-    this.#tiers = noTiers;
-  }
-
   addTier(tier: string): void {
     const last = this.#tiers[limits.unratedTiersMax - 1];
     if (this.#tiers.includes(tier) || (last !== undefined && tier > last)) return;

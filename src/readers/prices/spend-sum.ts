@@ -23,7 +23,8 @@ export class SpendSum {
   /** Of the newest list that an estimate comes from. */
   #listDate = "";
   #neededKinds = 0;
-  readonly #missing = new MissingRates();
+  /** Most sums lack no rate, and a report has a sum for each user. */
+  #missing: MissingRates | undefined;
   /** The tiers of calls without a tariff. */
   #neededTiers: MissingRates | undefined;
 
@@ -66,7 +67,7 @@ export class SpendSum {
     this.#neededKinds |= other.#neededKinds;
     if (other.#neededTiers !== undefined)
       (this.#neededTiers ??= new MissingRates()).merge(other.#neededTiers);
-    this.#missing.merge(other.#missing);
+    if (other.#missing !== undefined) (this.#missing ??= new MissingRates()).merge(other.#missing);
     this.#useList(other.#listDate);
   }
 
@@ -82,7 +83,7 @@ export class SpendSum {
     this.#callsInTotals = 0;
     this.#listDate = "";
     this.#neededKinds = 0;
-    this.#missing.clear();
+    this.#missing = undefined;
     this.#neededTiers = undefined;
   }
 
@@ -96,7 +97,7 @@ export class SpendSum {
       unpricedCalls: this.#unpricedCalls,
       stoppedCalls: this.#stoppedCalls,
       listDate: this.#listDate,
-      missingRates: this.#missing.names,
+      missingRates: this.#missing?.names ?? [],
     });
   }
 
@@ -114,7 +115,8 @@ export class SpendSum {
     }
     this.#addCosts(0, cost);
     this.#estimatedCalls += 1;
-    this.#missing.add(tariff, tokens);
+    const missing = this.#missing ?? new MissingRates();
+    if (missing.add(tariff, tokens)) this.#missing = missing;
     this.#useList(tariff.listDate ?? "");
   }
 
