@@ -100,7 +100,7 @@ async function serve({ config, settings, warnings, settingsPath }: Resolved<"ser
     Bun.isStandaloneExecutable &&
     wantsRuntimeSettings({ env: process.env, memoryBytes: memory.bytes, settingsPath })
   )
-    (await import("./system/restart.ts")).restartWith(runtimeSettings);
+    (await import("./system/restart.ts")).restartWith(runtimeSettings, process.argv.slice(2).length);
   const log = createProcessLog(config);
   for (const warning of warnings) log.warn(warning);
   if (memory.bytes < memoryBytesMin)

@@ -1,6 +1,7 @@
 /**
  * Replaces this process by a new start of the same program. `process.execve` would close the descriptors that the process has
- * inherited, and `process.argv` and `process.env` are decoded copies, so this uses the C library and what Linux has recorded.
+ * inherited, and the runtime has only decoded copies of its arguments and environment. So this uses the C library, and what Linux
+ * has recorded.
  *
  * @module
  */
@@ -19,7 +20,7 @@ const setDescriptorFlags = 2;
  * Keeps the process id, the arguments, the environment of the start and the inherited descriptors, and adds `variables`. Call it
  * before the program opens anything, and only in the executable. Returns if the restart is not possible.
  */
-export function restartWith(variables: Readonly<Record<string, string>>): void {
+export function restartWith(variables: Readonly<Record<string, string>>, argumentCount: number): void {
   const system = libc();
   const start = unlessThrown(() => ({
     words: readFileSync("/proc/self/cmdline"),
@@ -28,8 +29,8 @@ export function restartWith(variables: Readonly<Record<string, string>>): void {
   }));
   if (system === undefined || start === undefined) return;
   const words = stringTable(start.words);
-  // `process.argv` has a script before the arguments. Other words are those of a loader or an emulator.
-  if (words.count !== process.argv.length - 1) return;
+  // The first word names the program. Further ones than its arguments are those of a loader or an emulator.
+  if (words.count !== 1 + argumentCount) return;
   const added = Object.entries(variables).map(([name, value]) => `${name}=${value}\0`);
   const environment = stringTable(Buffer.concat([Buffer.from(added.join("")), start.environment]));
   // Bun has marked them to be closed.
