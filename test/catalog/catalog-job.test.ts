@@ -281,6 +281,25 @@ test("a context that cannot be read holds up no other, and is reported until it 
   expect([world.catalogStore.tables.rows.size, running.notices.size]).toEqual([2, 0]);
 });
 
+test("a context that cannot be read is also reported while a crowd talks", async () => {
+  const inner = ledgerWorld();
+  const ledger: CatalogParts["ledger"] = {
+    list: (range) => inner.ledger.list(range),
+    get: (request) =>
+      request.contextId === "unreadable"
+        ? Promise.reject(refused("OVERLOADED", "not now"))
+        : inner.ledger.get(request),
+  };
+  const world = catalogWorld(inner, undefined, { ledger });
+  await using running = start(world);
+  await say(world.ledger, "unreadable", "hello");
+  for (let second = 0; second < 30; second += 1) {
+    for (let at = 0; at < crowdFrom; at += 1) await say(world.ledger, `talker-${at}`, "more");
+    await running.wait(1);
+  }
+  expect([...running.notices.values()]).toEqual([expect.stringContaining("not now")]);
+});
+
 test("the notice of a full disk ends with the first rows, before the build does", async () => {
   const inner = ledgerWorld();
   const ledger: CatalogParts["ledger"] = {

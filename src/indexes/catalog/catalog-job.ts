@@ -131,7 +131,9 @@ export class CatalogJob {
       this.#isIdle = false;
       return idleMs;
     }
-    if (await this.#letsChangesGather()) return idleMs;
+    // A run that ended here would count as a success between two failures.
+    while (!signal.aborted && (await this.#letsChangesGather()))
+      await delayUnlessAborted(clock, idleMs, signal);
     while (!signal.aborted) {
       if (this.#standsBack()) {
         await delayUnlessAborted(clock, standBackMs, signal);
