@@ -8,7 +8,6 @@ interface Unpriced {
   readonly model: string;
   readonly provider: string;
   kinds: number;
-  hasPriceElsewhere: boolean;
 }
 
 const noticesMax = 5;
@@ -29,7 +28,6 @@ export class UnpricedProviders {
 
   get notices(): string[] {
     return [...this.#unpriced.values()]
-      .filter(({ hasPriceElsewhere }) => hasPriceElsewhere)
       .map(({ model, provider, kinds }) => unpricedProviderNotice(model, provider, rateNamesOf(kinds)))
       .sort()
       .slice(0, noticesMax);
@@ -39,8 +37,8 @@ export class UnpricedProviders {
     const { model, tokens, timeMs } = step;
     if (model === undefined || tokens?.provider === undefined) return;
     if (reportedCostOf(step) !== undefined || this.#pricer.tariffOf(step) !== undefined) return;
-    const hasPriceElsewhere = this.#pricer.tariffOf({ model, tokens: undefined, timeMs }) !== undefined;
-    this.#add({ model, provider: tokens.provider, kinds: kindsOf(tokens), hasPriceElsewhere });
+    if (this.#pricer.tariffOf({ model, tokens: undefined, timeMs }) === undefined) return;
+    this.#add({ model, provider: tokens.provider, kinds: kindsOf(tokens) });
   }
 
   merge(other: UnpricedProviders): void {
@@ -50,9 +48,7 @@ export class UnpricedProviders {
   #add(added: Unpriced): void {
     const name = `${added.provider}/${added.model}`;
     const known = this.#unpriced.get(name);
-    if (known !== undefined) {
-      known.kinds |= added.kinds;
-      known.hasPriceElsewhere ||= added.hasPriceElsewhere;
-    } else if (!this.isCut) this.#unpriced.set(name, added);
+    if (known !== undefined) known.kinds |= added.kinds;
+    else if (!this.isCut) this.#unpriced.set(name, added);
   }
 }
