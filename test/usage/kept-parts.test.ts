@@ -1,21 +1,26 @@
 /** A report that takes kept parts over equals one that counts all rows, and reads few of them. */
 
+import { create } from "@bufbuild/protobuf";
 import { afterEach, expect, setSystemTime, spyOn, test } from "bun:test";
 import { ClaimLog } from "../../src/answers/scan/claim-log.ts";
 import { ScanPool } from "../../src/answers/scan/scan-pool.ts";
 import type { ScanCall } from "../../src/answers/scan/scan.ts";
 import { KeptParts, keptPartsLifeMs } from "../../src/answers/usage/kept-parts.ts";
-import type { UsageRequest } from "../../src/answers/usage/report.ts";
+import { getUsageReport, type UsageRequest } from "../../src/answers/usage/report.ts";
 import { limits } from "../../src/core/limits.ts";
 import { dayMs } from "../../src/core/time-text.ts";
-import type { UsageReport } from "../../src/gen/converge/ledger/v1/usage_pb.ts";
+import { encodeUtf8 } from "../../src/core/utf8.ts";
+import { GetUsageReportRequestSchema, type UsageReport } from "../../src/gen/converge/ledger/v1/usage_pb.ts";
 import { anonymous } from "../../src/record/access/caller.ts";
 import { Pass } from "../../src/record/access/pass.ts";
 import { ReservedContexts } from "../../src/record/access/reserved-contexts.ts";
 import { Prices } from "../../src/readers/prices/prices.ts";
 import { type CatalogWorld, catalogWorld } from "../catalog/catalog-world.ts";
+import { eraseAll } from "../catalog/chats.ts";
 import { SeededRandom } from "../sim/harness/seeded-random.ts";
+import { appendBatch } from "../support/ledger-world.ts";
 import { sized, sizedLimitMs } from "../support/sized.ts";
+import { withValues } from "../support/with-values.ts";
 import { ChangingMonth, monthModels } from "./changing-month.ts";
 import { reportOf } from "./reporting.ts";
 import { send } from "./told-calls.ts";
@@ -71,6 +76,21 @@ async function rowsRead(
   return count;
 }
 
+async function answer(
+  { ledger }: CatalogWorld,
+  contextId: string,
+  timeMs: number,
+  user: string,
+  inputTokens: number,
+): Promise<void> {
+  const usage = { prompt_tokens: inputTokens, completion_tokens: 1 };
+  const record = { role: "assistant", content: "Done.", model: "gpt-4o", usage, user_id: user };
+  const payload = encodeUtf8(JSON.stringify(record));
+  await appendBatch(ledger, contextId, [
+    { key: "message", payload, metadata: [["time", new Date(timeMs).toISOString()]] },
+  ]);
+}
+
 function randomQuestion({ month, random }: Setting): Partial<UsageRequest> {
   const filters: Partial<UsageRequest>[] = [
     { prefix: random.pick(["a/", "b/otel/", "a/langgraph/", "b/otel/traces/"]) },
@@ -86,7 +106,7 @@ function randomQuestion({ month, random }: Setting): Partial<UsageRequest> {
   };
 }
 
-test.each(Array.from({ length: sized(3, 30) }, (_, seed) => seed))(
+test.each(Array.from({ length: sized(2, 30) }, (_, seed) => seed))(
   "a repeated report equals a fresh one after random changes, seed %d",
   async (seed) => {
     const setting = settingOf(seed);
@@ -98,7 +118,7 @@ test.each(Array.from({ length: sized(3, 30) }, (_, seed) => seed))(
     const other = catalogWorld(world, catalogStore);
 
     other.call().pool.usageParts = new KeptParts(clock, seed % 2 === 0 ? 300_000 : undefined);
-    await month.fill(50, 35);
+    await month.fill(sized(24, 50), 35);
     for (let forks = 0; forks < 4; forks += 1) await month.fork();
     const questions = [{ during: "14d" }, randomQuestion(setting), randomQuestion(setting)];
     const scopes = [[], [], ["a/*"], ["b/otel/shop/*", "b/langgraph/*", "a/*"]];
@@ -118,8 +138,8 @@ test.each(Array.from({ length: sized(3, 30) }, (_, seed) => seed))(
       () =>
         prices.set(operator, { model: random.pick(monthModels), input: 1e6 * random.fraction(), output: 7 }),
     ];
-    for (let round = 0; round < 12; round += 1) {
-      for (let left = random.below(3); left > 0; left -= 1) await random.pick(changes)();
+    for (let round = 0; round < sized(5, 12); round += 1) {
+      for (let left = random.below(sized(5, 3)); left > 0; left -= 1) await random.pick(changes)();
       pass(month, random.pick([1, 70_000, 3_600_000, dayMs / 3]));
       // It shares parts with the first.
       const further = { request: { during: month.period() }, patterns: random.pick(scopes) };
@@ -189,15 +209,46 @@ test("a catalog whose versions come a second time has other stamps", async () =>
 });
 
 test("a report with more models than it lists has the same ones as a fresh one", async () => {
+  using _ = withValues(limits, { usageNamesMax: 20 });
   const { world, month } = settingOf(4);
   const latestMs = month.nowMs - 1_750_000_000_000 - dayMs;
   for (let trace = 1; trace <= limits.usageNamesMax + 5; trace += 1) {
-    const call = { trace, startMs: latestMs - 600_000 * trace, model: `model-${trace}`, responseId: null };
-    await send(world.ledger, { ...call, session: `chat-${trace % 20}-${Math.floor(trace / 100)}` });
+    const call = {
+      trace,
+      startMs: latestMs - 6 * 3_600_000 * trace,
+      model: `model-${trace}`,
+      responseId: null,
+    };
+    await send(world.ledger, { ...call, session: `chat-${trace % 3}-${Math.floor(trace / 10)}` });
   }
   const first = await rowsRead(world, { during: "30d" });
   // Only the first has tried with parts.
   expect(await rowsRead(world, { during: "30d" })).toBe(first / 2);
+});
+
+test("the parts have room for more users than one count, so their sums are exact", async () => {
+  const { world, month } = settingOf(8);
+  for (let chat = 0; chat < 140; chat += 1)
+    await answer(world, `chats/${chat}`, month.nowMs - (1 + chat / 5) * dayMs, `user-${chat % 100}`, chat);
+  const exact = await freshReport(world, world.call(), { during: "30d" });
+  using _ = withValues(limits, { usageUsersBytesMax: 16_000 });
+  expect((await freshReport(world, world.call(), { during: "30d" })).notices.join()).toContain(
+    "too many users",
+  );
+  for (let times = 0; times < 2; times += 1)
+    expect(await reportOf([world.call()], { during: "30d" })).toEqual(exact);
+});
+
+test("a report keeps the chats that it has counted if it loses the catalog and finds no further one", async () => {
+  const { world, month } = settingOf(9);
+  for (const chat of [1, 2, 3]) await answer(world, `chats/${chat}`, month.nowMs - chat * dayMs, "user", 100);
+  const request = create(GetUsageReportRequestSchema);
+  const first = await getUsageReport(world.call(), request, { ...limits, countEntriesMax: 2 });
+  expect(first.report).toBeUndefined();
+  await eraseAll(world.ledger, "chats/3");
+  const withoutCatalog = { ...world.call(), catalog: undefined };
+  const { totals } = await reportOf([withoutCatalog], { pageToken: first.nextPageToken });
+  expect(totals).toMatchObject({ conversations: 2, inputTokens: 200n });
 });
 
 test("parts are dropped at an erasure, also those of a count that is going on", async () => {

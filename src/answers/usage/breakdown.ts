@@ -38,6 +38,8 @@ export type UsageLists = Pick<
 
 export interface BreakdownParts extends Pick<GetUsageReportRequest, "compareBy"> {
   readonly zone: TimeZone;
+  /** False for a part of a report whose timeline has days or longer intervals. */
+  readonly mayUseHours?: boolean;
   readonly period: Period;
   readonly nowMs: number;
   readonly pricer: Pricer;
@@ -73,7 +75,7 @@ export class Breakdown {
     const newUsage = (): TurnUsage => new TurnUsage(pricer, new DurationSet(turnMemory, turnRunLength));
     this.#parts = parts;
     this.comparison = new Comparison(compareBy, newUsage);
-    this.#timeline = new Timeline(period, nowMs, zone, newUsage);
+    this.#timeline = new Timeline(period, nowMs, zone, newUsage, parts.mayUseHours);
     this.spenders = new Spenders(pricer);
     this.#tools = new CallGroups("tools", memory);
     this.#models = new CallGroups("models", memory);
@@ -86,6 +88,10 @@ export class Breakdown {
   get bytes(): number {
     const ofTurns = this.comparison.bytes + this.#timeline.bytes + this.#parts.turnMemory.bytes;
     return this.spenders.bytes + this.#failures.bytes + this.#days.bytes + ofTurns;
+  }
+
+  get mayUseHours(): boolean {
+    return this.#timeline.mayUseHours;
   }
 
   get hasExactDurations(): boolean {
@@ -160,8 +166,8 @@ export class Breakdown {
     for (const list of [this.#tools, this.#models, this.#timeline, this.comparison]) list.seal();
   }
 
+  /** The caller merges the spenders. */
   merge(other: Breakdown): void {
-    this.spenders.merge(other.spenders);
     this.comparison.merge(other.comparison);
     this.labelNames.merge(other.labelNames);
     this.#timeline.merge(other.#timeline);

@@ -6,6 +6,7 @@
 
 import { firstIndexWhere } from "../../core/bisect.ts";
 import { compareCodePoints } from "../../core/entry.ts";
+import type { ScanSlot } from "../scan/scan-pool.ts";
 
 export interface Weighted {
   readonly id: string;
@@ -60,25 +61,70 @@ export class HeaviestGroups<Group extends Weighted> {
   }
 
   groupOf(key: string): Group {
-    return this.#groupIn(Bun.hash.xxHash32(key) % shardCount, key);
+    return this.#groupIn(Bun.hash.xxHash32(key) % shardCount, key, this.#bytesMax / shardCount);
   }
 
-  #groupIn(place: number, key: string): Group {
+  #groupIn(place: number, key: string, shardBytesMax: number): Group {
     const shard = (this.#shards[place] ??= {
       groups: new Map<string, Group>(),
       bytes: 0,
     });
     const known = shard.groups.get(key);
     if (known !== undefined) return known;
-    if (shard.bytes > this.#bytesMax / shardCount) this.#forgetLighterHalf(shard);
+    if (shard.bytes > shardBytesMax) this.#forgetLighterHalf(shard);
     this.#account(shard, key, 1);
     return shard.groups.getOrInsert(key, this.#newGroup(key));
   }
 
   merge(other: HeaviestGroups<Group>, add: (sum: Group, group: Group) => void): void {
+    for (let place = 0; place < shardCount; place += 1)
+      this.#mergeShard(other, place, add, this.#bytesMax / shardCount);
+  }
+
+  /**
+   * Adds the last groups, and keeps only those that `top(size)` may return. It takes one shard after the other, so each can use all
+   * the memory.
+   */
+  async mergeLast(
+    others: readonly HeaviestGroups<Group>[],
+    add: (sum: Group, group: Group) => void,
+    size: number,
+    slot: ScanSlot,
+  ): Promise<void> {
+    for (let place = 0; place < shardCount; place += 1) {
+      for (const other of others) {
+        if (slot.mustPause) await slot.pause();
+        this.#mergeShard(other, place, add, this.#bytesMax);
+      }
+      const shard = this.#shards[place];
+      if (shard !== undefined) this.#keepHeaviest(shard, size);
+    }
+  }
+
+  #mergeShard(
+    other: HeaviestGroups<Group>,
+    place: number,
+    add: (sum: Group, group: Group) => void,
+    shardBytesMax: number,
+  ): void {
     this.hasForgotten ||= other.hasForgotten;
-    for (const [place, shard] of other.#shards.entries())
-      shard?.groups.forEach((group, key) => add(this.#groupIn(place, key), group));
+    other.#shards[place]?.groups.forEach((group, key) =>
+      add(this.#groupIn(place, key, shardBytesMax), group),
+    );
+  }
+
+  #keepHeaviest(shard: Shard<Group>, size: number): void {
+    const top = new Top<Group>(size);
+    shard.groups.forEach((group) => top.offer(group));
+    const kept = new Set(top.items);
+    shard.groups.forEach((group, key) => {
+      if (!kept.has(group)) this.#remove(shard, key);
+    });
+  }
+
+  #remove(shard: Shard<Group>, key: string): void {
+    shard.groups.delete(key);
+    this.#account(shard, key, -1);
   }
 
   top(size: number): Group[] {
@@ -90,10 +136,7 @@ export class HeaviestGroups<Group extends Weighted> {
   #forgetLighterHalf(shard: Shard<Group>): void {
     const ranked = Array.from(shard.groups, ([key, { weight }]) => ({ key, weight }));
     ranked.sort((a, b) => b.weight - a.weight);
-    for (const { key } of ranked.slice(ranked.length >> 1)) {
-      shard.groups.delete(key);
-      this.#account(shard, key, -1);
-    }
+    for (const { key } of ranked.slice(ranked.length >> 1)) this.#remove(shard, key);
     this.hasForgotten = true;
   }
 

@@ -11,6 +11,7 @@ import { dayMs } from "../../core/time-text.ts";
 import type { StretchedRows, TimedPage, ViewQuery } from "../../indexes/catalog/catalog-port.ts";
 import type { Row } from "../../readers/rows/row.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
+import type { RowTimes } from "../../record/store/catalog-store.ts";
 import type { ChatObserver, LineReader, RowKeeper, SharedTally } from "../scan/chat-observer.ts";
 import type { ClaimLog } from "../scan/claim-log.ts";
 import type { ScanSlot } from "../scan/scan-pool.ts";
@@ -86,7 +87,7 @@ export class PartedUsage implements ChatObserver, RowKeeper {
     if (rows?.key === this.#viewKey) return true;
     // The catalog was built again or cannot be used, or the caller's rights have changed.
     this.isSpoiled ||= this.#plan?.ids !== undefined;
-    for (const part of this.#growing) this.#kept.drop(part);
+    for (const part of this.#growing) this.#giveUp(part);
     return false;
   }
 
@@ -107,7 +108,7 @@ export class PartedUsage implements ChatObserver, RowKeeper {
       const page = await rows.page({ ...query, after }, ids);
       this.#page = page;
       // A page that was cut comes again, and `planReuse` takes an id once.
-      for (const id of page.unsettledIds) this.#growingPartOf(id)?.addLoose(id);
+      for (const id of page.unsettledIds) this.#growingPartOf(page.times.get(id))?.addLoose(id);
       yield page.rows;
       await this.#endPage(linesOf);
       const lastId = ids?.at(-1);
@@ -130,9 +131,10 @@ export class PartedUsage implements ChatObserver, RowKeeper {
 
   beginRow({ id }: Row, standsAlone: boolean): ClaimLog | undefined {
     this.#receiver = this.#options.total;
-    const part = this.#page?.unsettledIds.has(id) === false ? this.#growingPartOf(id) : undefined;
-    if (part === undefined) return undefined;
-    const firstMs = this.#page?.times.get(id)?.firstMs ?? 0;
+    const times = this.#page?.unsettledIds.has(id) === false ? this.#page.times.get(id) : undefined;
+    const part = this.#growingPartOf(times);
+    if (times === undefined || part === undefined) return undefined;
+    const { firstMs } = times;
     if (!standsAlone || firstMs < Math.min(part.stretch.fromMs, this.#firstMidnightMs)) {
       part.addLoose(id);
       return undefined;
@@ -167,15 +169,19 @@ export class PartedUsage implements ChatObserver, RowKeeper {
 
   async finish(linesOf: LineReader, slot: ScanSlot): Promise<void> {
     await this.#endPage(linesOf, 0);
-    for (const part of this.#plan?.parts ?? []) {
+    for (const part of this.#growing) {
       if (slot.mustPause) await slot.pause();
-      if (this.#growing.delete(part)) {
-        part.usage?.seal();
-        part.isComplete = true;
-      }
-      if (part.isComplete) this.#merge(part);
+      part.usage?.seal();
+      part.isComplete = true;
+      this.#kept.weigh(part);
     }
+    this.#growing.clear();
+    const { total } = this.#options;
+    const usages = this.#plan?.parts.flatMap(({ usage }) => usage ?? []) ?? [];
     this.#plan = undefined;
+    this.hasMerged ||= usages.length > 0;
+    await total.endChats(linesOf, 0);
+    await total.mergeLast(usages, slot);
   }
 
   async #makePlan(rows: StretchedRows): Promise<void> {
@@ -195,14 +201,13 @@ export class PartedUsage implements ChatObserver, RowKeeper {
     this.#plan = plan;
   }
 
-  #growingPartOf(id: string): StretchUsage | undefined {
-    const lastMs = this.#page?.times.get(id)?.lastMs ?? -1;
+  #growingPartOf(times: RowTimes | undefined): StretchUsage | undefined {
+    const lastMs = times?.lastMs ?? -1;
     const parts = this.#plan?.parts ?? [];
     const part = parts[firstIndexWhere(parts.length, (at) => (parts[at]?.stretch.toMs ?? 0) > lastMs)];
     return part !== undefined && part.stretch.fromMs <= lastMs && this.#growing.has(part) ? part : undefined;
   }
 
-  /** A part that is no longer kept joins the total, and its further chats go there. */
   async #endPage(linesOf: LineReader, undecidedMax = undecidedPerPartMax): Promise<void> {
     this.#page = undefined;
     this.#receiver = this.#options.total;
@@ -210,17 +215,18 @@ export class PartedUsage implements ChatObserver, RowKeeper {
       this.#kept.weigh(part);
       const isKept = this.#kept.holds(part);
       await part.usage?.endChats(linesOf, isKept ? undecidedMax : 0);
-      if (isKept) continue;
-      this.#growing.delete(part);
-      this.#merge(part);
-      part.usage = undefined;
+      if (!isKept) this.#giveUp(part);
     }
   }
 
-  #merge({ usage }: StretchUsage): void {
-    if (usage === undefined) return;
-    this.#options.total.merge(usage);
+  /** The part joins the total, and its further chats go there. Its chats must have ended, as they have between two calls. */
+  #giveUp(part: StretchUsage): void {
+    this.#kept.drop(part);
+    this.#growing.delete(part);
+    if (part.usage === undefined) return;
+    this.#options.total.merge(part.usage);
     this.hasMerged = true;
+    part.usage = undefined;
   }
 }
 

@@ -23,6 +23,7 @@ import {
 import { isCall, type Pricer, reportedCostOf } from "../../readers/prices/pricer.ts";
 import type { ChatObserver, LineReader } from "../scan/chat-observer.ts";
 import type { DistributionMemory } from "../scan/distribution.ts";
+import type { ScanSlot } from "../scan/scan-pool.ts";
 import { halvesOf } from "../../readers/rows/chat-pairing.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { userOf, userValueOf } from "../../readers/rows/step-values.ts";
@@ -207,6 +208,22 @@ export class PeriodUsage implements ChatObserver {
 
   /** Adds other chats of the period, which have all ended. It leaves `other` as it is. */
   merge(other: PeriodUsage): void {
+    this.#mergeSums(other);
+    const { breakdown } = other.#parts;
+    if (breakdown !== undefined) this.#parts.breakdown?.spenders.merge(breakdown.spenders);
+  }
+
+  /** Like `merge`, for all that is left of the period. Its own chats must have ended. */
+  async mergeLast(others: readonly PeriodUsage[], slot: ScanSlot): Promise<void> {
+    for (const other of others) {
+      if (slot.mustPause) await slot.pause();
+      this.#mergeSums(other);
+    }
+    const spenders = others.flatMap((other) => other.#parts.breakdown?.spenders ?? []);
+    await this.#parts.breakdown?.spenders.mergeLast(spenders, slot);
+  }
+
+  #mergeSums(other: PeriodUsage): void {
     const { breakdown, laterComparison } = this.#parts;
     this.#usage.merge(other.#usage);
     this.#stops.merge(other.#stops);

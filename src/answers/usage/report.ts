@@ -28,7 +28,7 @@ import type { ScanSlot } from "../scan/scan-pool.ts";
 import type { ScanCall } from "../scan/scan.ts";
 import { TimeZone } from "../scan/time-buckets.ts";
 import { type CountPlace, parseWholeToken } from "../scan/tokens.ts";
-import { Breakdown } from "./breakdown.ts";
+import { Breakdown, type BreakdownParts } from "./breakdown.ts";
 import { EarlierLabels } from "./earlier-labels.ts";
 import type { KeptParts } from "./kept-parts.ts";
 import { PartedUsage } from "./parted-usage.ts";
@@ -135,15 +135,16 @@ class UsageCount {
       const isCurrent = total === this.#current;
       const { sinceNs, untilNs } = total.period;
       // An open period has the steps without a time too.
-      const kind = [isCurrent, sinceNs === undefined, sinceNs === 0n, untilNs === undefined];
+      const ends = [sinceNs === undefined, sinceNs === 0n, untilNs === undefined];
+      const times = isCurrent ? { zone, mayUseHours: this.#breakdown.mayUseHours } : undefined;
       const options = {
         total,
         kept,
         nowMs,
-        question: keyOf(question, kind),
+        question: keyOf(question, [isCurrent, times?.mayUseHours === true, ...ends]),
         takesKept: attempt < attemptsWithKeptMax,
       };
-      const newUsage = newUsageOfPart(request, pricer, total.period, isCurrent ? zone : undefined);
+      const newUsage = newUsageOfPart(request, pricer, total.period, times);
       this.#parted.set(total, new PartedUsage({ ...options, newUsage }));
     }
   }
@@ -234,23 +235,24 @@ function keyOf({ request, pricer }: Question, kind?: readonly boolean[]): string
   return JSON.stringify([kind ?? during, prices, prefix, agent, labels, timeZone, compareBy]);
 }
 
-/** `zone` is undefined for the period before. A kept part must hold nothing else of the count. */
+/** `times` is undefined for the period before. A kept part must hold nothing else of the count. */
 function newUsageOfPart(
   { prefix, user, agent, labels, compareBy }: UsageRequest,
   pricer: Pricer,
   period: Period,
-  zone: TimeZone | undefined,
+  times: Pick<BreakdownParts, "zone" | "mayUseHours"> | undefined,
 ): () => PeriodUsage {
   const exactMemory = (): DistributionMemory => ({ bytes: 0, freeRunBytes: Infinity });
   return () => {
     const memory = exactMemory();
     const parts = { prefix, user, agent, labels, pricer, memory, period };
-    if (zone === undefined) return new PeriodUsage({ ...parts, earlierLabels: new EarlierLabels(compareBy) });
+    if (times === undefined)
+      return new PeriodUsage({ ...parts, earlierLabels: new EarlierLabels(compareBy) });
     const turnMemory = exactMemory();
     const breakdown = new Breakdown({
       period: allTime,
       nowMs: 0,
-      zone,
+      ...times,
       compareBy,
       pricer,
       memory,

@@ -12,6 +12,7 @@ import { limits } from "../../core/limits.ts";
 import { type Spender, SpenderSchema } from "../../gen/converge/ledger/v1/usage_pb.ts";
 import type { Pricer } from "../../readers/prices/pricer.ts";
 import type { LineReader } from "../scan/chat-observer.ts";
+import type { ScanSlot } from "../scan/scan-pool.ts";
 import { halvesOf } from "../../readers/rows/chat-pairing.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { Consumption } from "./consumption.ts";
@@ -74,6 +75,11 @@ class UserUsage extends Consumption {
   }
 }
 
+function addUser(sum: UserUsage, user: UserUsage): void {
+  sum.merge(user);
+  sum.conversations += user.conversations;
+}
+
 const forgottenNotice =
   "there are too many users to add up all, so the sums of the most expensive may be too low, and one with many cheap conversations may be missing: choose a shorter period, or ask for one user";
 
@@ -104,10 +110,14 @@ export class Spenders {
 
   merge(other: Spenders): void {
     for (const chat of other.#chats.items) this.#chats.offer(chat);
-    this.#users.merge(other.#users, (sum, user) => {
-      sum.merge(user);
-      sum.conversations += user.conversations;
-    });
+    this.#users.merge(other.#users, addUser);
+  }
+
+  /** Has room for many more users than `merge`. No chat may be added afterwards. */
+  async mergeLast(others: readonly Spenders[], slot: ScanSlot): Promise<void> {
+    for (const other of others) for (const chat of other.#chats.items) this.#chats.offer(chat);
+    const users = others.map((other) => other.#users);
+    await this.#users.mergeLast(users, addUser, limits.usageSpendersMax, slot);
   }
 
   #charge(id: string = noUser, consumption: Consumption, isListed: boolean): void {

@@ -48,10 +48,11 @@ export class Timeline {
   readonly #newUsage: () => TurnUsage;
   readonly #periodSinceMs: number;
   readonly #periodUntilMs: number;
+  readonly #candidates: readonly Unit[];
   /** The times that it covers: the past part of a period that has a beginning, and the intervals so far. */
   #sinceMs = Infinity;
   #untilMs = -Infinity;
-  #unit: Unit = hours;
+  #unit: Unit;
   #nameOf: (timeMs: number) => string | undefined;
   #intervals = new Map<string, Interval>();
   #last: Interval | undefined;
@@ -59,10 +60,12 @@ export class Timeline {
   #firstMs = Infinity;
   #lastMs = -Infinity;
 
-  constructor(period: Period, nowMs: number, zone: TimeZone, newUsage: () => TurnUsage) {
+  constructor(period: Period, nowMs: number, zone: TimeZone, newUsage: () => TurnUsage, mayUseHours = true) {
     this.#zone = zone;
     this.#newUsage = newUsage;
-    this.#nameOf = this.#namerOf(hours);
+    this.#candidates = mayUseHours ? units : units.slice(1);
+    this.#unit = mayUseHours ? hours : days;
+    this.#nameOf = this.#namerOf(this.#unit);
     this.#periodSinceMs = period.sinceNs === undefined ? -Infinity : Number(period.sinceNs / nsPerMs);
     this.#periodUntilMs = period.untilNs === undefined ? Infinity : Number(period.untilNs / nsPerMs);
     if (period.sinceNs !== undefined && this.#periodSinceMs < nowMs) this.#cover(this.#periodSinceMs, nowMs);
@@ -70,6 +73,11 @@ export class Timeline {
 
   get bytes(): number {
     return this.#intervals.size * intervalBytes;
+  }
+
+  /** Once false, it stays so. */
+  get mayUseHours(): boolean {
+    return this.#unit === hours;
   }
 
   get hasExactDurations(): boolean {
@@ -130,7 +138,7 @@ export class Timeline {
   }
 
   #fittingUnit(): Unit {
-    return units.find(({ spanMsMax }) => this.#untilMs - this.#sinceMs <= spanMsMax) ?? years;
+    return this.#candidates.find(({ spanMsMax }) => this.#untilMs - this.#sinceMs <= spanMsMax) ?? years;
   }
 
   #regroup(unit: Unit): void {
