@@ -38,16 +38,13 @@ export function restartWith(variables: Readonly<Record<string, string>>, argumen
   system.execve(system.getauxval(startPathKey), words.table, environment.table);
 }
 
-/** Leaves out the runtime's own: those of its event loop, and its copies of the standard streams. */
+/** Leaves out those of the event loop. The runtime's copies of the standard streams stay, because they look like inherited ones. */
 function inheritedDescriptors(): number[] {
-  const targetOf = (descriptor: number): string | undefined =>
-    unlessThrown(() => readlinkSync(`/proc/self/fd/${descriptor}`));
-  const streams = [0, 1, 2].map(targetOf);
   return readdirSync("/proc/self/fd")
     .map(Number)
     .filter((descriptor) => {
-      const target = targetOf(descriptor);
-      return target !== undefined && !target.startsWith("anon_inode:") && !streams.includes(target);
+      const target = unlessThrown(() => readlinkSync(`/proc/self/fd/${descriptor}`));
+      return target !== undefined && !target.startsWith("anon_inode:");
     });
 }
 

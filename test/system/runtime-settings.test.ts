@@ -30,6 +30,20 @@ test.each([
   expect(wantsRuntimeSettings({ ...usual, ...start })).toBe(wants);
 });
 
+test.skipIf(process.platform !== "linux")(
+  "a restart keeps inherited copies of the standard streams",
+  async () => {
+    const program = `
+    import { readFileSync, writeSync } from "node:fs";
+    import { restartWith } from ${JSON.stringify(join(import.meta.dir, "../../src/system/restart.ts"))};
+    if (process.env.START === undefined) restartWith({ START: "second" }, 2);
+    writeSync(21, process.env.START + " start reads " + readFileSync(20, "utf8"));`;
+    const script = 'echo key | "$0" -e "$1" 20<&0 21>&1';
+    await using child = Bun.spawn(["/bin/bash", "-c", script, process.execPath, program]);
+    expect(await child.stdout.text()).toBe("second start reads key\n");
+  },
+);
+
 describe.skipIf(process.platform !== "linux")("the executable", () => {
   test("keeps its process id, name, arguments, environment, descriptors and signals", async () => {
     using folder = temporaryDirectory();
