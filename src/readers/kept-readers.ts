@@ -166,8 +166,11 @@ export class KeptReaders implements ExpiringCache {
   /** Returns false if there is no room. */
   #add(id: string, readers: Readers, isActive: boolean): boolean {
     const { kept, readBytes } = readers.progress;
-    const bytes = Math.max(kept.bytes, kept.entries * entryBytesMin) + readers.progress.toldBytes;
-    const othersBytesMax = shares.keptReadersBytes * (gauge.hasSpareRoom() ? 1 : partNearLimit) - bytes;
+    const bytesMax = shares.keptReadersBytes * (gauge.hasSpareRoom() ? 1 : partNearLimit);
+    const readersBytes = Math.max(kept.bytes, kept.entries * entryBytesMin);
+    if (readersBytes + readers.progress.toldBytes > bytesMax) readers.progress.dropTellings();
+    const bytes = readersBytes + readers.progress.toldBytes;
+    const othersBytesMax = bytesMax - bytes;
     if (othersBytesMax < 0) return false;
     for (const displacesActive of isActive ? [false, true] : [false])
       for (const [otherId, other] of this.#kept) {

@@ -93,6 +93,12 @@ export class ReadProgress {
     return this.contexts.values().reduce((sum, { reader }) => sum + (reader.format.toldBytes ?? 0), ofTraces);
   }
 
+  /** Frees what `toldBytes` counts. The next reading tells all turns again, but reads only new entries. */
+  dropTellings(): void {
+    this.narrations = undefined;
+    for (const { reader } of this.contexts.values()) reader.format.dropTelling?.();
+  }
+
   /** By the id of each trace that was read to its end. One whose reading broke off may have an erasure that has not taken effect. */
   get lastEntriesOfTraces(): Map<string, LastEntry> {
     const lastEntries = new Map<string, LastEntry>();

@@ -5,10 +5,12 @@ import { create } from "@bufbuild/protobuf";
 import { endlessChat } from "../../scripts/bench/rows/catalog/month.ts";
 import { Thread } from "../../scripts/bench/rows/catalog/stored-chats.ts";
 import { Tracer } from "../../scripts/bench/rows/catalog/traced-chats.ts";
+import { shares } from "../../src/core/memory-shares.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { Player } from "../../src/readers/formats/langgraph/replay.ts";
 import { pointerPayloadOf } from "../../src/readers/formats/otel/pointers.ts";
 import { Narrator } from "../../src/readers/formats/otel/turns/narrator.ts";
+import { KeptReaders } from "../../src/readers/kept-readers.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
 import { ReadProgress } from "../../src/readers/read-progress.ts";
 import { conversationSteps } from "../../src/readers/rows/step-rows.ts";
@@ -177,6 +179,28 @@ describe.each(["traced", "thread"] as const)("a growing %s chat", (source) => {
     await chat.read(new ReadProgress());
     expect(ofAllReadings).toBeGreaterThan(pieces.length);
     expect(ofAllReadings).toBe(told.mock.calls.length);
+  });
+
+  test("keeps its readers without the telling if there is no room for both", async () => {
+    const { id, pieces } = generated(source, 12);
+    const [chat, kept] = [new GrowingChat(id), new KeptReaders()];
+    const { progress } = chat;
+    for (const piece of [pieces.slice(0, -2).flat(), pieces.at(-2) ?? []]) {
+      chat.add(piece);
+      await chat.read();
+    }
+    const { keptReadersBytes } = shares;
+    using restore = new DisposableStack();
+    restore.defer(() => Object.assign(shares, { keptReadersBytes }));
+    const readersBytes = Math.max(progress.kept.bytes, progress.kept.entries * 512);
+    Object.assign(shares, { keptReadersBytes: readersBytes + progress.toldBytes / 2 });
+    {
+      using loan = await kept.borrow(id, { mayWait: true });
+      loan.keep({ detail: "whole", progress }, "shown");
+    }
+    expect([kept.isEmpty, progress.toldBytes]).toEqual([false, 0]);
+    chat.add(pieces.at(-1) ?? []);
+    expect((await chat.read())()).toEqual((await chat.read(new ReadProgress()))());
   });
 
   test("takes memory for its telling only from its second turn until it is discarded", async () => {

@@ -56,6 +56,8 @@ export interface FormatReader {
   readonly keptBytes?: number | undefined;
   /** What `history` keeps so that its next call has less to do. It is no part of `keptBytes`. */
   readonly toldBytes?: number;
+  /** Frees what `toldBytes` counts. */
+  dropTelling?(): void;
   /** Of an abridging reader whose entries may have many messages. Limits count them like entries. */
   readonly keptMessages?: number | undefined;
   /** True if a page may have written some of the values, which only their last entry tells. */

@@ -45,6 +45,10 @@ class LangGraphReader implements FormatReader {
     return this.#player?.keptBytes ?? 0;
   }
 
+  dropTelling(): void {
+    this.#player = undefined;
+  }
+
   add(value: StoredValue): Outcome {
     if (markKey.test(value.key)) return "read";
     const [kind = "", name = "", subject = ""] = value.key.split(":", 3);
