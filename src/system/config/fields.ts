@@ -321,6 +321,11 @@ const server = {
     "auto",
     "format of log lines; auto is text on a terminal and JSON otherwise",
   ),
+  logReads: setting(
+    bool,
+    false,
+    "log who was given which conversation, user or prefix, at any --log-level; the log then holds ids, but no text",
+  ),
 };
 
 /** The settings of the commands that talk to a server. */
