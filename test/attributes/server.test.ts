@@ -5,6 +5,7 @@ import { createLedgerClient } from "../../src/client/index.ts";
 import type { JsonObject } from "../../src/core/json-values.ts";
 import { limits } from "../../src/core/limits.ts";
 import { attributesContextId } from "../../src/core/own-contexts.ts";
+import { dayMs } from "../../src/core/time-text.ts";
 import { inLanes } from "../../src/system/in-lanes.ts";
 import { otlpRequestsOf } from "../console/recorded-traces.ts";
 import { cli, type Outcome, verify } from "../conversations/evidence-data.ts";
@@ -85,6 +86,19 @@ describe("names", () => {
     expect((await run("attributes remove stored user")).out).toEndWith("stored\t-\tuser\tapp.customer\n");
     expect(await ofUser()).toEqual([]);
     expect(await client.conversation(trace)).toMatchObject({ user: "", inputTokens: 100 });
+  });
+
+  test("apply to a usage report that the server has kept", async () => {
+    await say("kept", { ...first, startMs: Date.now() - 2 * dayMs });
+    const tokensAndUsers = async (): Promise<unknown[]> => {
+      const { totals, users } = await client.usage({ prefix: "kept/", during: "7d" });
+      return [totals.inputTokens ?? 0, users.map(({ id }) => id)];
+    };
+    expect(await tokensAndUsers()).toEqual([0, []]);
+    await client.attributes.set("kept", ownNames);
+    expect(await tokensAndUsers()).toEqual([100, ["u-1"]]);
+    await run("attributes remove kept user");
+    expect(await tokensAndUsers()).toEqual([100, []]);
   });
 
   test("with a prefix leave another tenant's service of the same name alone, and come before those without", async () => {
