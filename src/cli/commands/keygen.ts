@@ -1,6 +1,7 @@
 import { base64 } from "../../core/base64.ts";
 import { errorCode } from "../../core/errors.ts";
 import { hex } from "../../core/hex.ts";
+import { newToken } from "../../record/access/token-text.ts";
 import { createFile } from "../../system/replace-file.ts";
 import type { CliIo } from "../cli-io.ts";
 import { defineCommand, type Grammar } from "../command.ts";
@@ -13,14 +14,16 @@ import type { Tools } from "../tools.ts";
 
 const grammar = {
   description:
-    "make the key that checkpoints of a data directory are signed with, add a new one, or retire old ones; or make a key for gossip",
+    "make the key that checkpoints of a data directory are signed with, add a new one, or retire old ones; or make a key for gossip, or an admin token",
   options: {
     "--rotate": "add a new key; checkpoints carry the signatures of all, newest first",
     "--retire": "erase every private key but the newest",
     "--restored":
       "the directory was restored from a copy: sign in a new generation when the server next starts",
     "--gossip": "make a key for the gossip of a cluster instead: 32 bytes in base64",
-    "-o, --output <FILE>": "with --gossip: write the key to a new file that its owner alone can read",
+    "--admin-token": "make a token for --admin-token-file of a server instead",
+    "-o, --output <FILE>":
+      "with --gossip or --admin-token: write the secret to a new file that its owner alone can read",
     ...settingOptions("data", "store", "store-password-file", "key-file", "log-name", "node-name"),
     ...configOption,
     ...jsonOption,
@@ -33,6 +36,7 @@ Examples:
   converge-ledger keygen --data /var/lib/ledger --restored
   converge-ledger keygen --key-file ledger.key
   converge-ledger keygen --gossip -o gossip.key
+  converge-ledger keygen --admin-token -o admin.token
 
 A server makes its key when it starts for the first time. After --rotate it signs with the new key and the
 old ones. Once all verifiers have the new one, --retire erases the old private keys. A running
@@ -45,14 +49,18 @@ server signs under new names; what was signed before stays valid. For a database
 has marked as moved.
 
 With --gossip it makes a key that encrypts the gossip of a cluster, for --gossip-key-file of every node and for
-"keyring add". It has nothing to do with the keys of a data directory.`,
+"keyring add". It has nothing to do with the keys of a data directory.
+
+With --admin-token it makes a token without asking a server. The token becomes valid, with all scopes, when a server starts
+with it in --admin-token-file.`,
 } as const satisfies Grammar;
 
-/** `keygen`: makes, rotates and retires the keys that checkpoints are signed with, and makes keys for gossip. */
+/** `keygen`: makes, rotates and retires the keys that checkpoints are signed with, and makes keys for gossip and admin tokens. */
 export const keygenCommand = defineCommand(grammar, async ({ io, tools }, flags) => {
   const json = flags.json === true;
+  if (flags.adminToken === true) return await makeAdminToken(io, adminTokenOutput(flags), json);
   if (flags.gossip === true) return await makeGossipKey(io, tools, gossipOutput(flags), json);
-  if (flags.output !== undefined) throw new UsageError("--output needs --gossip");
+  if (flags.output !== undefined) throw new UsageError("--output needs --gossip or --admin-token");
   const change = changeOf(flags);
   const { config } = await loadSettings(io, "server", flags);
   const { outcome, log } = await tools.changeKeys(config, change);
@@ -72,6 +80,12 @@ function gossipOutput({ rotate, retire, restored, output }: Flags): string | und
   if (restored === true)
     throw new UsageError("--gossip excludes --restored: nothing is signed with its keys");
   return typeof output === "string" ? output : undefined;
+}
+
+function adminTokenOutput(flags: Flags): string | undefined {
+  const other = ["gossip", "rotate", "retire", "restored"].find((name) => flags[name] === true);
+  if (other !== undefined) throw new UsageError(`--admin-token excludes --${other}: use one after the other`);
+  return typeof flags["output"] === "string" ? flags["output"] : undefined;
 }
 
 function changeOf({ rotate, retire, restored }: Flags): KeyChange {
@@ -100,7 +114,6 @@ const outcomeTexts = {
 
 const keyBytes = 32;
 
-/** Makes a key for gossip, and prints it or writes it to a new file that its owner alone can read. */
 async function makeGossipKey(
   io: CliIo,
   tools: Tools,
@@ -110,11 +123,25 @@ async function makeGossipKey(
   const key = crypto.getRandomValues(new Uint8Array(keyBytes));
   // The first 8 bytes of the digest are how members name a key.
   const id = hex((await tools.loadHasher()).sha256(key).subarray(0, 8));
-  const text = base64(key);
+  await handOver(io, { kind: "key", id, text: base64(key) }, output, json);
+}
+
+async function makeAdminToken(io: CliIo, output: string | undefined, json: boolean): Promise<void> {
+  const { id, text } = newToken();
+  await handOver(io, { kind: "token", id, text }, output, json);
+}
+
+/** Prints a secret, or writes it to a new file that its owner alone can read. */
+async function handOver(
+  io: CliIo,
+  { kind, id, text }: { readonly kind: "key" | "token"; readonly id: string; readonly text: string },
+  output: string | undefined,
+  json: boolean,
+): Promise<void> {
   if (output === undefined || standardOutput.has(output))
-    return await io.stdout.write(json ? `${JSON.stringify({ id, key: text })}\n` : `${text}\n`);
+    return await io.stdout.write(json ? `${JSON.stringify({ id, [kind]: text })}\n` : `${text}\n`);
   writeSecret(output, `${text}\n`);
-  await io.stdout.write(json ? `${JSON.stringify({ file: output, id })}\n` : `${output}, key ${id}\n`);
+  await io.stdout.write(json ? `${JSON.stringify({ file: output, id })}\n` : `${output}, ${kind} ${id}\n`);
 }
 
 /** A key that was replaced would be lost, so nothing ever is. */

@@ -131,6 +131,9 @@ const server = {
     false,
     "let anyone who reaches the server do everything, unless --auth is given; also allow gossip off loopback without a key",
   ),
+  adminTokenFile: file(
+    "a token from keygen --admin-token, which gets all scopes if it is new; the server then makes no admin token",
+  ),
   tlsClientCa: file("accept client certificates of these authorities, in PEM; needs --tls-client-scopes"),
   tlsClientScopes: file("scopes of client certificates: lines like CN=planner read:team/*"),
   oidcIssuer: optional(issuerUrl, "accept tokens of this OpenID Connect issuer; needs --oidc-audience"),
