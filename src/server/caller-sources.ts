@@ -34,9 +34,9 @@ async function byIssuer(parts: SourceParts): Promise<CallerSources["bearer"]> {
   const { Oidc } = await import("../record/identity/oidc.ts");
   const oidc = new Oidc({ issuer, audience, claim, clock, notices, log });
   if (path !== undefined) {
-    const { parseSubRule } = await import("../record/identity/sub-rules.ts");
+    const { parseClaimRule } = await import("../record/identity/claim-rules.ts");
     const file = { field: "oidcScopes", flag: "--oidc-scopes", path };
-    followRuleFile(parts, file, parseSubRule, (rules) => (oidc.rules = rules));
+    followRuleFile(parts, file, parseClaimRule, (rules) => (oidc.rules = rules));
   }
   // The server starts without its issuer too.
   oidc.keys.refresh().catch(reportError);

@@ -5,9 +5,9 @@ import fc from "fast-check";
 import { scopeText } from "../../src/record/access/scopes.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import { parseQuota, parseQuotaRule, quotaText } from "../../src/core/quota.ts";
+import { matchesClaims, parseClaimRule } from "../../src/record/identity/claim-rules.ts";
 import { parseSubjectRule } from "../../src/record/identity/client-certificates.ts";
 import { scopesIn } from "../../src/record/identity/oidc.ts";
-import { parseSubRule, scopesOfSub } from "../../src/record/identity/sub-rules.ts";
 
 const words = (...units: string[]) =>
   fc.string({ unit: fc.constantFrom(...units, " ", '"', ",", "*", "=", "\0", "é"), maxLength: 6 });
@@ -72,12 +72,12 @@ test("no rule for subjects matches every certificate", () => {
 
 test("no rule on sub matches a subject that continues a name", () => {
   for (const bad of ["sub=* read:*", "sub=repo:a* read:*", "sub=repo:*/a read:*", "repo:a read:*", "sub=a"])
-    expect(() => parseSubRule(bad)).toThrow(/^"/);
+    expect(() => parseClaimRule(bad)).toThrow(/^"/);
   fc.assert(
     fc.property(words("a", ":", "/", ":*"), (pattern) => {
-      const rule = attempt(() => parseSubRule(`sub=${pattern} read:*`));
+      const rule = attempt(() => parseClaimRule(`sub=${pattern} read:*`));
       if (rule instanceof Error) expect(rule).not.toBeInstanceOf(TypeError);
-      else expect(scopesOfSub([rule], `${rule.sub.replace(/[:/]$/, "")}x:y`)).toEqual([]);
+      else expect(matchesClaims(rule, { sub: `${rule.value.replace(/[:/]$/, "")}x:y` })).toBe(false);
     }),
   );
 });

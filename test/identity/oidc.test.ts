@@ -5,7 +5,7 @@ import { onContext, scopeText } from "../../src/record/access/scopes.ts";
 import { createLedgerClient, readFailure } from "../../src/client/index.ts";
 import type { LedgerError } from "../../src/core/errors.ts";
 import { Oidc } from "../../src/record/identity/oidc.ts";
-import { parseSubRule } from "../../src/record/identity/sub-rules.ts";
+import { parseClaimRule } from "../../src/record/identity/claim-rules.ts";
 import { NoticeBoard } from "../../src/server/notice-board.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { callTool } from "../support/mcp-call.ts";
@@ -118,7 +118,7 @@ test.each([
 
 test("rules on sub give scopes, and a change of them ends the callers that it concerns", async () => {
   const { oidc } = verifier();
-  oidc.rules = ["sub=repo:example/* read:ci/*", "sub=repo:example/a append:ci/a"].map(parseSubRule);
+  oidc.rules = ["sub=repo:example/* read:ci/*", "sub=repo:example/a append:ci/a"].map(parseClaimRule);
   const subs = ["repo:example/a", "repo:example/ab", "repo:example-of-a-stranger/a"];
   const callers = await Promise.all(
     subs.map(async (sub) => await oidc.identify(await sign({ sub, scope: undefined }))),
@@ -134,6 +134,56 @@ test("rules on sub give scopes, and a change of them ends the callers that it co
     undefined,
     undefined,
   ]);
+});
+
+test("rules on groups add up, and leave the author as it was", async () => {
+  const { oidc } = verifier();
+  oidc.rules = ["groups=support read:* feedback:*", "groups=privacy read:* erase:*"].map(parseClaimRule);
+  const caller = await oidc.identify(await sign({ scope: undefined, groups: ["privacy", "support"] }));
+  expect([caller.author, ...caller.scopes.map(scopeText)]).toEqual([
+    "oidc:planner",
+    "read:*",
+    "feedback:*",
+    "erase:*",
+  ]);
+  oidc.rules = oidc.rules.slice(1);
+  expect(caller.refusal?.()?.facts.reason).toBe("CREDENTIALS_CHANGED");
+});
+
+test("a caller without a rule is told so", async () => {
+  const { oidc } = verifier();
+  oidc.rules = [parseClaimRule("email=support@example.org read:*")];
+  const refusalOf = async (changed: object): Promise<string | undefined> => {
+    const caller = await oidc.identify(await sign({ scope: undefined, ...changed }));
+    return decide(caller, onContext("append", "b"), 0)?.message;
+  };
+  const email = "support@example.org";
+  expect(await refusalOf({})).toContain("no rule of --oidc-scopes matches it: ask the operator");
+  expect(await refusalOf({ email })).toContain('"email" does not count without "email_verified"');
+  expect(await refusalOf({ email, email_verified: true })).not.toContain("no rule");
+});
+
+test.each([
+  [{ email: "support@example.org", email_verified: true, name: "Support" }, "support@example.org"],
+  [{ email: "support@example.org", name: "Support" }, "Support"],
+  [{ email: "support@example.org", name: " " }, "support@example.org"],
+  [{ name: ["Support"], preferred_username: "a\nb" }, "a\u{FFFD}b"],
+  [{ name: "x".repeat(301) }, "x".repeat(300)],
+  [{}, ""],
+])("the display name of a token (%#)", async (changed, displayName) => {
+  expect(await verifier().oidc.identify(await sign(changed))).toMatchObject({
+    displayName,
+    name: "oidc:planner",
+  });
+});
+
+test("an expired token is refused with the field exp, whether it was known before or not", async () => {
+  const { oidc } = verifier();
+  const facts = { reason: "TOKEN_EXPIRED", field: "exp" };
+  expect(decide(await oidc.identify(await sign()), "caller", Infinity)).toMatchObject({ facts });
+  expect(
+    await Promise.resolve(oidc.identify(await sign({ exp: 1 }))).catch((error: unknown) => error),
+  ).toMatchObject({ facts });
 });
 
 test("keys are rotated, and outlast an issuer that is down", async () => {

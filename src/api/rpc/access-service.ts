@@ -39,7 +39,7 @@ export function accessService(issuer: Issuer): Served {
 
     whoAmI(_, context) {
       const { caller } = passOf(context);
-      const { id, name, author, scopes, expiresAtMs } = caller;
+      const { id, name, author, scopes, expiresAtMs, displayName = "" } = caller;
       return {
         id,
         name,
@@ -47,6 +47,8 @@ export function accessService(issuer: Issuer): Served {
         scopes: scopes.map(scopeText),
         expiresAtNs: nsOf(expiresAtMs),
         limits: limitsText(caller),
+        displayName,
+        hasBearerHeader: bearerOf(context.requestHeader.get("authorization") ?? undefined) !== undefined,
       };
     },
 

@@ -8,6 +8,8 @@ export interface Caller extends Tenant {
   readonly id: string;
   /** For people; several callers may share one. */
   readonly name: string;
+  /** What its issuer calls the person, for the console. It is never stored or logged. */
+  readonly displayName?: string;
   /** The metadata `converge-ledger/by` of what it appends, at most 1 KiB; empty for none. */
   readonly author: string;
   readonly scopes: Scopes;
@@ -16,6 +18,8 @@ export interface Caller extends Tenant {
   /** How to get a missing scope, if a new token of the ledger is not the way. */
   readonly scopeRemedy?: string;
   readonly expiresAtMs?: number | undefined;
+  /** The field that a refusal names when `expiresAtMs` has passed. */
+  readonly expiryField?: string;
   /** Returns why it is no longer accepted, such as a revocation. Asked for every call, and while its streams are open. */
   readonly refusal?: () => LedgerError | undefined;
 }

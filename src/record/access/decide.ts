@@ -12,10 +12,11 @@ export function decide(caller: Caller, need: Need, nowMs: number): LedgerError |
   if (caller === stranger) return refused("TOKEN_MISSING", "this call needs a token");
   const refusal = caller.refusal?.();
   if (refusal !== undefined) return refusal;
-  const { name, expiresAtMs } = caller;
+  const { name, expiresAtMs, expiryField } = caller;
   if (expiresAtMs !== undefined && nowMs >= expiresAtMs) {
     const when = new Date(expiresAtMs).toISOString();
-    return refused("TOKEN_EXPIRED", `the token of ${quote(name)} expired at ${when}`);
+    const facts = expiryField === undefined ? {} : { field: expiryField };
+    return refused("TOKEN_EXPIRED", `the token of ${quote(name)} expired at ${when}`, facts);
   }
   if (need === "caller" || covers(caller.scopes, need)) return undefined;
   const scope = scopeText(need);

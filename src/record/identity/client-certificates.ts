@@ -10,7 +10,7 @@ import type { Scopes } from "../access/scopes.ts";
 import { quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import { outsideNames } from "./outside-caller.ts";
-import { distinctScopes, parseScopeRule } from "./scope-rules.ts";
+import { parseScopeRule, ruledScopes } from "./scope-rules.ts";
 
 export interface SubjectRule {
   /** Such as `CN=planner`. A certificate must have all of them. */
@@ -59,8 +59,10 @@ export class ClientCertificates {
         `the client certificate is not accepted (${String(socket.authorizationError)})`,
       );
     const { subject, attributes } = namesOf(certificate);
-    let { rules } = this;
-    const scopes = scopesOf(rules, attributes);
+    const { scopes, haveChanged } = ruledScopes(
+      () => this.rules,
+      (rule) => rule.attributes.every((one) => attributes.has(one)),
+    );
     if (scopes.length === 0)
       throw refused("CERTIFICATE_UNKNOWN", `the client certificate of ${quote(subject)} has no scopes`, {
         value: subject.slice(0, 256),
@@ -69,12 +71,10 @@ export class ClientCertificates {
       ...outsideNames("cert", subject),
       scopes,
       expiresAtMs: Date.parse(certificate.valid_to ?? ""),
-      refusal: () => {
-        if (rules !== this.rules && !Bun.deepEquals(scopes, scopesOf(this.rules, attributes)))
-          return refused("CREDENTIALS_CHANGED", "the client certificate has other scopes now");
-        rules = this.rules;
-        return undefined;
-      },
+      refusal: () =>
+        haveChanged()
+          ? refused("CREDENTIALS_CHANGED", "the client certificate has other scopes now")
+          : undefined,
     };
   }
 }
@@ -97,11 +97,4 @@ function namesOf({ subject, subjectaltname = "" }: Partial<PeerCertificate>): {
     subject: telling.map((text) => text.replaceAll(/[\\,]/g, "\\$&")).join(),
     attributes: new Set([...own, ...others]),
   };
-}
-
-function scopesOf(rules: readonly SubjectRule[], attributes: ReadonlySet<string>): Scopes {
-  const scopes = rules.flatMap((rule) =>
-    rule.attributes.every((one) => attributes.has(one)) ? rule.scopes : [],
-  );
-  return distinctScopes(scopes);
 }

@@ -21,10 +21,10 @@ import { type LedgerError, quote } from "../../core/errors.ts";
 import type { Log } from "../../core/log.ts";
 import { refused } from "../../core/reasons.ts";
 import { throttle } from "../../core/throttle.ts";
+import { claimOf, type ClaimRule, isEmailVerified, matchesClaims } from "./claim-rules.ts";
 import { IssuerKeys, type IssuerParts, type KeySet } from "./issuer-keys.ts";
-import { outsideNames } from "./outside-caller.ts";
-import { distinctScopes } from "./scope-rules.ts";
-import { scopesOfSub, type SubRule } from "./sub-rules.ts";
+import { outsideNames, shownName } from "./outside-caller.ts";
+import { distinctScopes, ruledScopes } from "./scope-rules.ts";
 
 interface OidcParts extends IssuerParts {
   readonly audience: string;
@@ -39,10 +39,12 @@ const aheadSeconds = 60;
 const dateMsMax = 8.64e15;
 /** Between two lines of the log about tokens that do not fit the settings. */
 const warnMs = 60_000;
+/** By this field of a refusal the console tells an issuer's expired token from one of the ledger. */
+const expiryField = "exp";
 
 export class Oidc {
   readonly keys: IssuerKeys;
-  rules: readonly SubRule[] = [];
+  rules: readonly ClaimRule[] = [];
   readonly #parts: OidcParts;
   readonly #cache = new Map<string, Caller>();
   #cachedLength = 0;
@@ -99,7 +101,8 @@ export class Oidc {
         clockTolerance: aheadSeconds,
       });
     } catch (error) {
-      if (error instanceof JWTExpired) throw refused("TOKEN_EXPIRED", "the token has expired");
+      if (error instanceof JWTExpired)
+        throw refused("TOKEN_EXPIRED", "the token has expired", { field: expiryField });
       if (error instanceof JWTClaimValidationFailed && error.claim === "aud")
         throw this.#warned(otherAudience(error.payload, audience));
       if (error instanceof JWTClaimValidationFailed && error.claim === "iss")
@@ -117,19 +120,25 @@ export class Oidc {
     // Entra and Okta have `scp` in the place of the standard claim.
     const isScp = this.#parts.claim === "scope" && !("scope" in payload) && "scp" in payload;
     const claim = isScp ? "scp" : this.#parts.claim;
-    let { rules } = this;
-    const ruled = scopesOfSub(rules, sub);
+    const ruled = ruledScopes(
+      () => this.rules,
+      (rule) => matchesClaims(rule, payload),
+    );
+    const scopes = distinctScopes([...scopesIn(payload, claim), ...ruled.scopes]);
+    const remedy = `get a token with that scope in the claim ${quote(claim)}; the server's --oidc-claim names another claim, and --oidc-scopes gives scopes by other claims, such as "groups"`;
     return {
       ...outsideNames("oidc", sub),
-      scopes: distinctScopes([...scopesIn(payload, claim), ...ruled]),
-      scopeRemedy: `get a token with that scope in the claim ${quote(claim)}; the server's --oidc-claim names another claim, and --oidc-scopes gives scopes by "sub"`,
+      displayName: displayNameOf(payload),
+      scopes,
+      scopeRemedy:
+        scopes.length > 0 ? remedy : `${whyNoScopes(payload)}: ask the operator for a rule, or ${remedy}`,
+      expiryField,
       expiresAtMs: Math.min(Math.floor(1000 * exp), dateMsMax),
       refusal: () => {
         if (this.keys.current !== keys)
           return refused("CREDENTIALS_CHANGED", "the issuer of the token has other keys now");
-        if (rules !== this.rules && !Bun.deepEquals(ruled, scopesOfSub(this.rules, sub)))
+        if (ruled.haveChanged())
           return refused("CREDENTIALS_CHANGED", "the subject of the token has other scopes now");
-        rules = this.rules;
         return undefined;
       },
     };
@@ -168,13 +177,23 @@ async function verified(
 
 /** Returns the scopes of the ledger in a claim, which is a list or a text with blanks. Dots in its name may lead into objects. */
 export function scopesIn(payload: object, claim: string): Scopes {
-  const member = (value: unknown, name: string): unknown =>
-    typeof value === "object" && value !== null && Object.hasOwn(value, name)
-      ? Reflect.get(value, name)
-      : undefined;
-  const value = member(payload, claim) ?? claim.split(".").reduce(member, payload);
+  const value = claimOf(payload, claim);
   const texts: unknown[] = typeof value === "string" ? value.split(" ") : Array.isArray(value) ? value : [];
   return knownScopes(texts);
+}
+
+function displayNameOf(payload: JWTPayload): string {
+  const { email, name, preferred_username: userName } = payload;
+  const texts = [isEmailVerified(payload) && email, name, userName, email];
+  return shownName(
+    texts.find((text): text is string => typeof text === "string" && text.trim() !== "") ?? "",
+  );
+}
+
+function whyNoScopes(payload: JWTPayload): string {
+  const isUnverified = "email" in payload && !isEmailVerified(payload);
+  const note = isUnverified ? ' (its "email" does not count without "email_verified")' : "";
+  return `the token is valid, but no rule of --oidc-scopes matches it${note}`;
 }
 
 function unknownSigner(token: string, issuer: string): LedgerError {

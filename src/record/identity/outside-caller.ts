@@ -10,10 +10,15 @@ export function outsideNames(
   subject: string,
 ): Pick<Caller, "id" | "name" | "author"> {
   const id = `${source}-${createHash("sha256").update(subject).digest("hex").slice(0, 32)}`;
-  const shown = subject
+  const shown = shownName(subject);
+  const name = `${source}:${shown}`;
+  return { id, name, author: shown === subject ? name : `${name} ${id}` };
+}
+
+/** Returns a name of bounded length, without control characters. */
+export function shownName(text: string): string {
+  return text
     .slice(0, nameLengthMax)
     .toWellFormed()
     .replaceAll(/\p{Cc}/gu, "\u{FFFD}");
-  const name = `${source}:${shown}`;
-  return { id, name, author: shown === subject ? name : `${name} ${id}` };
 }

@@ -139,7 +139,7 @@ const server = {
   oidcIssuer: optional(issuerUrl, "accept tokens of this OpenID Connect issuer; needs --oidc-audience"),
   oidcAudience: optional(anyName, "the audience that those tokens must be for"),
   oidcClaim: setting(anyName, "scope", "the claim that holds their scopes"),
-  oidcScopes: file("scopes by their subject: lines like sub=system:serviceaccount:ci:job append:ci/*"),
+  oidcScopes: file("scopes by their claims: lines like groups=support read:* feedback:*"),
   limit: setting(
     quotaRules,
     [],

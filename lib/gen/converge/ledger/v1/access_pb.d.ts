@@ -245,6 +245,18 @@ export type WhoAmIResponse = Message<"converge.ledger.v1.WhoAmIResponse"> & {
      * @generated from field: string limits = 6;
      */
     limits: string;
+    /**
+     * The email address or name in an OpenID Connect token, or empty. For display only: the person may have chosen it.
+     *
+     * @generated from field: string display_name = 7;
+     */
+    displayName: string;
+    /**
+     * True if the call had a bearer token in its Authorization header. A page that has sent none is behind a proxy that adds one.
+     *
+     * @generated from field: bool has_bearer_header = 8;
+     */
+    hasBearerHeader: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.WhoAmIResponse.
