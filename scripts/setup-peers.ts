@@ -1,6 +1,7 @@
 /**
  * Installs the other programs that interoperability tests and benchmarks use. Only as root on
  * Debian or a system like it; elsewhere it says what is missing. Ends with 1 if a peer is still missing.
+ * `--release` adds the programs that only the release tier needs.
  *
  * @module
  */
@@ -83,7 +84,9 @@ process.exit(missing.length === 0 ? 0 : 1);
 
 /** Installs the peers that need none of Debian's packages, and returns those that are still missing. */
 async function installOutsideDebian(): Promise<string[]> {
-  const names = (await installCondaPeers()).map((name) => `${name} (from conda-forge, by micromamba)`);
+  const names = (await installCondaPeers(process.argv.includes("--release"))).map(
+    (name) => `${name} (from conda-forge, by micromamba)`,
+  );
   if (!(await installPgvector())) names.push("pgvector (from conda-forge, by micromamba)");
   if (!(await installRuntimes())) names.push("workerd, deno and next (from npm)");
   return names;

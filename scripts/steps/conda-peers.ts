@@ -14,12 +14,20 @@ const pgvectorPrefix =
 export const rclone: string = join(condaPrefix, "bin", "rclone");
 
 /** The package of each program. */
-const packages = {
+const everydayPackages = {
   rclone: "rclone>=1.68",
   actionlint: "actionlint>=1.7.12",
   shellcheck: "shellcheck",
   pwsh: "powershell",
 };
+
+/** Only the release tier needs these, and only `setup:peers -- --release` installs them. */
+const releasePackages = {
+  "kube-apiserver": "kubernetes-server>=1.30",
+  etcd: "etcd",
+};
+
+const packages = { ...everydayPackages, ...releasePackages };
 
 /** Returns the path of a program from conda-forge, or null if it is not installed. */
 export function condaProgram(name: keyof typeof packages): string | null {
@@ -41,7 +49,8 @@ export async function installPgvector(): Promise<boolean> {
 }
 
 /** Installs the missing programs if micromamba is there. Returns the packages that are still missing. */
-export async function installCondaPeers(): Promise<string[]> {
+export async function installCondaPeers(isForRelease: boolean): Promise<string[]> {
+  const missingPackages = (): string[] => missingOf(isForRelease ? packages : everydayPackages);
   if (Bun.which("micromamba") === null) return missingPackages();
   const missing = missingPackages();
   // One package that is not offered must not cost the others.
@@ -50,8 +59,8 @@ export async function installCondaPeers(): Promise<string[]> {
   return missingPackages();
 }
 
-function missingPackages(): string[] {
-  return Object.entries(packages)
+function missingOf(wanted: Readonly<Record<string, string>>): string[] {
+  return Object.entries(wanted)
     .filter(([program]) => !existsSync(join(condaPrefix, "bin", program)))
     .map(([, name]) => name);
 }

@@ -27,6 +27,6 @@ export function complaintAbout(tests: readonly TestName[]): string {
     ...tests.map((test) => `skipped: ${labelOf(test)}`),
     `\n${tests.length} skipped tests are not listed in ${allowedSkipsFile}.`,
     ...[...new Set(needs)].map((need) => `  needed: ${need}`),
-    "Install the missing programs with `npm run setup:peers`, as root.\n",
+    "Install the missing programs with `npm run setup:peers`, as root. For the release tier, add `-- --release`.\n",
   ].join("\n");
 }
