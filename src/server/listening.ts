@@ -11,6 +11,12 @@ import { lazyReceiver } from "../api/rpc/http/rest/otlp.ts";
 import type { Listener, Tls } from "../api/rpc/listeners.ts";
 import type { PrometheusMetrics } from "../api/rpc/metrics.ts";
 import { createRpcHandlers, type RouterParts } from "../api/rpc/router.ts";
+import {
+  startWaitingGrpc,
+  startWaitingHttp,
+  type WaitingListener,
+  type WaitingListenerOptions,
+} from "../api/rpc/waiting-listeners.ts";
 import { findMemoryLimit } from "../system/memory-limit.ts";
 import { openFiles } from "../system/process-reading.ts";
 import { followTls } from "./certificate.ts";
@@ -23,7 +29,13 @@ export interface Listening {
   running: ClosableListener | undefined;
   /** Rejects with ListenError if it cannot have the port. */
   start(): Promise<ClosableListener>;
+  /** Answers probes on the port until `start` or `endWaiting`. Rejects with ListenError if it cannot have the port. */
+  answerWhileWaiting(check: WaitingListenerOptions["check"]): Promise<void>;
+  endWaiting(): void;
 }
+
+/** Calls that a waiting server has begun to refuse get this long to end. */
+const waitingCallsMs = 1500;
 
 export interface Listeners {
   readonly grpc: Listening;
@@ -62,29 +74,42 @@ export function listenerParts(
   const listening = (
     name: "grpc" | "http",
     open: (options: Parameters<typeof startGrpcListener>[0]) => Promise<Listener>,
+    openWaiting: (options: WaitingListenerOptions) => WaitingListener | Promise<WaitingListener>,
   ): Listening => {
     const [flag, address] = [`--${name}`, config[name]];
-    const start = async (port: number): Promise<Listener> => {
-      const { host } = address;
+    const place = { host: address.host, isHostAllowed: hostCheck(address.host, config.allowHost) };
+    const listen = async <T>(begin: () => T | Promise<T>): Promise<T> => {
       try {
-        const isHostAllowed = hostCheck(host, config.allowHost);
-        return await open({ ...common, host, port, tls: tls(), isHostAllowed, gate: gates[name] });
+        return await begin();
       } catch (cause) {
         const why = reasonOf(flag, address, cause);
         throw new ListenError(`cannot listen on ${flag} ${formatHostPort(address)}: ${why}`, { cause });
       }
     };
+    const start = (port: number): Promise<Listener> =>
+      listen(() => open({ ...common, ...place, port, tls: tls(), gate: gates[name] }));
+    let waiting: WaitingListener | undefined;
     return {
       port: address.port,
       running: undefined,
+      async answerWhileWaiting(check) {
+        const options = { ...place, port: this.port, tls: tls(), corsOrigins: config.corsOrigin, check };
+        waiting = await listen(() => openWaiting(options));
+        this.port = waiting.port;
+      },
+      endWaiting() {
+        waiting?.stop(waitingCallsMs).catch(reportError);
+        waiting = undefined;
+      },
       async start() {
+        this.endWaiting();
         this.running = await ClosableListener.start(start, this.port);
         this.port = this.running.port;
         return this.running;
       },
     };
   };
-  const grpc = listening("grpc", startGrpcListener);
+  const grpc = listening("grpc", startGrpcListener, startWaitingGrpc);
   const httpBound = new ConnectionBound({
     memoryBytes: findMemoryLimit(config.memoryMib).bytes,
     openFiles,
@@ -92,21 +117,24 @@ export function listenerParts(
     isRelayed: config.tlsClientCa !== undefined,
     recordCut: cutRecorder("http", common),
   });
-  const http = listening("http", (options) =>
-    startHttp({
-      ...options,
-      unguarded,
-      bound: httpBound,
-      grpcPort: () => grpc.running?.port ?? config.grpc.port,
-      readiness,
-      heartbeatMs: config.watchHeartbeatMs,
-      corsOrigins: config.corsOrigin,
-      renderMetrics: () => metrics.render(),
-      ...engines,
-      witnessDoors: server.witnessing?.doors,
-      version: server.build.version,
-      ownCommand: server.ownCommand,
-    }),
+  const http = listening(
+    "http",
+    (options) =>
+      startHttp({
+        ...options,
+        unguarded,
+        bound: httpBound,
+        grpcPort: () => grpc.running?.port ?? config.grpc.port,
+        readiness,
+        heartbeatMs: config.watchHeartbeatMs,
+        corsOrigins: config.corsOrigin,
+        renderMetrics: () => metrics.render(),
+        ...engines,
+        witnessDoors: server.witnessing?.doors,
+        version: server.build.version,
+        ownCommand: server.ownCommand,
+      }),
+    startWaitingHttp,
   );
   return { grpc, http, httpBound };
 }

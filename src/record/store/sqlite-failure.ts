@@ -72,10 +72,11 @@ export function remedyOf(code: string): string {
  * - `damaged`: it was a ledger, and part of it is missing or overwritten.
  * - `read-only`: this process may not write there.
  * - `no-space`: the file system is full.
+ * - `unreachable`: a host of the database does not answer, or is starting or stopping.
  * - `io`: anything else the file system said.
  */
 export type StoreOpenFailure =
-  "locked" | "newer-schema" | "not-a-ledger" | "damaged" | "read-only" | "no-space" | "io";
+  "locked" | "newer-schema" | "not-a-ledger" | "damaged" | "read-only" | "no-space" | "unreachable" | "io";
 
 /** A data directory or database that cannot be opened; the message names it and the remedy. */
 export class StoreOpenError extends Error {

@@ -167,7 +167,12 @@ async function serveMcp(parts: HttpAppParts, request: Request, pass: Pass): Prom
     onReceived: () => markComplete(request),
     async callLedger(call) {
       const handler = parts.handlers.get(rawPath(call.url));
-      return handler === undefined ? refusePath(call) : await serveRpc(handler, call, pass, undefined);
+      if (handler === undefined) return refusePath(call);
+      try {
+        return await serveRpc(handler, call, pass.from({ via: "mcp" }).reading(handler.right.reading), undefined);
+      } catch (error) {
+        return refuseCaller(call, error);
+      }
     },
   });
 }
@@ -250,7 +255,7 @@ function readyz(readiness: Readiness, verbose: boolean, warnings: Record<string,
   return new Response(lines.join(""), { status, headers: { ...plainText, ...warnings } });
 }
 
-function checkLine({ name, ok, degraded = false, detail }: Check): string {
+export function checkLine({ name, ok, degraded = false, detail }: Check): string {
   if (!ok) return `[-]${name} ${detail ?? "failed"}\n`;
   return degraded ? `[!]${name} degraded: ${detail}\n` : `[+]${name} ${detail ?? "ok"}\n`;
 }

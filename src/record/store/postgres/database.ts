@@ -134,7 +134,9 @@ export class Database {
   async open(): Promise<void> {
     while (this.#session === undefined) {
       const why = await this.#connect();
-      if (why !== undefined) throw new StoreOpenError("io", `Cannot use ${this.name}: ${why}`);
+      if (why === undefined) continue;
+      const kind = this.#finder.lacksHost ? "unreachable" : "io";
+      throw new StoreOpenError(kind, `Cannot use ${this.name}: ${why}`);
     }
     this.#watch();
   }

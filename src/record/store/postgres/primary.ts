@@ -86,12 +86,22 @@ export function durabilityOf(commit: string, standbys: string): Promises["durabi
   return { copies: 1 + (isFlushed ? awaited : 0), holders: 1 + Math.max(awaited, list.split(",").length) };
 }
 
+/** Why a host will not do. */
+interface Unusable {
+  readonly why: string;
+  /** True if the host does not answer, or is starting or stopping. */
+  readonly isUnreachable?: boolean;
+}
+
+type Answer = Primary | Unusable;
+
 /** Asks all hosts at once. One that does not answer delays nobody: its answer is taken by a later look. */
 export class PrimaryFinder {
   readonly #endpoints: readonly Endpoint[];
   readonly #backends: Backends;
   readonly #asked = new Map<Endpoint, Promise<void>>();
-  readonly #answers = new Map<Endpoint, Primary | string>();
+  readonly #answers = new Map<Endpoint, Answer>();
+  #hasFound = false;
   /** The highest that was seen in each system. */
   readonly #timelines = new Map<string, number>();
   #system: string | undefined;
@@ -105,9 +115,16 @@ export class PrimaryFinder {
   get why(): string | undefined {
     const said = this.#endpoints.flatMap((endpoint) => {
       const answer = this.#answers.get(endpoint);
-      return typeof answer === "string" ? [`${endpoint.name}: ${answer}`] : [];
+      return answer !== undefined && "why" in answer ? [`${endpoint.name}: ${answer.why}`] : [];
     });
     return said.length === this.#endpoints.length ? said.join(". ") : undefined;
+  }
+
+  /** True if the last look has found no primary, and a host that could not be reached may yet become one. */
+  get lacksHost(): boolean {
+    return (
+      !this.#hasFound && this.#answers.values().some((answer) => "why" in answer && answer.isUnreachable)
+    );
   }
 
   /** Takes a primary that has turned out to hold the ledger. Its system goes before others from now on. */
@@ -129,15 +146,16 @@ export class PrimaryFinder {
     const found: Primary[] = [];
     for (const endpoint of this.#endpoints) {
       const answer = this.#answers.get(endpoint);
-      if (typeof answer !== "object") continue;
+      if (answer === undefined || "why" in answer) continue;
       this.#answers.delete(endpoint);
       if (answer.timeline < (this.#timelines.get(answer.system) ?? 0))
-        this.#answers.set(endpoint, superseded);
+        this.#answers.set(endpoint, { why: superseded });
       else found.push(answer);
     }
     found.sort((a, b) => b.timeline - a.timeline);
     const newest = found.find(({ system }) => system === this.#system) ?? found[0];
     if (newest !== undefined) this.#timelines.set(newest.system, newest.timeline);
+    this.#hasFound = newest !== undefined;
     return newest;
   }
 }
@@ -175,8 +193,16 @@ function isOfTls(error: unknown): boolean {
   return /TLS|CERT|SSL|VERIFY|BINDING|EPROTO/.test(errorCode(error));
 }
 
+function isUnreachable(error: unknown): boolean {
+  const state = sqlState(error);
+  // PgBouncer has one SQLSTATE for all of its errors.
+  if (state === "08P01") return asError(error).message.includes("server login has been failing");
+  if (state !== undefined) return state.startsWith("57P");
+  return !isOfTls(error) && /CONNECTION|DNS|^E[A-Z]+$|^EAI_/.test(errorCode(error));
+}
+
 /** The `endpoint` of the answer is the way of connecting that the host has accepted. */
-async function ask(endpoint: Endpoint, backends: Backends): Promise<Primary | string> {
+async function ask(endpoint: Endpoint, backends: Backends): Promise<Answer> {
   try {
     const [answer, needsSettings] = await askOnce(endpoint, backends);
     if (!needsSettings) return answer;
@@ -188,9 +214,11 @@ async function ask(endpoint: Endpoint, backends: Backends): Promise<Primary | st
   } catch (error) {
     const why = failureText(error);
     const isRefused = isOfTls(error) || sqlState(error) === "28000";
-    if (!isRefused || !endpoint.mayOmitTls) return why;
+    if (!isRefused || !endpoint.mayOmitTls) return { why, isUnreachable: isUnreachable(error) };
     const plain = await ask(endpoint.with({ omitsTls: true }), backends);
-    return typeof plain === "string" && plain !== why ? `${why}. Without TLS: ${plain}` : plain;
+    return "why" in plain && plain.why !== why
+      ? { ...plain, why: `${why}. Without TLS: ${plain.why}` }
+      : plain;
   }
 }
 
@@ -198,14 +226,14 @@ async function ask(endpoint: Endpoint, backends: Backends): Promise<Primary | st
 async function askOnce(
   endpoint: Endpoint,
   backends: Backends,
-): Promise<[answer: Primary | string, needsSettings: boolean]> {
+): Promise<[answer: Answer, needsSettings: boolean]> {
   let connection: Connection | undefined;
   const late = setTimeout(() => connection?.close(), endpoint.connectMs + 1000);
   try {
     connection = new Connection(endpoint);
     const promises = await promisesOf(connection.query, endpoint);
     const needsSettings = (await connection.query(otherSettingsSql)).length > 0;
-    if (typeof promises === "string") return [promises, needsSettings];
+    if (typeof promises === "string") return [{ why: promises }, needsSettings];
     const system = (await textIfKnown(connection.query, systemSql)) ?? "";
     const timeline = Number.parseInt((await textIfKnown(connection.query, timelineSql)) ?? "0", 16);
     const slowStatements = await backends.countSlow(connection.query);

@@ -1,0 +1,45 @@
+/**
+ * The start of a server whose database cannot be reached yet.
+ *
+ * @module
+ */
+
+import type { Check } from "../api/rpc/health-service.ts";
+import { backoffMs } from "../core/backoff.ts";
+import type { OpenStore } from "../record/ledger/store-port.ts";
+import { StoreOpenError } from "../record/store/sqlite-failure.ts";
+import { policyOf } from "./access.ts";
+import type { Foundation } from "./foundation.ts";
+import type { Listeners } from "./listening.ts";
+
+const name = "database";
+const waiting = "the server waits for its database";
+const retrying = { firstMs: 100, maxMs: 1000 };
+
+/**
+ * Opens the store, for as long as it takes if its database cannot be reached. From the first such failure on, the ports answer
+ * probes; before it they stay closed, because programs take an open port for a server that has started. Rejects as `openStore`
+ * does for any other failure, or with ListenError.
+ */
+export async function openWhenReachable(
+  { openStore, config, clock, notices }: Foundation,
+  { grpc, http }: Listeners,
+): Promise<OpenStore> {
+  // Hosts and the database's words are for callers with the scope `operate`.
+  const isOpen = ["off", "nobody"].includes(policyOf(config, config.http));
+  let detail = waiting;
+  const check = (): Check => ({ name, ok: false, detail: isOpen ? detail : waiting });
+  for (let tries = 1; ; tries += 1) {
+    try {
+      const store = await openStore();
+      notices.clear(name);
+      return store;
+    } catch (error) {
+      if (!(error instanceof StoreOpenError) || error.kind !== "unreachable") throw error;
+      detail = `${waiting}. ${error.message}`;
+    }
+    if (tries === 1) for (const listening of [grpc, http]) await listening.answerWhileWaiting(check);
+    notices.raise(name, { ok: false, detail });
+    await new Promise<void>((resolve) => clock.after(backoffMs(retrying, tries, Math.random), resolve));
+  }
+}
