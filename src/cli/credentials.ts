@@ -83,7 +83,7 @@ export function refuseServerFlags({ settings }: Resolved<"client">): void {
 
 function findToken(
   { env }: CliIo,
-  { config, settings, data }: Resolved<"client">,
+  { config, settings, data, adminToken }: Resolved<"client">,
 ): Pick<Credentials, "token" | "hint"> {
   const named = settings.find(({ field }) => field.name === "tokenFile");
   const given = env[tokenVariable] ?? "";
@@ -96,22 +96,26 @@ function findToken(
     token: () => "",
     hint: `no token was sent: set ${tokenVariable}, or name a file with --token-file${why && ` (${why})`}`,
   });
-  const path = join(data, "admin.token");
+  const path = adminToken?.path ?? join(data, "admin.token");
   if (config.clientCert !== undefined)
     return { ...none(), hint: `the certificate came from ${config.clientCert}, and no token was sent` };
   // A script whose secret is missing must not become the admin.
   if (env[tokenVariable] === "") return none(`${tokenVariable} is empty`);
-  if (!existsSync(path)) return none();
+  if (!existsSync(path)) return none(adminToken && "the setting admin-token-file names no file");
   if (!isThisMachine(config.url))
     return none(`${path} is used only for an IP address of this machine, or localhost`);
   const proxy = config.url.startsWith("http:") ? proxyVariable({ url: config.url, env }) : undefined;
   if (proxy !== undefined) return none(`${path} is not sent through ${proxy}: add the host to no_proxy`);
   try {
-    const { token, hint } = tokenOfFile("the data directory", path);
+    const { token, hint } = tokenOfFile(adminToken ? "admin-token-file" : "the data directory", path);
     const { port, protocol } = new URL(config.url);
-    const isOwn = (): boolean => adminPort(data) === Number(port || (protocol === "https:" ? 443 : 80));
+    // A server on PostgreSQL may have no directory in which it can note its port.
+    const isOwn = (): boolean =>
+      (adminPort(data) ?? adminToken?.port) === Number(port || (protocol === "https:" ? 443 : 80));
     if (isOwn()) return { token, hint };
-    const other = none(`${path} is used only for the port of the server that runs on that directory`);
+    const other = none(
+      `${path} is used only for the port of the server that runs ${adminToken ? "with it" : "on that directory"}`,
+    );
     // That server may be starting.
     return { ...other, token: () => (isOwn() ? token() : "") };
   } catch (error) {

@@ -82,11 +82,16 @@ function flagOf({ field, text, from }: Setting): readonly string[] {
 /** Returns the variables for a token without a token file. */
 function tokenEnvironment(
   { env }: CliIo,
-  { config, data }: Resolved<"client">,
+  { config, data, adminToken }: Resolved<"client">,
 ): Readonly<Record<string, string>> | undefined {
   if (config.tokenFile !== undefined) return undefined;
   // While this variable is empty, the admin's token does not take its place.
   if (env[tokenVariable] !== undefined) return { [tokenVariable]: "" };
   if (config.clientCert !== undefined) return undefined;
+  if (adminToken !== undefined)
+    return {
+      CONVERGE_LEDGER_DATA: resolve(data),
+      CONVERGE_LEDGER_ADMIN_TOKEN_FILE: resolve(adminToken.path),
+    };
   return existsSync(join(data, "admin.token")) ? { CONVERGE_LEDGER_DATA: resolve(data) } : undefined;
 }

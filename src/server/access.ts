@@ -10,8 +10,8 @@ import { Register } from "../record/access/register.ts";
 import { RevocationKeeper } from "../record/access/revocation-keeper.ts";
 import { Summarizer } from "../record/access/summarizer.ts";
 import { tokenCallers } from "../record/access/token-callers.ts";
-import { newToken } from "../record/access/token-text.ts";
-import type { HostPort, ServerConfig } from "../system/config.ts";
+import { newToken, type TokenText } from "../record/access/token-text.ts";
+import type { ConfigError, HostPort, ServerConfig } from "../system/config.ts";
 import { asError, systemErrorText } from "../core/errors.ts";
 import { isLoopbackHost } from "../core/hosts.ts";
 import { accessService } from "../api/rpc/access-service.ts";
@@ -20,11 +20,14 @@ import { noteAdminPort } from "../system/admin-port.ts";
 import { startJob } from "../system/tasks/background-job.ts";
 import { within } from "../system/tasks/within.ts";
 import type { Feature } from "../api/feature.ts";
+import { adminTokenRefusal, newTokenRemedy, readAdminToken } from "./admin-token-file.ts";
 import { keepFirstToken } from "./first-token.ts";
 import type { Foundation } from "./foundation.ts";
 
 export interface Access extends Feature {
   readonly gates: { readonly grpc: Gate; readonly http: Gate };
+  /** Resolves if the ledger's records rule out the token of `--admin-token-file`. */
+  readonly misfit: Promise<ConfigError>;
 }
 
 const startMs = 2000;
@@ -33,13 +36,15 @@ const retryMs = 250;
 const quietAttempts = 4;
 const summaryMs = 1000;
 
-/** Tokens, and the gates that check the callers of both listeners. */
+/** Tokens, and the gates that check the callers of both listeners. Throws ConfigError if `--admin-token-file` cannot be used. */
 export function accessFeature(
   server: Foundation,
   callers: Pick<GateParts, "sources" | "writesOf">,
   charges: RecordCharges,
 ): Access {
   const { config, log, ledger, clock, notices, draining, print, isLocalMemory, postgres } = server;
+  const brought = config.adminTokenFile === undefined ? undefined : readAdminToken(config.adminTokenFile);
+  const misfit = Promise.withResolvers<ConfigError>();
   const parts = {
     ledger,
     clock,
@@ -59,13 +64,14 @@ export function accessFeature(
   const gate = (address: HostPort): Gate => new Gate({ ...shared, policy: policyOf(config, address) });
   const needsTokens = [config.grpc, config.http].some((address) => policyOf(config, address) === "everybody");
   /** Until the first token is there, or a notice says why not: a node that waits for its cluster must be reachable. */
-  let isPreparing = needsTokens;
+  let isPreparing = needsTokens || brought !== undefined;
   const prepared = (): void => {
     isPreparing = false;
     server.changed();
   };
   return {
     gates: { grpc: gate(config.grpc), http: gate(config.http) },
+    misfit: misfit.promise,
     services: [accessService(issuer)],
     metrics: () => accessLines(trail.byReason),
     checks: () => (isPreparing ? [{ name: "tokens", ok: false, detail: "starting" }] : []),
@@ -78,6 +84,8 @@ export function accessFeature(
         log.warn(
           "anyone who reaches the proxy of --allow-host may do everything; give --auth always to require tokens",
         );
+      if (brought !== undefined && !needsTokens)
+        log.warn("calls need no token, despite --admin-token-file; give --auth always to require tokens");
       await within(clock, isLocalMemory ? tokenFileMs : startMs, prepare(), () => {});
     },
   };
@@ -97,11 +105,12 @@ export function accessFeature(
     });
   }
 
-  /** Tells commands on this machine which port `admin.token` is for. */
+  /** Tells commands on this machine which port the admin token is for. */
   function notePort(): void {
     const hasToken = existsSync(join(config.data, "admin.token"));
     try {
-      if (needsTokens || hasToken) noteAdminPort(config.data, server.ports().http, draining);
+      if (needsTokens || hasToken || brought !== undefined)
+        noteAdminPort(config.data, server.ports().http, draining);
     } catch (error) {
       if (hasToken)
         log.warn("admin.port cannot be saved; commands need --token-file", { error: systemErrorText(error) });
@@ -110,10 +119,12 @@ export function accessFeature(
 
   /** Tries until it has succeeded or the server stops. Never rejects. */
   async function prepare(): Promise<void> {
-    const made = needsTokens ? newToken() : undefined;
+    const made = needsTokens && brought === undefined ? newToken() : undefined;
     for (let attempt = 1; !draining.aborted; attempt += 1) {
       try {
         await voidInherited();
+        const refusal = brought && (await adopt(brought));
+        if (refusal !== undefined) return misfit.resolve(refusal);
         if (made !== undefined && (await issuer.issueFirst(made))) {
           const text = keepFirstToken(made.text, config.data, log);
           print?.(text);
@@ -135,6 +146,26 @@ export function accessFeature(
         await new Promise<void>((resolve) => clock.after(retryMs, resolve));
       }
     }
+  }
+
+  /** Returns why the server must not run with this token, if there is a reason. */
+  async function adopt(token: TokenText): Promise<ConfigError | undefined> {
+    const { id } = token;
+    const standing = await issuer.adopt(token);
+    if (standing === "foreign")
+      return adminTokenRefusal(`the id ${id} belongs to another token of this ledger`);
+    if (standing === "limited")
+      return adminTokenRefusal(
+        `the token ${id} was issued with fewer scopes, and cannot become an admin token`,
+      );
+    if (standing === "new") {
+      log.info("the token of --admin-token-file is recorded with all scopes", { token: id });
+      if (needsTokens && register.firstId === id) warnOfEarlierTokens();
+    } else if (standing !== "valid") {
+      const detail = `the token ${id} of --admin-token-file is ${standing}, and stays so; ${newTokenRemedy}, and restart`;
+      notices.raise("admin-token", { ok: true, detail });
+    }
+    return undefined;
   }
 
   /** Only this store knows what it had before its upgrade; an entry tells new nodes, copies and backups. */

@@ -33,6 +33,7 @@ export interface Features {
   /** In the order in which they start. */
   readonly features: readonly Feature[];
   readonly gates: Access["gates"];
+  readonly misfit: Access["misfit"];
   readonly consumers: ConsumersFeature["consumers"];
   readonly searcher: Searcher;
   readonly scans: ScanPool;
@@ -102,6 +103,7 @@ export async function createFeatures(server: Foundation): Promise<Features> {
   return {
     features: features.filter((feature) => feature !== undefined),
     gates: access.gates,
+    misfit: access.misfit,
     consumers: workers.consumers,
     searcher,
     scans,

@@ -82,6 +82,8 @@ export interface Resolved<S extends Scope> {
   readonly settings: readonly Setting[];
   /** The data directory, whatever the scope. */
   readonly data: string;
+  /** The file of `--admin-token-file`, and the HTTP port of the server that is given it, whatever the scope. */
+  readonly adminToken: { readonly path: string; readonly port: number | undefined } | undefined;
   /** Things that look like mistakes and are not used, one sentence each. */
   readonly warnings: readonly string[];
   /** Of the settings file, if one was read. */
@@ -108,11 +110,25 @@ export function resolveConfig<S extends Scope>(scope: S, input: ConfigInput): Re
   const config = Object.fromEntries(settings.map(({ field, value }) => [field.name, Object.freeze(value)]));
   if (hasRestingScrub(settings)) config["scrubRests"] = true;
   const warnings = [...warningsOf(input.env), ...(scope === "server" ? unusedGossipSettings(settings) : [])];
-  const [data = ""] = fields
-    .filter(({ name }) => name === "data")
-    .map((field) => resolveField(field, input, table, []).text);
+  const {
+    data = "",
+    adminTokenFile,
+    http,
+  } = Object.fromEntries(
+    fields
+      .filter(({ name }) => ["data", "adminTokenFile", "http"].includes(name))
+      .map((field) => [field.name, resolveField(field, input, table, []).value]),
+  ) as Partial<Config["server"]>;
+  const adminToken = adminTokenFile === undefined ? undefined : { path: adminTokenFile, port: http?.port };
   const settingsPath = input.file?.path;
-  return { config: Object.freeze(config) as unknown as Config[S], settings, data, warnings, settingsPath };
+  return {
+    config: Object.freeze(config) as unknown as Config[S],
+    settings,
+    data,
+    adminToken,
+    warnings,
+    settingsPath,
+  };
 }
 
 function hasRestingScrub(settings: readonly Setting[]): boolean {

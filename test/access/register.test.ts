@@ -1,4 +1,5 @@
 import { afterEach, expect, setSystemTime, spyOn, test } from "bun:test";
+import { appendRecord, serverAuthor } from "../../src/record/access/records.ts";
 import { Register } from "../../src/record/access/register.ts";
 import { limits } from "../../src/core/limits.ts";
 import { accessContextId } from "../../src/core/own-contexts.ts";
@@ -111,17 +112,19 @@ test("a mark that is no number voids nothing", async () => {
   expect(register.tokens.has("a")).toBe(true);
 });
 
-test("10,000 ended tokens are kept, and the head of a family with a valid token", async () => {
+test("10,000 ended tokens are kept, the head of a family with a valid token, and those of servers", async () => {
   setSystemTime(nowMs);
   const { ledger, register } = tokenWorld();
   const ended = Array.from({ length: limits.endedTokensKept + 1 }, (_, i) =>
     issued(`${i}`, { expires: timeIn(-1 - i) }),
   );
   const family = [issued("head", { expires: timeIn(-1e6) }), issued("child", { family: "head" })];
+  const own = { id: "own", name: "admin", scopes: ["grant"], sha256: "", ticketKey: "" };
+  await appendRecord(ledger, "issued", { ...own, expires: timeIn(-1e6) }, serverAuthor);
   await write(ledger, "issued", [...family, ...ended.toReversed()]);
   await register.refresh();
-  const isKept = ["head", "child", "0", "9999", "10000"].map((id) => register.tokens.has(id));
-  expect(isKept).toEqual([true, true, true, true, false]);
+  const isKept = ["own", "head", "child", "0", "9999", "10000"].map((id) => register.tokens.has(id));
+  expect(isKept).toEqual([true, true, true, true, true, false]);
 });
 
 test("calls share a read, and reads are 10 ms apart", async () => {

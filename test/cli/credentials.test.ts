@@ -17,6 +17,8 @@ file("admin.token", "admin\n");
 file("admin.port", "8080\n");
 const tokenFile = file("own", Buffer.from("\u{FEFF}own\r\n\r\n", "utf16le"));
 const data = { CONVERGE_LEDGER_DATA: directory.path };
+const brought = { CONVERGE_LEDGER_ADMIN_TOKEN_FILE: file("brought", "\u{FEFF}brought\r\n") };
+const withoutPort = { ...brought, CONVERGE_LEDGER_DATA: `${directory.path}/none` };
 
 test.each<[string, Record<string, string>, Record<string, string>]>([
   ["own", { tokenFile }, { CONVERGE_LEDGER_TOKEN: "variable" }],
@@ -27,6 +29,13 @@ test.each<[string, Record<string, string>, Record<string, string>]>([
   ["", { url: "http://127.0.0.1:8081" }, {}],
   ["", { url: "https://ledger.invalid:8080" }, {}],
   ["", {}, { http_proxy: "http://proxy.invalid" }],
+  ["brought", {}, brought],
+  ["own", {}, { ...brought, CONVERGE_LEDGER_TOKEN_FILE: tokenFile }],
+  ["", {}, { ...brought, CONVERGE_LEDGER_TOKEN: "" }],
+  ["", { url: "https://ledger.invalid:8080" }, brought],
+  ["", { url: "http://127.0.0.1:9" }, brought],
+  ["brought", { url: "http://127.0.0.1:9" }, { ...withoutPort, CONVERGE_LEDGER_HTTP: "0.0.0.0:9" }],
+  ["", { url: "http://127.0.0.1:9" }, withoutPort],
 ])("the token is %p with %j and %j", async (token, flags, env) => {
   const { credentials } = await loadTarget(memoryIo({ env: { ...data, ...env } }), flags);
   expect(credentials.token()).toBe(token);

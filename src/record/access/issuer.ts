@@ -8,11 +8,12 @@ import { anonymous, type Caller } from "./caller.ts";
 import { type LimitFields, limitFields } from "./makers.ts";
 import type { Pass } from "./pass.ts";
 import { jsonBytes, type RecordCharges } from "./record-charges.ts";
-import { appendRecord, revokedRecord, scopeFields, serverAuthor } from "./records.ts";
+import { appendRecord, type Issued, revokedRecord, scopeFields, serverAuthor } from "./records.ts";
 import type { Register } from "./register.ts";
 import type { RevocationKeeper } from "./revocation-keeper.ts";
 import { allScopes, covers, parseScopes, type Scopes } from "./scopes.ts";
 import { ticketKey } from "./ticket-text.ts";
+import { tokenHistory } from "./token-history.ts";
 import { newToken, tokenIdPattern, type TokenText } from "./token-text.ts";
 import type { Token } from "./token.ts";
 import { fromStoreError, rethrowForClient } from "../ledger/store-failure.ts";
@@ -20,7 +21,7 @@ import type { OtherWriters } from "../ledger/store-port.ts";
 
 export interface IssuerParts {
   /** Unguarded. */
-  readonly ledger: Pick<LedgerApi, "append">;
+  readonly ledger: Pick<LedgerApi, "append" | "get">;
   readonly register: Register;
   readonly charges: RecordCharges;
   /** Resolves with the servers of the ledger that run a version without tokens. */
@@ -36,6 +37,9 @@ interface Grant extends LimitFields {
   readonly family?: string | undefined;
   readonly expiresAtMs: number | undefined;
 }
+
+/** What a token that the operator brings is to the ledger. `foreign` means that its id is that of another token. */
+export type Standing = "new" | Token["state"] | "limited" | "foreign";
 
 /** Issues, lists and revokes tokens for callers who have `grant`. Every failure is a LedgerError. */
 export class Issuer {
@@ -110,6 +114,34 @@ export class Issuer {
     return false;
   }
 
+  /** Issues `brought` with all scopes if the ledger has never had its id, and changes nothing otherwise. Servers may call it at once. */
+  async adopt(brought: TokenText): Promise<Standing> {
+    const { register, ledger } = this.#parts;
+    await register.refresh();
+    const known = register.tokens.get(brought.id);
+    if (known !== undefined) return standingOf(brought, known.issued, known.state);
+    const { issued, hasRevocation } = await tokenHistory(ledger, brought.id);
+    if (issued === undefined) {
+      // A fork may have lost the record of a token, and kept its revocation.
+      if (hasRevocation) return "revoked";
+      await this.issueAdmin(brought);
+      const standing = await this.adopt(brought);
+      return standing === "valid" ? "new" : standing;
+    }
+    await register.refresh();
+    const state = register.tokens.get(brought.id)?.state ?? this.#endOf(issued, hasRevocation);
+    return standingOf(brought, issued, state);
+  }
+
+  /** Returns why the register lacks a token that the ledger has had. */
+  #endOf({ expiresAtMs, maker, sequence }: Issued, hasRevocation: boolean): Token["state"] {
+    if (expiresAtMs <= Date.now()) return "expired";
+    // A maker may have been revoked with its descendants.
+    if (hasRevocation || maker !== undefined || sequence <= this.#parts.register.voidedThrough)
+      return "revoked";
+    throw refused("ACCESS_UNKNOWN", "a replica is behind");
+  }
+
   /** Issues a token with all scopes in the name of the server. */
   async issueAdmin(made: TokenText): Promise<void> {
     await this.#record(
@@ -181,14 +213,20 @@ export class Issuer {
       throw refused("TOKENS_NEED_UPGRADE", `a version without tokens runs on ${value}`, { value });
     const record = { id, name, ...scopeFields(scopes), expires: timeText(expiresAtMs), ...limited };
     const issued = { ...record, sha256: sha256Hex(secret), ticketKey: ticketKey(secret) };
+    // A server that is late with a token must not record it again: those who have forgotten its revocation would accept it.
     await charges.spendOnRecord(payer, jsonBytes(issued), () =>
-      appendRecord(ledger, "issued", issued, author),
+      appendRecord(ledger, "issued", issued, author, `issued ${id}`),
     );
     await register.refresh();
     const token = register.tokens.get(id);
     if (token === undefined) throw refused("ACCESS_UNKNOWN", "the new token cannot be read back");
     return token;
   }
+}
+
+function standingOf({ secret }: TokenText, issued: Issued, state: Token["state"]): Standing {
+  if (issued.sha256 !== sha256Hex(secret)) return "foreign";
+  return allScopes.every((scope) => covers(issued.scopes, scope)) ? state : "limited";
 }
 
 function authorOf({ caller }: Pass): string {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { randomUUID } from "node:crypto";
 import { authorMetadataName, type Entry } from "../../core/entry.ts";
 import { jsonIfValid } from "../../core/unless-thrown.ts";
 import type { LedgerApi } from "../ledger/ledger-api.ts";
@@ -46,9 +47,10 @@ export async function appendRecord<Key extends keyof Records>(
   key: Key,
   record: Records[Key],
   author: string,
+  idempotencyKey: string = randomUUID(),
 ): Promise<void> {
   const metadata = [["content-type", "application/json"]] as const;
-  await appendOwnRecord(ledger, accessContextId, { key, value: record, metadata, author });
+  await appendOwnRecord(ledger, accessContextId, { key, value: record, metadata, author, idempotencyKey });
 }
 
 export function scopeFields(scopes: Scopes): Pick<Records["issued"], "scopes" | "moreScopes"> {

@@ -147,13 +147,14 @@ export class Register {
     }
   }
 
-  /** Forgets the tokens that ended longest ago; they are unknown from then on. */
+  /** Forgets the tokens that ended longest ago; they are unknown from then on. Those of servers stay, as in a summary. */
   #prune(): void {
     const all = [...this.#tokens.values()];
     // These are needed to revoke their descendants.
     const families = new Set(all.filter(({ state }) => state === "valid").map(({ issued }) => issued.family));
     const ended = all.filter(
-      ({ id, state, unrecorded }) => state !== "valid" && !families.has(id) && unrecorded.length === 0,
+      ({ id, state, issued, unrecorded }) =>
+        state !== "valid" && issued.by !== serverAuthor && !families.has(id) && unrecorded.length === 0,
     );
     ended.sort((a, b) => (b.expiresAtMs ?? 0) - (a.expiresAtMs ?? 0));
     for (const { id } of ended.slice(limits.endedTokensKept)) this.#tokens.delete(id);

@@ -15,6 +15,7 @@ export interface TokenText {
   readonly text: string;
 }
 
+export const base32Alphabet = "abcdefghijklmnopqrstuvwxyz234567";
 export const tokenIdPattern = /^[a-z2-7]{10}$/;
 
 export function newToken(): TokenText {
@@ -44,7 +45,7 @@ function base32(bytes: Uint8Array): string {
   let text = "";
   for (let bit = 0; bit < bytes.length * 8; bit += 5) {
     const pair = ((bytes[bit >> 3] ?? 0) << 8) | (bytes[(bit >> 3) + 1] ?? 0);
-    text += "abcdefghijklmnopqrstuvwxyz234567".charAt((pair >> (11 - (bit & 7))) & 31);
+    text += base32Alphabet.charAt((pair >> (11 - (bit & 7))) & 31);
   }
   return text;
 }
