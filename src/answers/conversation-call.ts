@@ -34,6 +34,7 @@ export function conversationCall(parts: CallParts, pass: Pass, signal: AbortSign
     readers: parts.catalog?.refresher.readers,
     prices: parts.prices,
     holder: pass.caller,
+    reads: pass.reads,
     signal,
   };
 }

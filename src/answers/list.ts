@@ -61,6 +61,9 @@ export async function listConversations(
           next: { ...question.token, waitToken: rows.waitToken },
         }
       : await readPage(listCall, question, rows);
+  call.reads
+    ?.of("ListConversations")
+    ?.gives(conversations.map(({ id, user }) => ({ conversation: id, user })));
   return create(ListConversationsResponseSchema, {
     conversations,
     examined,

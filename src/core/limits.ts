@@ -403,6 +403,10 @@ export const limits = {
   logDepthMax: 5,
   /** Log lines kept for a reader that is too slow. */
   logPendingBytesMax: 1 * MiB,
+  /** Log lines that wait for a reader before `--log-reads` refuses reads. */
+  auditPendingBytesMax: 8 * MiB,
+  /** Lines of `--log-reads` that are remembered, so that they are not repeated within a minute. */
+  readLinesRememberedMax: 20_000,
 
   /** Name of a member of the cluster. */
   memberNameBytesMax: 255,

@@ -10,12 +10,22 @@ export type LogFields = Readonly<Record<string, unknown>>;
  * into `fields`. At info and above neither holds payloads, keys, metadata, or anything else a client
  * chooses, context ids included: logs travel further than the data. Damage and warnings of retention are the
  * exceptions, because the operator must know where. At debug context ids are allowed, payloads are not.
+ * The lines of `--log-reads` go to `audit`.
  */
 export interface Log {
   debug(message: string, fields?: LogFields): void;
   info(message: string, fields?: LogFields): void;
   warn(message: string, fields?: LogFields): void;
   error(message: string, fields?: LogFields): void;
+  /** Set on the log of a server's process. */
+  readonly audit?: AuditLog;
+}
+
+/** Lines that the operator has asked for by a setting. They hold ids, are written at every level, and are never dropped. */
+export interface AuditLog {
+  write(message: string, fields: LogFields): void;
+  /** True while so many lines wait for the reader of the log that what causes them must stop. */
+  isBackedUp(): boolean;
 }
 
 /** What somebody should look after. */

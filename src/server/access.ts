@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { anonymous } from "../record/access/caller.ts";
 import { Gate, type GateParts, type Policy } from "../record/access/gate.ts";
 import { Issuer } from "../record/access/issuer.ts";
+import { ReadLog } from "../record/access/read-log.ts";
 import type { RecordCharges } from "../record/access/record-charges.ts";
 import { appendRecord, serverAuthor } from "../record/access/records.ts";
 import { RefusalTrail } from "../record/access/refusal-trail.ts";
@@ -60,7 +61,8 @@ export function accessFeature(
   const issuer = new Issuer({ ...parts, register, charges, keeper, others: postgres });
   const trail = new RefusalTrail(ledger, clock, charges);
   draining.addEventListener("abort", () => trail.stop());
-  const shared = { ...parts, tokens: tokenCallers(register), onRefusal: trail.note.bind(trail) };
+  const readLog = config.logReads ? new ReadLog(log, clock) : undefined;
+  const shared = { ...parts, tokens: tokenCallers(register), onRefusal: trail.note.bind(trail), readLog };
   const gate = (address: HostPort): Gate => new Gate({ ...shared, policy: policyOf(config, address) });
   const needsTokens = [config.grpc, config.http].some((address) => policyOf(config, address) === "everybody");
   /** Until the first token is there, or a notice says why not: a node that waits for its cluster must be reachable. */

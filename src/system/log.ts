@@ -1,7 +1,7 @@
 import { limits } from "../core/limits.ts";
-import type { Log, LogFields, LogLevel } from "../core/log.ts";
+import type { AuditLog, Log, LogFields, LogLevel } from "../core/log.ts";
 import { unlessThrown } from "../core/unless-thrown.ts";
-import { unicodeEscape } from "../core/utf8.ts";
+import { safeJson, unicodeEscape, withoutControls } from "../core/utf8.ts";
 
 export interface LogOptions {
   readonly level: LogLevel;
@@ -28,6 +28,15 @@ export function createLog({ level: lowest, format, colour, write }: LogOptions):
   return { debug: at("debug"), info: at("info"), warn: at("warn"), error: at("error") };
 }
 
+/** Returns a log whose lines have the level `info`, and share `output` with the others. */
+export function createAuditLog(style: Pick<LogOptions, "format" | "colour">, output: LineOutput): AuditLog {
+  const log = createLog({ ...style, level: "info", write: output.keep });
+  return {
+    write: (message, fields) => log.info(message, fields),
+    isBackedUp: () => output.pendingBytes() >= limits.auditPendingBytesMax,
+  };
+}
+
 /** Returns how lines look where the operator did not say: text for people, JSON for programs. */
 export function logStyle(options: {
   readonly format: "auto" | "text" | "json";
@@ -51,7 +60,7 @@ export interface LogLine {
 export function jsonLine(line: LogLine, options: { readonly withStack: boolean }): string {
   const { timeMs, level, message, fields } = line;
   const head = { time: new Date(timeMs).toISOString(), level, message: cut(message) };
-  return `${JSON.stringify({ ...head, ...plainFields(fields, options.withStack), ...head })}\n`;
+  return `${safeJson({ ...head, ...plainFields(fields, options.withStack), ...head })}\n`;
 }
 
 /** Returns a line for people: `TIME LEVEL MESSAGE name=value ...`, then stacks: those of errors, and the text of a field `stack`. */
@@ -146,15 +155,22 @@ function cut(text: string): string {
   return text.length <= limits.logTextMax ? text : `${text.slice(0, limits.logTextMax)}…`;
 }
 
-/** Writes control characters and line separators as escapes, so that no value can steer a terminal. */
+/** Writes control characters, line separators and bidi marks as escapes, so that no value can steer a terminal. */
 function visible(text: string, allowed = ""): string {
-  return text.replace(/[\p{Cc}\u2028\u2029]/gu, (unit) => (unit === allowed ? unit : unicodeEscape(unit)));
+  return withoutControls(text).replaceAll("\n", (unit) => (unit === allowed ? unit : unicodeEscape(unit)));
 }
 
 /** The part of Bun's FileSink that is needed. A flush that cannot end at once answers with a promise. */
 export interface ByteSink {
   write(text: string): number | Promise<number>;
   flush(): number | Promise<number>;
+}
+
+export interface LineOutput {
+  (line: string): void;
+  /** Writes a line however many wait already. */
+  readonly keep: (line: string) => void;
+  readonly pendingBytes: () => number;
 }
 
 /**
@@ -164,7 +180,7 @@ export interface ByteSink {
  *
  * A full pipe that is open but never read keeps Bun's event loop alive, so the process must end by `process.exit`.
  */
-export function lineOutput(sink: ByteSink, droppedLine: (count: number) => string): (line: string) => void {
+export function lineOutput(sink: ByteSink, droppedLine: (count: number) => string): LineOutput {
   let pendingBytes = 0;
   let dropped = 0;
 
@@ -184,7 +200,7 @@ export function lineOutput(sink: ByteSink, droppedLine: (count: number) => strin
     }
   };
 
-  return (line) => {
+  const write = (line: string): void => {
     if (pendingBytes >= limits.logPendingBytesMax) {
       dropped += 1;
       return;
@@ -196,4 +212,5 @@ export function lineOutput(sink: ByteSink, droppedLine: (count: number) => strin
     }
     put(line);
   };
+  return Object.assign(write, { keep: put, pendingBytes: () => pendingBytes });
 }

@@ -76,6 +76,7 @@ const serverDefaults = {
   rerankKeyHeader: undefined,
   logLevel: "info",
   logFormat: "auto",
+  logReads: false,
 };
 
 function server(input: Partial<ConfigInput>) {
@@ -213,6 +214,7 @@ describe("resolveConfig()", () => {
       "rerank-key-header": ["Api-Key", "Api-Key", '"Api-Key"'],
       "log-level": ["debug", "debug", '"debug"'],
       "log-format": ["json", "json", '"json"'],
+      "log-reads": [true, "true", "true"],
     };
     // --store excludes the cluster, and has tests of its own.
     const serverFields = fields.filter(({ scope, name }) => scope === "server" && name !== "store");
@@ -285,6 +287,7 @@ describe("resolveConfig()", () => {
       rerankKeyHeader: "api-key",
       logLevel: "debug",
       logFormat: "json",
+      logReads: true,
     };
     expect(server({ flags })).toEqual(expected as never);
     expect(server({ env })).toEqual(expected as never);

@@ -23,6 +23,7 @@ import { WalkReader } from "./walk-reader.ts";
 import { walkToCauses } from "./walk-to-causes.ts";
 import { walkToEffects } from "./walk-to-effects.ts";
 import type { ReadingThreads } from "../../readers/threads/reading-threads.ts";
+import { contextsOf } from "../../record/access/read-log.ts";
 
 export interface WalkerParts {
   readonly index: EntryIndex;
@@ -68,7 +69,11 @@ export class Walker {
         const scope = { contexts: readableParts(pass, { id: "", isPrefix: true }), holder: pass.caller };
         await walkToEffects({ graph, reader, index, scope, signal: ended }, first);
       } else await walkToCauses(graph, reader, first);
-      return graph.result();
+      const result = graph.result();
+      pass.reads
+        ?.of("WalkCauses")
+        ?.gives(contextsOf(result.entries.filter(({ summary }) => summary !== undefined)));
+      return result;
     });
   }
 }

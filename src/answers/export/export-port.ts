@@ -18,6 +18,7 @@ import { patiently, patientScan } from "./patience.ts";
 
 export class ExportPort extends ServerErasurePort {
   override readonly links: ServerHalfLinks;
+  readonly reads: Pass["reads"];
 
   constructor(parts: ServerPortParts, pass: Pass, signal: AbortSignal) {
     super(
@@ -25,6 +26,7 @@ export class ExportPort extends ServerErasurePort {
       pass,
       signal,
     );
+    this.reads = pass.reads;
     this.links = new (class extends ServerHalfLinks {
       override namesakesOf(id: string): Promise<readonly Row[]> {
         return patiently(signal, () => super.namesakesOf(id));

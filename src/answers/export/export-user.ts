@@ -159,6 +159,7 @@ class Copy {
       return [opened, files] as const;
     });
     if (chat === undefined) return;
+    this.#port.reads?.gives(plans.map(({ id }) => ({ conversation: id, user: this.#request.user })));
     this.#listed.push(chat.listed);
     reader.slot.onEndWhileWaiting(chat.drop);
     for (const file of chat.files) {

@@ -55,6 +55,7 @@ export async function* streamInputs(
     input.caveats.push(...unansweredGaps(reader));
     const changes = releaseCall && (await changesSinceReleaseBefore(reader, call.catalog, releaseCall));
     if (changes !== undefined) input.changes = create(InputChangesSchema, changes);
+    call.reads?.of("ReadInputs")?.gives([{ conversation: input.conversationId }]);
     reader.slot.waitForClient();
     yield create(ReadInputsResponseSchema, { input });
     await reader.slot.pause();

@@ -19,6 +19,7 @@ import { lanes, pageEntriesMax, SelectionReader, type Unread } from "../scan/sel
 import { formatLatestToken, parseLatestToken, type Position } from "../scan/tokens.ts";
 import type { FieldFilter, Selection } from "../../indexes/search/selection.ts";
 import { FairQueue } from "../../system/tasks/fair-queue.ts";
+import { contextsOf } from "../../record/access/read-log.ts";
 import { candidateKeys } from "./candidate-keys.ts";
 import { keptTest, type KeyRow, KeyTable } from "./key-table.ts";
 import { KeyTables } from "./key-tables.ts";
@@ -63,7 +64,9 @@ export async function latestEntries(call: ScanCall, request: LatestRequest): Pro
   const queue = queues.getOrInsertComputed(holder, () => new FairQueue(queueBounds));
   return await queue.run(holder, signal, async () => {
     using slot = pool.open(holder, signal);
-    return await new LatestRun(call, slot, request).page();
+    const page = await new LatestRun(call, slot, request).page();
+    call.reads?.of("GetLatest")?.gives(contextsOf(page.entries));
+    return page;
   });
 }
 

@@ -10,6 +10,7 @@
 import type { CallerCatalog } from "../../indexes/catalog/catalog-port.ts";
 import { compareCodePoints, type Entry } from "../../core/entry.ts";
 import { shares } from "../../core/memory-shares.ts";
+import { type CallReads, contextsOf } from "../../record/access/read-log.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { ContextInfo } from "../../record/ledger/ledger-api.ts";
 import type { Pricer, PriceSource } from "../../readers/prices/pricer.ts";
@@ -36,6 +37,7 @@ export interface ScanCall {
   readonly index?: CallerIndex | undefined;
   readonly prices: PriceSource;
   readonly holder: Holder | undefined;
+  readonly reads?: CallReads | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -85,6 +87,7 @@ export async function* scanEntries(
   using slot = call.pool.open(call.holder, call.signal);
   const scan = new Scan(call, slot, request, bounds, pricer);
   for await (const batch of scan.batches(token?.horizonNs, token?.last)) {
+    call.reads?.of("ScanEntries")?.gives(contextsOf(batch.entries));
     slot.waitForClient();
     yield batch;
     await slot.pause();

@@ -75,9 +75,15 @@ export class Searcher {
     };
     const pricer = isAboutSteps(request.selection) ? await this.#parts.prices?.load() : undefined;
     const parts = { ...this.#parts, ...ofCaller, pricer, clock, contexts, readable };
-    return await this.#running.run(pass.caller, signal, (ended) =>
+    const result = await this.#running.run(pass.caller, signal, (ended) =>
       new SearchRun(parts, request, ended).answer(),
     );
+    pass.reads
+      ?.of("Search")
+      ?.gives(
+        result.hits.map(({ contextId, conversation, user }) => ({ context: contextId, conversation, user })),
+      );
+    return result;
   }
 
   indexOf(pass: Pass): CallerIndex {

@@ -31,11 +31,19 @@ export async function* streamInForm<Form extends ResponseForm>(
   if (view !== undefined && (await isUnchanged(call.ledger, view)))
     return yield responseForms[form](unchangedResponse(), true) as Formed<Form>;
   using reader = new ScanReader(call);
-  const input = { contextId, view, form, prices: (await call.prices.load()).own };
+  const reads = call.reads?.of("ReadConversation");
+  const input = {
+    contextId,
+    view,
+    form,
+    prices: (await call.prices.load()).own,
+    isLogged: reads !== undefined,
+  };
   const responses = streamTask(transcriptTask, reader.reading, await reader.routeOf(contextId), input, {
     ...reader.chatHost,
     latestOf: (id) => latestOf(call.ledger, id),
     gaps: async () => unansweredGaps(reader),
+    gives: async (ids, user) => reads?.gives(ids.map((conversation) => ({ conversation, user }))),
   });
   reader.slot.onEndWhileWaiting(() => {
     responses.return().catch(reportError);

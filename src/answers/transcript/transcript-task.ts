@@ -22,11 +22,15 @@ interface TranscriptInput {
   readonly form: ResponseForm;
   /** As `Pricer.own`. */
   readonly prices: RecordedPrices | undefined;
+  /** Set if the host is to be told which chat it gives out. */
+  readonly isLogged?: boolean;
 }
 
 interface TranscriptHost extends ChatHost, Pick<ViewCall, "latestOf"> {
   /** Names the nodes that have not answered so far. */
   gaps(): Promise<string[]>;
+  /** Takes the ids of the chat's halves, and its user. */
+  gives(ids: string[], user: string): Promise<void>;
 }
 
 export const transcriptTask: ReadingTask<
@@ -35,7 +39,7 @@ export const transcriptTask: ReadingTask<
   TranscriptHost
 > = {
   name: "transcript",
-  async *run(call, { contextId, view, form, prices }, host) {
+  async *run(call, { contextId, view, form, prices, isLogged }, host) {
     using reader = new ChatReader(call, host);
     const pricer = prices === undefined ? withoutEstimates : await pricerOf(prices);
     const { responses, keptBytes } = await (view === undefined
@@ -47,6 +51,8 @@ export const transcriptTask: ReadingTask<
     let isFirst = true;
     for (const response of responses) {
       if (response.summary?.problem === "") response.summary.problem = (await host.gaps()).join("; ");
+      const { summary } = response;
+      if (isLogged && summary?.id) await host.gives([summary.id, ...summary.twins], summary.user);
       yield responseForms[form](response, isFirst);
       isFirst = false;
     }

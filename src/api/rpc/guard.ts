@@ -54,15 +54,21 @@ export function withPass(handler: UniversalHandlerFn, method: DescMethod, pass: 
   };
 }
 
-/** Asks for what each request message needs, and ends streams with their credential. */
+/** Asks for what each request message needs, ends streams with their credential, and logs what was asked for once it is given. */
 export const guardCalls: Interceptor = (next) => async (request) => {
   const { contextValues: values, signal } = request;
   const pass = passOf({ values });
   const { first, of } = rightOf(request.method);
-  const check = (message: object): void => pass.demand(of?.(message) ?? first);
+  const { reads } = pass;
+  const check = (message: object): void => {
+    pass.demand(of?.(message) ?? first);
+    reads?.asked(reads.method.subjectsOf?.(message) ?? []);
+  };
   if (!request.stream) {
     check(request.message);
-    return await next(request);
+    const response = await next(request);
+    reads?.answered();
+    return response;
   }
   const cut = values.get(cutKey);
   // The signal fires at every end of a call, also a good one.
@@ -71,8 +77,17 @@ export const guardCalls: Interceptor = (next) => async (request) => {
       "abort",
       pass.whileValid((refusal) => cut.abort(toConnectError(refusal))),
     );
-  return await next(of === undefined ? request : { ...request, message: checked(request.message, check) });
+  const isChecked = of !== undefined || reads !== undefined;
+  const response = await next(isChecked ? { ...request, message: checked(request.message, check) } : request);
+  if (reads === undefined || !response.stream) return response;
+  const log = (message: object): void => (isProgress(message) ? undefined : reads.answered());
+  return { ...response, message: checked(response.message, log) };
 };
+
+/** Erasures and exports send signs of life before they know whether they are refused. */
+function isProgress({ event }: { readonly event?: { readonly case?: string } }): boolean {
+  return event !== undefined && (event.case === undefined || event.case === "examined");
+}
 
 async function* checked<T>(messages: AsyncIterable<T>, check: (message: T) => void): AsyncGenerator<T> {
   for await (const message of messages) {

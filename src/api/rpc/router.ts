@@ -51,6 +51,7 @@ import type { Shutdown } from "./shutdown.ts";
 import { abortError, callCode, toConnectError, unlessAborted } from "./connect-error.ts";
 import type { Pass } from "../../record/access/pass.ts";
 import type { Right } from "../../record/access/rights.ts";
+import { readingMethod } from "../../record/access/reading-methods.ts";
 import { guardCalls, rightOf, withPass } from "./guard.ts";
 
 /** A service, and what answers its calls. */
@@ -162,10 +163,8 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
         )(parts.compressAnswers === "accepted" ? sent : acceptingOnlyIfCompressed(sent));
       };
       const isStream = method.methodKind !== "unary";
-      return [
-        requestPath,
-        Object.assign(serve, { isStream, right: rightOf(method), operation: operations.get(method) }),
-      ];
+      const right = { ...rightOf(method), reading: readingMethod(method.name) };
+      return [requestPath, Object.assign(serve, { isStream, right, operation: operations.get(method) })];
     }),
   );
 }

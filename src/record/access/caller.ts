@@ -10,6 +10,8 @@ export interface Caller extends Tenant {
   readonly name: string;
   /** What its issuer calls the person, for the console. It is never stored or logged. */
   readonly displayName?: string;
+  /** The person's address, if its issuer has verified it. Only `--log-reads` records it. */
+  readonly email?: string | undefined;
   /** The metadata `converge-ledger/by` of what it appends, at most 1 KiB; empty for none. */
   readonly author: string;
   readonly scopes: Scopes;

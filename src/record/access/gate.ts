@@ -14,6 +14,8 @@ export interface Credentials {
   fromBrowser?(): string | undefined;
   /** The socket on the gRPC listener, the `Request` on the HTTP listener. */
   readonly connection: object;
+  /** Returns the address of the client, if `connection` has no `remoteAddress`. */
+  address?(): string | undefined;
 }
 
 /** Who needs a credential on a listener. With `off` those that are shown are ignored. */
@@ -83,15 +85,20 @@ export class Gate {
     return proxyHeaders.every((name) => shown.header(name) === undefined);
   }
 
-  #pass(caller: Caller, shown: Credentials, { first, verb }: Right): Pass {
+  #pass(caller: Caller, shown: Credentials, { first, verb, reading }: Right): Pass {
     let pass = this.#passes.get(caller);
     if (pass === undefined) this.#passes.set(caller, (pass = new Pass(caller, this.#parts)));
     pass.demand(first);
     // A small body is read, so that the refusal can name its context.
     const isHopeless = verb !== undefined && !caller.scopes.some((scope) => scope.verb === verb);
     if (isHopeless && Number(shown.header("content-length")) > smallBodyBytes) pass.demand(onAll(verb));
-    return pass;
+    if (this.#parts.readLog === undefined) return pass;
+    return (caller === anonymous ? pass.from({ address: () => addressOf(shown) }) : pass).reading(reading);
   }
+}
+
+function addressOf(shown: Credentials): string | undefined {
+  return shown.address?.() ?? (shown.connection as { readonly remoteAddress?: string }).remoteAddress;
 }
 
 /** Returns the token of an Authorization header; undefined if it has another scheme. */

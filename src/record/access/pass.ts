@@ -3,6 +3,9 @@ import type { LedgerApi } from "../ledger/ledger-api.ts";
 import { anonymous, type Caller } from "./caller.ts";
 import { decide, type Need } from "./decide.ts";
 import { GuardedLedger, type Writes } from "./guarded-ledger.ts";
+import { LoggedLedger } from "./logged-ledger.ts";
+import { type CallOrigin, CallReads, type ReadLog } from "./read-log.ts";
+import type { ReadingMethod } from "./reading-methods.ts";
 import type { ReservedContexts } from "./reserved-contexts.ts";
 import { onAll } from "./scopes.ts";
 
@@ -13,6 +16,16 @@ export interface PassParts {
   /** Returns what every allowed append and load of a caller goes through, also of one without a token. */
   readonly writesOf?: ((caller: Caller, ledger: LedgerApi) => Writes) | undefined;
   readonly onRefusal?: (caller: Caller, refusal: LedgerError) => void;
+  /** Set with `--log-reads`. */
+  readonly readLog?: ReadLog | undefined;
+}
+
+/** What a pass for one call has beside those of its caller. */
+interface CallPassParts {
+  /** The pass that all calls of the caller share. */
+  readonly shared: Pass;
+  readonly origin: CallOrigin;
+  readonly reads?: CallReads;
 }
 
 /** How often the caller of open streams is checked again. */
@@ -22,15 +35,42 @@ const recheckMs = 250;
 export class Pass {
   readonly caller: Caller;
   readonly ledger: LedgerApi & Pick<GuardedLedger, "appendUnder">;
+  /** Set if the call gives out contents, and reads are logged. */
+  readonly reads: CallReads | undefined;
   readonly #parts: PassParts;
+  readonly #call: CallPassParts | undefined;
+  readonly #writes: Writes;
   readonly #streams = new Set<(refusal: LedgerError) => void>();
   #timer: ReturnType<typeof setInterval> | undefined;
 
-  constructor(caller: Caller, parts: PassParts) {
+  constructor(caller: Caller, parts: PassParts, call?: CallPassParts) {
     const { ledger, reserved } = parts;
     this.caller = caller;
     this.#parts = parts;
-    this.ledger = new GuardedLedger(this, ledger, parts.writesOf?.(caller, ledger) ?? ledger, reserved);
+    this.#call = call;
+    this.#writes = call === undefined ? (parts.writesOf?.(caller, ledger) ?? ledger) : call.shared.#writes;
+    this.reads = call?.reads;
+    this.ledger =
+      this.reads?.method.passesOn === undefined
+        ? new GuardedLedger(this, ledger, this.#writes, reserved)
+        : new LoggedLedger(this.reads, this, ledger, this.#writes, reserved);
+  }
+
+  /** Returns a pass whose logged reads tell how their call has arrived. */
+  from(origin: CallOrigin): Pass {
+    if (this.#parts.readLog === undefined) return this;
+    const shared = this.#call?.shared ?? this;
+    return new Pass(this.caller, this.#parts, { shared, origin: { ...this.#call?.origin, ...origin } });
+  }
+
+  /** Returns the pass for one call of a method, which logs what it is given. Throws OVERLOADED if the log has no room. */
+  reading(method: ReadingMethod | undefined): Pass {
+    const { readLog } = this.#parts;
+    if (readLog === undefined || method === undefined) return this;
+    readLog.requireRoom();
+    const { shared = this, origin = {} } = this.#call ?? {};
+    const reads = new CallReads(readLog, this.caller, origin, method);
+    return new Pass(this.caller, this.#parts, { shared, origin, reads });
   }
 
   may(need: Need): boolean {
@@ -53,6 +93,7 @@ export class Pass {
   /** Calls `end` once when the caller is revoked or expires, unless the returned function is called before. */
   whileValid(end: (refusal: LedgerError) => void): () => void {
     if (this.caller === anonymous) return () => {};
+    if (this.#call !== undefined) return this.#call.shared.whileValid(end);
     this.#streams.add(end);
     this.#timer ??= setInterval(() => this.#recheck(), recheckMs).unref();
     return () => this.#streams.delete(end);

@@ -7,6 +7,7 @@
 
 import type { Need } from "./decide.ts";
 import { needOfLog } from "./guarded-ledger.ts";
+import { type ReadingMethod, readingMethod, tileReading } from "./reading-methods.ts";
 import { type ContextVerb, onAll, onContext } from "./scopes.ts";
 
 /** The fields by which requests say what they are about. */
@@ -23,6 +24,8 @@ export interface Right {
   readonly of?: (request: Subject) => Need;
   /** A caller who may do this to no context is refused before a large body is read. */
   readonly verb?: ContextVerb;
+  /** Set if all that the call needs for `--log-reads` is known from its path. */
+  readonly reading?: ReadingMethod | undefined;
 }
 
 const open: Right = { first: "public" };
@@ -173,13 +176,16 @@ export const methodRights: Readonly<Record<string, Readonly<Record<string, Right
 export const otlpRight: Right = onEach("append");
 
 const routeRights: readonly (readonly [path: RegExp, right: Right])[] = [
+  [/^\/v1\/watch$/, { ...onEach("read"), reading: readingMethod("FollowContexts") }],
   [
-    /^\/v1\/(?:watch|search|entries|latest|count|conversation-counts|senders|usage|export|overview\/(?:activity|folders|preview))$/,
+    /^\/v1\/(?:search|entries|latest|count|conversation-counts|senders|usage|export|overview\/(?:activity|folders|preview))$/,
     onEach("read"),
   ],
   [/^\/v1\/conversations(?:$|\/)/, onEach("read")],
   [/^\/v1\/inputs\//, onEach("read")],
   // These reach contexts through `GuardedLedger` alone.
+  [/^\/v1\/contexts\/.+\/watch$/, { ...anyCaller, reading: readingMethod("Watch") }],
+  [/^\/tlog\/.+\/tile\/entries\//, { ...anyCaller, reading: tileReading }],
   [/^\/(?:v1\/contexts(?:$|\/)|tlog\/)/, anyCaller],
   // `readers/prices/prices.ts` asks for the scopes of PriceService.
   [/^\/v1\/prices$/, anyCaller],

@@ -124,11 +124,13 @@ export class Oidc {
       () => this.rules,
       (rule) => matchesClaims(rule, payload),
     );
+    const { email } = payload;
     const scopes = distinctScopes([...scopesIn(payload, claim), ...ruled.scopes]);
     const remedy = `get a token with that scope in the claim ${quote(claim)}; the server's --oidc-claim names another claim, and --oidc-scopes gives scopes by other claims, such as "groups"`;
     return {
       ...outsideNames("oidc", sub),
       displayName: displayNameOf(payload),
+      email: typeof email === "string" && isEmailVerified(payload) ? email : undefined,
       scopes,
       scopeRemedy:
         scopes.length > 0 ? remedy : `${whyNoScopes(payload)}: ask the operator for a rule, or ${remedy}`,

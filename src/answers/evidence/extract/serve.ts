@@ -29,6 +29,7 @@ import { selectExtract } from "./select.ts";
 import { SignedEntries } from "./signed-entries.ts";
 import { LedgerPort } from "../../../readers/ledger-port.ts";
 import { type ReadingTask, runTask } from "../../../readers/threads/reading-task.ts";
+import { contextsOf } from "../../../record/access/read-log.ts";
 
 /** Characters of the reading in one response. */
 const responseLength = 128 * 1024;
@@ -63,6 +64,7 @@ export async function* streamExtract(
   });
   reader.slot.hold("value", reading.length);
   const { note: seal, keys } = await call.ledger.integrity.sealExtract(reading);
+  call.reads?.of("SealExtract")?.gives(contextsOf(request.lastEntries));
   reader.slot.onEndWhileWaiting(() => (reading = ""));
   for (let at = 0; at < reading.length; at += responseLength) {
     reader.slot.waitForClient();

@@ -10,6 +10,7 @@ import { refused } from "../../../core/reasons.ts";
 import type { Credentials } from "../../../record/access/gate.ts";
 import { toConnectError } from "../connect-error.ts";
 import { type Loss, losses } from "../loss-log.ts";
+import type { ClientOf } from "./connection-bound.ts";
 import { notOffered } from "./langfuse-routes.ts";
 import { rawPath, refusal } from "./refusals.ts";
 import { problem } from "./rest/answers.ts";
@@ -18,9 +19,15 @@ import { browserCredential } from "./browser-credentials.ts";
 
 export class RequestCredentials implements Credentials {
   readonly connection: Request;
+  readonly #clientOf: ClientOf;
 
-  constructor(request: Request) {
+  constructor(request: Request, clientOf: ClientOf) {
     this.connection = request;
+    this.#clientOf = clientOf;
+  }
+
+  address(): string | undefined {
+    return this.#clientOf(this.connection)?.address;
   }
 
   fromBrowser(): string | undefined {

@@ -169,7 +169,12 @@ async function serveMcp(parts: HttpAppParts, request: Request, pass: Pass): Prom
       const handler = parts.handlers.get(rawPath(call.url));
       if (handler === undefined) return refusePath(call);
       try {
-        return await serveRpc(handler, call, pass.from({ via: "mcp" }).reading(handler.right.reading), undefined);
+        return await serveRpc(
+          handler,
+          call,
+          pass.from({ via: "mcp" }).reading(handler.right.reading),
+          undefined,
+        );
       } catch (error) {
         return refuseCaller(call, error);
       }

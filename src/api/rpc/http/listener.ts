@@ -113,7 +113,10 @@ export function startHttpListener(options: HttpListenerOptions): Listener {
       const response = serve(request, path, pass);
       return request.method === "POST" ? response : Promise.resolve(response).then(privately);
     };
-    const admitted = options.gate.admit(new RequestCredentials(request), right ?? { first: "caller" });
+    const admitted = options.gate.admit(
+      new RequestCredentials(request, clientOf),
+      right ?? { first: "caller" },
+    );
     if (!(admitted instanceof Promise)) return enter(admitted);
     return admitted.then(
       // Nothing would end the stream of a client that has gone meanwhile.

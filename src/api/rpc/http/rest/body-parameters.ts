@@ -10,6 +10,7 @@ import { limits } from "../../../../core/limits.ts";
 import { refused } from "../../../../core/reasons.ts";
 import { utf8Of } from "../../../../core/readable-payload.ts";
 import { announcedLength, letPass } from "../received-body.ts";
+import { noteSubjects } from "./asked-subjects.ts";
 import { checkParameters, type Pair, type QueryParameter, type QueryValues } from "./parameters.ts";
 import type { Asked } from "./routes.ts";
 
@@ -18,7 +19,7 @@ import type { Asked } from "./routes.ts";
  * INVALID_ARGUMENT.
  */
 export async function readBodyParameters(
-  { bodies, request, holder, budget }: Asked,
+  { bodies, request, holder, budget, pass, contextId }: Asked,
   parameters: readonly QueryParameter[],
 ): Promise<QueryValues> {
   const limit = limits.parametersBodyBytesMax;
@@ -34,7 +35,9 @@ export async function readBodyParameters(
   const text = utf8Of(bytes)?.trim();
   if (text === undefined) throw malformed("it is not UTF-8");
   if (text !== "" && !text.startsWith("{")) throw malformed("it does not begin with {");
-  return checkParameters(text === "" ? [] : pairsOfBody(text), parameters);
+  const query = checkParameters(text === "" ? [] : pairsOfBody(text), parameters);
+  noteSubjects(pass, contextId, query);
+  return query;
 }
 
 function pairsOfBody(text: string): Pair[] {

@@ -23,6 +23,7 @@ import { afterBody, BodyReader } from "../received-body.ts";
 import { unescaped } from "../query.ts";
 import { methodWrong, plainText, withAllow } from "../refusals.ts";
 import { appendEntry, appendParameters, appendLines, refuseForeignPage } from "./append.ts";
+import { noteSubjects } from "./asked-subjects.ts";
 import { attributeRoutes } from "./attribute-routes.ts";
 import { feedbackRoutes } from "./feedback-routes.ts";
 import {
@@ -55,6 +56,7 @@ import {
   readPayloadOf,
 } from "./read-entries.ts";
 import type { Pass } from "../../../../record/access/pass.ts";
+import { readingMethod } from "../../../../record/access/reading-methods.ts";
 import { onContext } from "../../../../record/access/scopes.ts";
 
 export interface RestParts extends QueryParts {
@@ -126,6 +128,8 @@ export interface Route {
   readonly operation: Operation;
   /** Set if the call may be silent for minutes: the idle timeout of its connection is lifted. */
   readonly runsLong?: true;
+  /** Set if it gives out no contents, although its operation does. */
+  readonly hasNoContents?: true;
   readonly answer: (asked: Asked) => Promise<Response>;
 }
 
@@ -246,7 +250,7 @@ export function createRest(parts: RestParts, keepOpen: (request: Request) => voi
   return (request, path, pass) =>
     answerTo(request, path, pass)?.then((answer) => (answer.ok ? answer : afterBody(request, answer)));
 
-  function answerTo(request: Request, path: string, pass: Pass): Promise<Response> | undefined {
+  function answerTo(request: Request, path: string, admitted: Pass): Promise<Response> | undefined {
     const method = request.method === "HEAD" ? "GET" : request.method;
     if (method === "GET" && path === "/") return Promise.resolve(frontPage(request));
     if (method === "GET" && path === "/v1/openapi.json")
@@ -255,11 +259,11 @@ export function createRest(parts: RestParts, keepOpen: (request: Request) => voi
       return measured(
         parts.metrics,
         "AppendBatch",
-        () => receive(request, path, pass),
+        () => receive(request, path, admitted),
         (error) => otlpRefusal(request, error),
       );
     if (scorePaths.includes(path))
-      return measured(parts.metrics, "AddFeedback", () => receive(request, path, pass));
+      return measured(parts.metrics, "AddFeedback", () => receive(request, path, admitted));
     const known = matchers.filter(({ pattern }) => pattern.test(path));
     const found = known.find(({ route }) => route.method === method);
     if (known.length === 0) return path.startsWith("/v1/") ? refusePath(path) : undefined;
@@ -275,10 +279,12 @@ export function createRest(parts: RestParts, keepOpen: (request: Request) => voi
       const isOfConsumer = route.template.includes("{consumer}");
       const contextId = isOfConsumer ? "" : unescaped("context_id", id);
       if (contextId !== "") checkContextId(contextId);
+      const pass = admitted.reading(route.hasNoContents ? undefined : readingMethod(route.operation));
+      noteSubjects(pass, contextId, query);
       // Before the body is read.
       if (isAppend) pass.demand(onContext("append", contextId));
       const { ledger, caller: holder } = pass;
-      return await route.answer({
+      const response = await route.answer({
         ...shared,
         unguarded: parts.unguarded,
         prices: parts.prices,
@@ -297,6 +303,8 @@ export function createRest(parts: RestParts, keepOpen: (request: Request) => voi
         ownCommand: parts.ownCommand,
         scanCall: (signal = request.signal) => conversationCall(parts, pass, signal),
       });
+      if (response.ok) pass.reads?.answered();
+      return response;
     }
   }
 }
