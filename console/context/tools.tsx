@@ -12,7 +12,7 @@ import { Command } from "../shell/copy.tsx";
 import { useAction } from "../shell/loading.ts";
 import { Problem, submitted } from "../shell/parts.tsx";
 import { contextLink } from "../shell/router.ts";
-import { ledger, may, serverUrl } from "../shell/server.ts";
+import { fetchFromServer, ledger, may, serverUrl } from "../shell/server.ts";
 import type { FeedState } from "./feed.ts";
 import { findSequence } from "./jump.ts";
 import { useLifetime, type Wanted } from "./use-feed.ts";
@@ -172,7 +172,9 @@ function Download({ contextId, only }: { readonly contextId: string; readonly on
   };
   const download = async (): Promise<void> => {
     const url = `${serverUrl}/v1/contexts/${encodeURIComponent(contextId)}/entries${only && `?key=${encodeURIComponent(only)}`}`;
-    const answer = await fetch(url, { headers: { accept: "application/x-ndjson" }, signal }).catch(broken);
+    const answer = await fetchFromServer(url, { headers: { accept: "application/x-ndjson" }, signal }).catch(
+      broken,
+    );
     if (!answer.ok) {
       const { detail } = (await answer.json().catch(broken)) as { detail?: string };
       throw new Error(detail ?? broken(answer.status));

@@ -10,7 +10,7 @@ import { save } from "../proof/save.ts";
 import { useLoaded } from "../shell/loading.ts";
 import { Problem, Text } from "../shell/parts.tsx";
 import { searchLink } from "../shell/router.ts";
-import { serverUrl } from "../shell/server.ts";
+import { fetchFromServer, serverUrl } from "../shell/server.ts";
 import { applicationsOf, type Person, planErasure } from "./erasure.ts";
 
 /** A gap that is met on the way breaks the answer off. */
@@ -83,7 +83,7 @@ interface Result {
 async function download(person: Person, allowsGaps: boolean, signal: AbortSignal): Promise<Result> {
   const query = new URLSearchParams({ ...person, allow_gaps: String(allowsGaps) });
   try {
-    const answer = await fetch(`${serverUrl}/v1/export?${query}`, { signal });
+    const answer = await fetchFromServer(`${serverUrl}/v1/export?${query}`, { signal });
     if (answer.ok) {
       save(`personal-data-${person.user}${allowsGaps ? "-incomplete" : ""}.zip`, await answer.blob());
       return {};

@@ -6,7 +6,7 @@
 
 import { type ErasureReport, ErasureReportBuilder } from "../../src/client/erasure-report.ts";
 import { readFailure } from "../../src/client/failure.ts";
-import { explain, ledger, serverUrl } from "../shell/server.ts";
+import { explain, fetchFromServer, ledger, serverUrl } from "../shell/server.ts";
 
 /** Without a prefix, the user's id in all applications. */
 export interface Person {
@@ -103,7 +103,9 @@ export async function erase(subject: Subject, also: readonly string[], reason: s
   const query = new URLSearchParams("user" in subject ? { ...subject, reason } : { reason });
   for (const context of also) query.append("also", context);
   try {
-    const answer = await fetch(`${serverUrl}/v1/conversations${path}?${query}`, { method: "DELETE" });
+    const answer = await fetchFromServer(`${serverUrl}/v1/conversations${path}?${query}`, {
+      method: "DELETE",
+    });
     if (answer.ok) return { report: (await answer.json()) as ErasureReport };
     if (answer.status === 414 || answer.status === 431)
       return { problem: "Nothing is erased: too many boxes are ticked for one request. Tick fewer." };

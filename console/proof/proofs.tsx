@@ -4,7 +4,7 @@ import { erasureKey } from "../../src/core/erasure.ts";
 import { withoutControls } from "../../src/core/utf8.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import type { Tone } from "../shell/parts.tsx";
-import { explain, ledger, serverUrl } from "../shell/server.ts";
+import { explain, fetchFromServer, ledger, serverUrl } from "../shell/server.ts";
 import type { LogSource } from "./check-window.ts";
 import { Prover } from "./prover.ts";
 import type { ProofState } from "./state.ts";
@@ -52,7 +52,7 @@ function logSource(contextId: string, signal: AbortSignal): LogSource {
     checkpoint: async () => (await ledger.integrity.checkpoint({ contextId }, { signal })).checkpoint,
     erasures: (after, limit) => ledger.get(contextId, { key: erasureKey, after, limit, signal }),
     async tile(path) {
-      const answer = await fetch(`${serverUrl}/tlog/contexts/${path}`, {
+      const answer = await fetchFromServer(`${serverUrl}/tlog/contexts/${path}`, {
         // Another ledger may have had this address before.
         cache: "no-store",
         signal: AbortSignal.any([signal, AbortSignal.timeout(tileMs)]),

@@ -1,10 +1,11 @@
 import type { JSX } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
+import type { WhoAmIResponse } from "../../src/gen/converge/ledger/v1/access_pb.ts";
 import { Command } from "./copy.tsx";
 import { useAction, useLoaded } from "./loading.ts";
 import { Heading, type Parent, Problem, submitted, Text } from "./parts.tsx";
 import { isSavedCopy, pageKey, route } from "./router.ts";
-import { caller, identify, outage, signIn, signOut, tokenWanted } from "./server.ts";
+import { caller, identify, outage, signIn, signInWanted, signOut } from "./server.ts";
 import { TopBar } from "./top-bar.tsx";
 
 /** What is around every page. It shows a page once the server has said who is looking. */
@@ -17,8 +18,6 @@ export function Frame({ children }: Parent): JSX.Element {
     shownPage.current = pageKey.value;
   });
   const needsServer = route.value.page !== "verify";
-  const waiting =
-    tokenWanted.value === undefined ? <Problem text={problem} /> : <SignIn why={tokenWanted.value} />;
   return (
     <>
       <header>
@@ -27,11 +26,11 @@ export function Frame({ children }: Parent): JSX.Element {
         </button>
         <strong class="brand">Converge Ledger</strong>
         {!isSavedCopy && <TopBar />}
-        {caller.value?.id && <Caller name={caller.value.name} />}
+        {caller.value?.id && <Caller who={caller.value} />}
       </header>
       <main ref={main} tabIndex={-1}>
         <div key={`${caller.value?.id && needsServer ? caller.value.id : ""} ${pageKey.value}`} class="page">
-          {caller.value !== undefined || !needsServer ? children : waiting}
+          {!needsServer || caller.value?.scopes.length ? children : <Hindrance problem={problem} />}
         </div>
         <div class="outage">
           <Problem text={needsServer && outage.value ? `Waiting for the server: ${outage.value}` : ""} />
@@ -41,14 +40,57 @@ export function Frame({ children }: Parent): JSX.Element {
   );
 }
 
-function Caller({ name }: { readonly name: string }): JSX.Element {
+/** What stands in the place of a page while the caller is unknown, or may do nothing. */
+function Hindrance({ problem }: { readonly problem: string | undefined }): JSX.Element {
+  const wanted = signInWanted.value;
+  if (caller.value !== undefined) return <NoRule name={caller.value.name} />;
+  if (wanted === undefined) return <Problem text={problem} />;
+  return wanted.at === "proxy" ? <ProxySignInEnded why={wanted.why} /> : <SignIn why={wanted.why} />;
+}
+
+function NoRule({ name }: { readonly name: string }): JSX.Element {
+  return (
+    <div class="card page narrow">
+      <Heading title="No access yet" />
+      <p>
+        You are signed in as <Text of={name} />, but no rule gives you any rights. Ask the server's operator
+        for a line in <code>--oidc-scopes</code>. If you have just joined a group, sign in again.
+      </p>
+    </div>
+  );
+}
+
+function ProxySignInEnded({ why }: { readonly why: string }): JSX.Element {
+  return (
+    <div class="card page narrow">
+      <Heading title="Your sign-in has ended" />
+      <p role="alert">The sign-in at the proxy in front of this ledger has ended.</p>
+      <p>
+        <button type="button" class="primary" onClick={() => location.reload()}>
+          Sign in again
+        </button>
+      </p>
+      {why && (
+        <p class="muted">
+          The proxy still sends your old token (<Text of={why} />
+          ). If this page comes back, sign out at the proxy, and ask its operator to have it refresh tokens.
+        </p>
+      )}
+    </div>
+  );
+}
+
+function Caller({ who }: { readonly who: WhoAmIResponse }): JSX.Element {
   const { run, problem } = useAction();
   return (
     <div class="row caller">
-      <Text of={name} />
-      <button type="button" onClick={() => run(signOut)}>
-        Sign out
-      </button>
+      <Text of={who.displayName || who.name} />
+      {/* Only the proxy can end its sign-in. */}
+      {!who.hasBearerHeader && (
+        <button type="button" onClick={() => run(signOut)}>
+          Sign out
+        </button>
+      )}
       <Problem text={problem} />
     </div>
   );

@@ -1,11 +1,12 @@
 /**
- * The server that the page came from, and who is looking. The token is exchanged for a cookie that scripts cannot read.
+ * The server that the page came from, and who is looking. The token is exchanged for a cookie that scripts cannot read, unless
+ * a proxy signs people in and adds their token to each request.
  *
  * @module
  */
 
 import { signal } from "@preact/signals";
-import { readFailure } from "../../src/client/failure.ts";
+import { type Failure, readFailure } from "../../src/client/failure.ts";
 import {
   createLedgerClient,
   type LedgerClient,
@@ -19,10 +20,15 @@ export const serverUrl = isSavedCopy ? "" : location.origin + basePath;
 
 /** Why the server does not answer; empty while it does. */
 export const outage = signal("");
-/** Undefined until the server has said it, and while it wants a token. */
+/** Undefined until the server has said it, and while calls are refused. */
 export const caller = signal<WhoAmIResponse | undefined>(undefined);
-/** Set while the server wants a token: why the last one does not count, or empty. */
-export const tokenWanted = signal<string | undefined>(undefined);
+/** Set while calls are refused: where to sign in, and why the last token does not count, or empty. */
+export const signInWanted = signal<{ readonly at: "ledger" | "proxy"; readonly why: string } | undefined>(
+  undefined,
+);
+
+/** Whether a proxy added the token of the last caller; undefined before the first. */
+let hadProxyToken: boolean | undefined;
 
 /** What src/api/console/smaller-client.ts leaves in the page. */
 type Client = Omit<
@@ -43,8 +49,15 @@ type Client = Omit<
   readonly membership: Pick<LedgerClient["membership"], "members">;
 };
 
+/** Like fetch. The ledger redirects none of the page's requests, so a redirection leads to a proxy's sign-in, and counts as a 401. */
+export async function fetchFromServer(input: string | URL | Request, init?: RequestInit): Promise<Response> {
+  const answer = await fetch(input, { ...init, redirect: "manual" });
+  return answer.type === "opaqueredirect" ? new Response(null, { status: 401 }) : answer;
+}
+
 const connection = {
   url: serverUrl,
+  fetch: fetchFromServer,
   onRetry: ({ message }) => (outage.value = message),
   interceptors: [
     (next) => async (request) => {
@@ -60,16 +73,23 @@ export const ledger: Client = createLedgerClient({ ...connection, retryMs: Infin
 
 export const readView = viewReader({ ...connection, isHidden: () => document.hidden });
 
-/** Returns what to tell about a failure. If the token has ended, the page asks for another. */
+/** Returns what to tell about a failure. If the sign-in has ended, the page asks for another. */
 export function explain(error: unknown): string {
-  const { code, reason, message, remedy } = readFailure(error);
+  const failure = readFailure(error);
+  const { code, message, remedy } = failure;
   if (error instanceof Error && error.name !== "ConnectError") return error.message;
   outage.value = "";
-  if (code === "UNAUTHENTICATED") {
-    if (tokenWanted.peek() === undefined) tokenWanted.value = reason === "TOKEN_MISSING" ? "" : message;
-    caller.value = undefined;
-  }
+  if (code === "UNAUTHENTICATED") wantSignIn(failure);
   return remedy === undefined || message.includes(remedy) ? message : `${message}; ${remedy}`;
+}
+
+function wantSignIn({ reason, message, field, httpStatus }: Failure): void {
+  const isProxyAnswer = httpStatus !== undefined;
+  const hasToken = !isProxyAnswer && reason !== "TOKEN_MISSING";
+  // The page's cookie ends with its token, so after a reload only a proxy can have sent an issuer's expired token.
+  const at = isProxyAnswer || (hasToken && (hadProxyToken ?? field === "exp")) ? "proxy" : "ledger";
+  if (signInWanted.peek()?.at !== at) signInWanted.value = { at, why: hasToken ? message : "" };
+  caller.value = undefined;
 }
 
 /** Tells if the caller has a scope, such as `operate` or `append:agents/42`. The server decides; this only hides what would fail. */
@@ -85,10 +105,15 @@ export async function identify(signal: AbortSignal): Promise<void> {
   const before = signIns;
   try {
     caller.value = await ledger.access.whoAmI({ signal });
-    tokenWanted.value = undefined;
+    hadProxyToken = caller.value.hasBearerHeader;
+    signInWanted.value = undefined;
   } catch (error) {
     // A call that began before a sign-in did not have its cookie.
-    if (signIns === before) throw error;
+    if (signIns !== before) return;
+    const failure = readFailure(error);
+    // A proxy's 403 for another call may be a firewall's rule about that call alone.
+    if (failure.httpStatus === 403) wantSignIn(failure);
+    throw error;
   }
 }
 
@@ -116,11 +141,12 @@ export async function signOut(): Promise<void> {
 
 /** Returns the answer of a plain route, if its status is good or `alsoStatus`. */
 export async function textOf(path: string, init: RequestInit, alsoStatus?: number): Promise<string> {
-  const answer = await fetch(serverUrl + path, { signal: AbortSignal.timeout(30_000), ...init }).catch(
-    (cause: unknown) => {
-      throw new Error("The server does not answer.", { cause });
-    },
-  );
+  const answer = await fetchFromServer(serverUrl + path, {
+    signal: AbortSignal.timeout(30_000),
+    ...init,
+  }).catch((cause: unknown) => {
+    throw new Error("The server does not answer.", { cause });
+  });
   if (answer.ok || answer.status === alsoStatus) return await answer.text();
   const problem = (await answer.json().catch(() => ({}))) as { readonly detail?: string };
   throw new Error(problem.detail ?? `${path} is answered with status ${answer.status}.`);
