@@ -1,6 +1,9 @@
 import { expect, test } from "bun:test";
+import { expectOneAdminToken, tokenFile } from "../access/admin-token.ts";
 import { clientOf, outcome, startGuarded } from "../access/guarded-server.ts";
 import { expectSharedTokens } from "../access/several-servers.ts";
+import { temporaryDirectory } from "../store/temporary-directory.ts";
+import { freePort } from "../support/free-port.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { until } from "../support/until.ts";
 
@@ -21,4 +24,15 @@ test("tokens hold on every node, also on one without a replica of the access con
   const { cluster } = clientOf(first, await first.issue("read:other/*"));
   expect(await Array.fromAsync(cluster.contexts())).toEqual([]);
   expect(await outcome(Array.fromAsync(cluster.forks()))).toBe("SCOPE_MISSING");
+});
+
+test("three nodes that start at once with --admin-token-file have one token", async () => {
+  using folder = temporaryDirectory();
+  await using held = new AsyncDisposableStack();
+  const token = tokenFile(folder.path);
+  const seed = `127.0.0.1:${await freePort()}`;
+  const start = async (...gossip: string[]) =>
+    held.use(await startServerProcess({ flags: [...gossip, ...token.flags] }));
+  const join = () => start("--gossip", "127.0.0.1:0", "--join", seed);
+  await expectOneAdminToken(await Promise.all([start("--gossip", seed), join(), join()]), token, join);
 });
