@@ -10,6 +10,7 @@ import { conversationIn, storedSpans, type WrittenSpan } from "./written-traces.
 
 export interface Node {
   readonly name?: string;
+  readonly kind?: number;
   readonly attributes?: Record<string, unknown>;
   readonly error?: string;
   readonly delayMs?: number;

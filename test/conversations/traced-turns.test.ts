@@ -381,6 +381,41 @@ describe("failures", () => {
     const steps = stepsOf(await read(root)).filter(({ status }) => status === "error");
     expect<string[]>(steps.map(({ kind }) => kind)).toEqual(expected);
   });
+
+  describe("of web requests and queries that name the chat", () => {
+    const received = (method: string, route: string, ...children: Node[]): Node => ({
+      kind: 2,
+      attributes: { "http.request.method": method, "http.route": route },
+      children,
+    });
+    const sent = (url: string, ...children: Node[]): Node => ({
+      kind: 3,
+      attributes: { "http.method": "POST", "http.url": url },
+      children,
+    });
+    const turn = received("POST", "/chat", call);
+    const [early, health] = [failed(received("POST", "/chat"), "500"), failed(received("GET", "/up"), "503")];
+    const analytics = failed(sent("https://stats.example/events"), "503");
+    const query = failed({ kind: 3, attributes: { "db.system.name": "redis" } }, "timeout");
+    const ask = (...children: Node[]): Node =>
+      sent(`https://shop.example/chat?n=${children.length}`, ...children);
+    test.each<[string, Node[], string[]]>([
+      ["other routes", [turn, health, failed(received("POST", "/avatar"), "500")], []],
+      ["a request to another service, and a query", [analytics, turn, query], []],
+      ["all of them within the turn", [received("POST", "/chat", analytics, query, health, call)], []],
+      ["all of them beside a call without a request", [analytics, query, health, call], []],
+      ["a retried request to the model", [failed(sent("https://model.example/v1"), "429"), call], []],
+      ["the chat's route, before any call", [turn, early], ["run"]],
+      ["the chat's route, after the answer", [failed(turn, "500")], ["run"]],
+      ["the chat's address, as its caller saw it", [ask(turn), analytics, failed(ask(), "refused")], ["run"]],
+      ["what may be the chat's route", [call, early], ["run"]],
+      ["any request of a chat without an answer", [analytics], ["run"]],
+      ["a tool that is a request", [turn, failed(ofKind("TOOL", { "http.method": "GET" }), "404")], ["tool"]],
+    ])("%s", async (_, roots, expected) => {
+      const steps = stepsOf(await read(...roots)).filter(({ status }) => status === "error");
+      expect<string[]>(steps.map(({ kind }) => kind)).toEqual(expected);
+    });
+  });
 });
 
 describe("usage", () => {

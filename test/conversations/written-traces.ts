@@ -21,6 +21,7 @@ export interface WrittenSpan {
   readonly id: number;
   readonly end?: number;
   readonly name?: string;
+  readonly kind?: number;
   readonly parent?: number;
   readonly service?: string;
   readonly resource?: Record<string, unknown>;
@@ -44,6 +45,7 @@ export async function storedSpans(
       id,
       end = id,
       name = "span",
+      kind,
       parent,
       service = "shop",
       scope = "app",
@@ -58,6 +60,7 @@ export async function storedSpans(
         spanId: hex(id, 16),
         parentSpanId: parent && hex(parent, 16),
         name,
+        kind,
         startTimeUnixNano: `${id}000000`,
         endTimeUnixNano: `${end}500000`,
         status: error === undefined ? undefined : { code: 2, message: error },

@@ -21,6 +21,7 @@ import { costOfSpan, enclosingKinds, finishOfSpan, tokensOfSpan, usageOf } from 
 import { asksForApproval, isRefusal } from "./stock-texts.ts";
 import { type StreamHalf, withStreamHalf } from "./stream-halves.ts";
 import { nanosecondsOf, type TelemetryRecord } from "./telemetry-record.ts";
+import { type Traffic, trafficOf } from "./traffic.ts";
 import { guessOf, isUnknownModelCall } from "./unknown-dialect.ts";
 
 /** Without contents, so a scan can keep those of a whole trace. */
@@ -62,6 +63,8 @@ export interface SpanFacts {
   readonly isStreamed?: true;
   readonly loopPart?: LoopPart;
   readonly half?: StreamHalf;
+  /** Set for a web request or a database query. */
+  readonly traffic?: Traffic;
   /** Set for the records of Claude Code and Codex. */
   readonly agentEvent?: AgentEvent;
 }
@@ -110,7 +113,8 @@ function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
     ...(isStreamed(attributes) && { isStreamed: true }),
   };
   if (isUnknownModelCall(span)) return asGuessedCall(facts, attributes);
-  if (kind !== "llm") return facts;
+  const traffic = kind === "other" ? trafficOf(span) : undefined;
+  if (kind !== "llm") return traffic === undefined ? facts : { ...facts, traffic };
   const hasEnding = hasStatus(span) || (tokens ?? facts.finish ?? facts.callId) !== undefined;
   return withStreamHalf(hasEnding ? facts : { ...facts, hasNoEnding: true }, span);
 }

@@ -28,6 +28,7 @@ export function crashesOf(tree: SpanTree, runs: ReadonlyMap<Span, Run>, lines: r
   const unanswered = new Set<Run | undefined>(lines.filter(isUnanswered).map(({ run }) => run));
   const operations = new Map(tree.operations.flatMap((each) => each.layers.map((layer) => [layer, each])));
   const frameworkRoots = frameworkRootsOf(tree);
+  const mayHaveAsked = askingTestOf(tree, lines);
   const outcomes = new Map<Span | undefined, Outcome>();
   const crashes: Span[] = [];
   for (const span of tree.spans.toReversed()) {
@@ -36,7 +37,8 @@ export function crashesOf(tree: SpanTree, runs: ReadonlyMap<Span, Run>, lines: r
     // A web request that has nothing to do with a chat is no turn, and neither is a span whose parent is still to come.
     const isRequest =
       tree.isRoot(span) &&
-      (outcome !== undefined || (span.parentId === "" ? span.conversation : span.named) !== undefined);
+      (outcome !== undefined ||
+        ((span.parentId === "" ? span.conversation : span.named) !== undefined && mayHaveAsked(span)));
     const isLastStep =
       span.kind !== "other" && unanswered.has(runs.get(span)) && tree.around(span).tool === undefined;
     const isTurn = isRequest || isLastStep || runs.get(span)?.span === span || frameworkRoots.has(span);
@@ -53,6 +55,24 @@ export function crashesOf(tree: SpanTree, runs: ReadonlyMap<Span, Run>, lines: r
     if (outcome !== undefined) outcomes.set(span.parent, joined(outcomes.get(span.parent), outcome));
   }
   return crashes;
+}
+
+/**
+ * Returns a test of whether a span without any call may be a turn that has ended early. An application may put the chat's id on all
+ * its web requests and queries. Once the chat has an answer, only a request like those around its calls may be a turn.
+ */
+function askingTestOf({ spans }: SpanTree, lines: readonly MainLine[]): (span: Span) => boolean {
+  if (lines.every(({ closing }) => closing.last.error !== undefined)) return () => true;
+  const around = new Set(lines.flatMap(({ opening }): (Span | undefined)[] => opening.first.layers));
+  const endpoints = new Set<string>();
+  for (const span of spans.toReversed()) {
+    if (!around.has(span)) continue;
+    around.add(span.parent);
+    if (span.traffic !== undefined) endpoints.add(span.traffic.endpoint);
+  }
+  // A queue, or a tracer that loses the context, leaves no request around the calls.
+  return ({ traffic }) =>
+    traffic === undefined || (endpoints.size > 0 ? endpoints.has(traffic.endpoint) : traffic.isSubmission);
 }
 
 function isUnanswered({ run, exchanges }: MainLine): boolean {

@@ -1,0 +1,34 @@
+/**
+ * Recognises the spans of web requests and database queries, which an application's general instrumentation sends beside its chats.
+ *
+ * @module
+ */
+
+import { attributeText, type TelemetryRecord } from "./telemetry-record.ts";
+
+export interface Traffic {
+  /** The same for all requests to one route or address. */
+  readonly endpoint: string;
+  /** True for a request that the service has received, with a method that sends data. */
+  readonly isSubmission: boolean;
+}
+
+/** Each in the current and the earlier conventions. An ASGI server also has a span for each piece that it receives or sends. */
+const methodNames = ["http.request.method", "http.method"];
+const otherNames = ["db.system.name", "db.system", "asgi.event.type"];
+export const trafficAttributes: readonly string[] = [...methodNames, ...otherNames];
+
+const readingMethods: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS"]);
+const clientSpanKind = 3;
+
+/** Takes a span that is no call of a model, an agent or a tool. */
+export function trafficOf({ record, attributes }: TelemetryRecord): Traffic | undefined {
+  if (!trafficAttributes.some((name) => name in attributes)) return undefined;
+  const method = attributeText(attributes, methodNames);
+  const isSent = record["kind"] === clientSpanKind;
+  const target = attributeText(attributes, isSent ? ["url.full", "http.url"] : ["http.route"]);
+  return {
+    endpoint: `${method ?? ""} ${target?.split("?", 1)[0] ?? ""}`,
+    isSubmission: !isSent && method !== undefined && !readingMethods.has(method),
+  };
+}
