@@ -38,10 +38,14 @@ const tracerAttributes: readonly string[] = [
   "lmnr.association.properties.session_id",
 ];
 
+export const conversationAttributes: readonly string[] = [
+  genAiConversationAttribute,
+  ...otherAttributes,
+  ...tracerAttributes,
+];
+
 export function isConversationAttribute(name: string): boolean {
-  return (
-    name === genAiConversationAttribute || otherAttributes.includes(name) || tracerAttributes.includes(name)
-  );
+  return conversationAttributes.includes(name);
 }
 
 /** `gen_ai.conversation.id` comes first, and of each attribute that of the record before that of its resource. */

@@ -288,6 +288,8 @@ const factsByName: ReadonlyMap<string, Fact> = new Map(
   [...namesByFact].flatMap(([fact, names]) => names.map((name) => [name, fact as Fact] as const)),
 );
 
+export const dialectNames: Names = [...factsByName.keys()];
+
 const countsByFact: Partial<Record<Fact, Count>> = {
   inputTokens: "input",
   outputTokens: "output",
