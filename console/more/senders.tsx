@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 import type { Sender, SenderLack } from "../../src/client/conversations.ts";
-import { lackHeadings } from "../../src/answers/senders/lack-headings.ts";
+import { lackHeadings, unrelatedKind } from "../../src/answers/senders/lack-headings.ts";
 import { attributesWords } from "../../src/core/attributes-command.ts";
 import { sourceName } from "../conversations/source-names.ts";
 import { useLive } from "../conversations/use-live.ts";
@@ -109,11 +109,14 @@ function Proposal({ of: { attributes, proposal } }: { readonly of: Sender }): JS
 }
 
 function Lack({ of: lack, total }: { readonly of: SenderLack; readonly total: number }): JSX.Element {
+  const amount =
+    lack.kind === unrelatedKind
+      ? `in ${counted(lack.count, "trace")}`
+      : `${count(lack.count)} of ${count(total)}`;
   return (
     <details>
       <summary>
-        <Badge tone="warn">{lackHeadings[lack.kind] ?? lack.kind}</Badge> {count(lack.count)} of{" "}
-        {count(total)}: <Text of={lack.cause} />
+        <Badge tone="warn">{lackHeadings[lack.kind] ?? lack.kind}</Badge> {amount}: <Text of={lack.cause} />
       </summary>
       {lack.remedy !== "" && (
         <p>

@@ -137,6 +137,43 @@ describe("a sender", () => {
     expect(await lines("otel/shop")).toEqual(["otel/shop 1 text"]);
   });
 
+  describe("with many web and database spans", () => {
+    const named = { ...bareCall, "session.id": "chat", "user.id": "u", "gen_ai.usage.input_tokens": 3 };
+    const query = { "db.system": "postgresql" };
+    const turn = [
+      { id: 1, end: 200, attributes: request },
+      { id: 2, parent: 1, attributes: named },
+    ];
+    const many = (length: number, spanAt: (at: number) => Partial<WrittenSpan>): WrittenSpan[] =>
+      Array.from({ length }, (_, at) => ({ id: 3 + at, ...spanAt(at) }));
+
+    test("is sent to the Collector's recipe if they are in traces of their own", async () => {
+      await storeSpans(...turn, ...many(60, (at) => ({ trace: 2 + (at % 3), attributes: request })));
+      const { out } = await cli("senders");
+      expect(out).toContain("unrelated spans (in 3 traces): 60 of 62 spans are web requests");
+      expect(out).toContain("docs/operations/team.md#drop-unrelated-spans");
+    });
+
+    test.each<[string, WrittenSpan[], string[]]>([
+      [
+        "within a chat's trace",
+        many(50, () => ({ parent: 1, attributes: query })),
+        ["shop 1 text unrelated"],
+      ],
+      [
+        "of a service without chats",
+        many(50, () => ({ trace: 2, service: "web", attributes: query })),
+        ["shop 1 text", "web 0 messages unrelated"],
+      ],
+      ["that are few", many(49, () => ({ parent: 1, attributes: query })), ["shop 1 text"]],
+      ["that are not most", many(100, (at) => ({ attributes: at % 2 ? query : {} })), ["shop 1 text"]],
+      ["that name the user", many(60, () => ({ attributes: { ...query, "user.id": "u" } })), ["shop 1 text"]],
+    ])("%s", async (_, spans, expected) => {
+      await storeSpans(...turn, ...spans);
+      expect(await lines()).toEqual(expected.map((line) => `otel/${line}`));
+    });
+  });
+
   test("is not blamed for the tokens of a stopped answer", async () => {
     const events = [{ type: "text-delta", id: "0", delta: "It is" }, { type: "abort" }];
     const stream = new ReadableStream<string>({

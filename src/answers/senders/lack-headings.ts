@@ -1,3 +1,6 @@
+/** The only kind whose count is of traces, and so no share of the sender's conversations. */
+export const unrelatedKind = "unrelated";
+
 /** By the kind of a lack. Any other kind is its own heading. */
 export const lackHeadings: Readonly<Record<string, string>> = {
   text: "no text",
@@ -11,4 +14,5 @@ export const lackHeadings: Readonly<Record<string, string>> = {
   access: "no access",
   missing: "incomplete",
   shared: "shared id",
+  [unrelatedKind]: "unrelated spans",
 };

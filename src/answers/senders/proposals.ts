@@ -15,15 +15,18 @@ import { ownDialectOf } from "../../readers/formats/otel/own-dialect.ts";
 import { propose } from "../attributes/propose.ts";
 import { TraceSample } from "../attributes/trace-sample.ts";
 import type { ScanReader } from "../scan-reader.ts";
+import { unrelatedKind } from "./lack-headings.ts";
 
 const usualPrefix = "otel/";
 const attributesMax = 32;
-const minorKinds: ReadonlySet<string> = new Set(["access", "cache"]);
+/** No attribute mends these. */
+const otherKinds: ReadonlySet<string> = new Set(["access", unrelatedKind]);
+const minorKinds: ReadonlySet<string> = new Set([...otherKinds, "cache"]);
 
 /** Takes the senders in the order of the answer, and changes them. Rejects with LedgerError. */
 export async function addProposals(reader: ScanReader, senders: readonly Sender[]): Promise<void> {
   const traced = senders.filter(({ source }) => source === "otel");
-  const lacking = traced.filter(({ lacks }) => lacks.some(({ kind }) => kind !== "access"));
+  const lacking = traced.filter(({ lacks }) => lacks.some(({ kind }) => !otherKinds.has(kind)));
   // Many senders lack only the cache, and must not take the places of those that lack more.
   const lacksMore = ({ lacks }: Sender): number => Number(lacks.some(({ kind }) => !minorKinds.has(kind)));
   lacking.sort((one, other) => lacksMore(other) - lacksMore(one));

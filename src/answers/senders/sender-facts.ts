@@ -17,6 +17,7 @@ import type { PlacedRecord, Span } from "../../readers/formats/otel/trace.ts";
 import type { Lack } from "../../readers/formats/sender-guide.ts";
 import { percentDecoded } from "../../readers/formats/values.ts";
 import type { ListedContext } from "./folder.ts";
+import { UnrelatedSpans } from "./unrelated-spans.ts";
 
 const instrumentationsMax = 32;
 
@@ -25,6 +26,7 @@ export class SenderFacts {
   readonly prefix: string;
   /** As a part of a context id. */
   readonly service: string;
+  readonly unrelatedSpans = new UnrelatedSpans();
   lastSeenNs = 0n;
   #conversations = 0;
   #others = 0;
@@ -90,9 +92,9 @@ export class SenderFacts {
       others: this.#others,
       sampled,
       // Beside conversations, health checks and bookkeeping are no fault.
-      lacks: [...(this.#conversations > 0 ? this.#lacks : this.#reasons).values()].filter(
-        ({ kind }) => kind !== "cache" || !this.#tellsCache,
-      ),
+      lacks: [...(this.#conversations > 0 ? this.#lacks : this.#reasons).values()]
+        .filter(({ kind }) => kind !== "cache" || !this.#tellsCache)
+        .concat(this.unrelatedSpans.lacks()),
     });
   }
 

@@ -22,6 +22,7 @@ import type { Survey } from "./census.ts";
 import { folderPathOf, type ListedContext } from "./folder.ts";
 import { lacksOf, noMessages, onlySharedData, withheld } from "./lacks.ts";
 import { SenderFacts } from "./sender-facts.ts";
+import { unrelatedSpansOf } from "./unrelated-spans.ts";
 
 interface Reading {
   readonly changedNs: bigint;
@@ -59,10 +60,14 @@ export class Tally {
   }
 
   addTrace({ contextId: id, spans, logs }: Trace, isInConversation: boolean): void {
+    const unrelated = unrelatedSpansOf(spans);
+    const spansByService = Map.groupBy(spans, ({ service }) => service);
     for (const [service, records] of Map.groupBy([...spans, ...logs], (record) => record.service)) {
       const sender = this.#senderOf("otel", tracePrefixOf(id) ?? "", service);
       sender.addRecords(records);
       const trace = { id, changedNs: lastTimeOf(records) };
+      const own = spansByService.get(service) ?? [];
+      sender.unrelatedSpans.add(trace, own.length, own.filter((span) => unrelated.has(span)).length);
       if (!isInConversation) sender.addOther(trace, spans.length === 0 ? onlyLogs : noModelCalls);
     }
   }

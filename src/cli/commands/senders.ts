@@ -1,5 +1,5 @@
 import type { Sender, SenderLack } from "../../client/conversations.ts";
-import { lackHeadings } from "../../answers/senders/lack-headings.ts";
+import { lackHeadings, unrelatedKind } from "../../answers/senders/lack-headings.ts";
 import { safeJson, withoutControls } from "../../core/utf8.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { notify } from "../notices.ts";
@@ -87,8 +87,10 @@ function senderText(sender: Sender): string {
 }
 
 function lackLines({ kind, count, cause, remedy, example, lastSeen }: SenderLack, total: number): string[] {
+  const amount =
+    kind === unrelatedKind ? `in ${countText(count, "trace", "traces")}` : `${count} of ${total}`;
   return [
-    `  ${lackHeadings[kind] ?? kind} (${count} of ${total}): ${cause}`,
+    `  ${lackHeadings[kind] ?? kind} (${amount}): ${cause}`,
     ...(remedy === "" ? [] : [`    remedy: ${remedy}`]),
     `    newest: ${example}  ${secondText(lastSeen)}`,
   ];

@@ -1722,14 +1722,15 @@ export const InstrumentationSchema: GenMessage<Instrumentation> = /*@__PURE__*/
  */
 export type SenderLack = Message<"converge.ledger.v1.SenderLack"> & {
   /**
-   * text, user, conversation-id, tokens, cache, model, format, messages, access, cut, encrypted, missing or shared.
+   * text, user, conversation-id, tokens, cache, model, format, messages, access, cut, encrypted, missing, shared or
+   * unrelated.
    *
    * @generated from field: string kind = 1;
    */
   kind: string;
 
   /**
-   * The number of conversations, or else of other contexts, that have this lack.
+   * The number of conversations, or else of other contexts, that have this lack. For `unrelated`, the number of traces.
    *
    * @generated from field: uint32 count = 2;
    */
