@@ -58,6 +58,10 @@ const releaseFiles = [
   "coding-agents/real-programs",
   "coding-agents/resume-programs",
   "tracers/real-sdks",
+  // This runs kube-apiserver. The long tier starts the manifest's pod as a process.
+  "deploy/kubernetes-api",
+  // This needs oauth2-proxy. The long tier has console/proxy-sign-in, with a stand-in.
+  "deploy/oauth2-proxy",
   // This repeats runtimes/servers, after two builds of Next.js that take minutes.
   "runtimes/next",
   // These build the previous release from the git history.
