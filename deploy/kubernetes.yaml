@@ -1,7 +1,8 @@
 # One ledger on a volume, for Kubernetes 1.30 or later. docs/operations/team.md has the steps. In short:
 #
 #   converge-ledger keygen --admin-token -o admin.token
-#   kubectl create secret generic converge-ledger --from-file=admin.token
+#   converge-ledger keygen --key-file ledger.key
+#   kubectl create secret generic converge-ledger --from-file=admin.token --from-file=ledger.key
 #   kubectl apply -f deploy/kubernetes.yaml
 #
 # Keep one replica: a second one would be a separate ledger behind the same Service.
@@ -9,9 +10,8 @@
 # For several servers, keep the ledger in PostgreSQL (docs/operations/postgres.md), and change this:
 #   - Make the StatefulSet a Deployment, without serviceName and volumeClaimTemplates, and raise replicas.
 #   - Add a volume named data, with "emptyDir: {}".
-#   - Add the files ledger.key (from "keygen --key-file ledger.key") and password to the Secret.
-#   - Set CONVERGE_LEDGER_STORE to the database's address, CONVERGE_LEDGER_KEY_FILE to /secrets/ledger.key, and
-#     CONVERGE_LEDGER_STORE_PASSWORD_FILE to /secrets/password.
+#   - Add the database's password to the Secret, as the file password.
+#   - Set CONVERGE_LEDGER_STORE to the database's address, and CONVERGE_LEDGER_STORE_PASSWORD_FILE to /secrets/password.
 # The probes stay: a server that waits for its database is alive and not ready.
 apiVersion: v1
 kind: Service
@@ -72,6 +72,9 @@ spec:
               value: always
             - name: CONVERGE_LEDGER_ADMIN_TOKEN_FILE
               value: /secrets/admin.token
+            # Without this, the only copy of the signing key would be on the volume, and the image has no tool to copy it.
+            - name: CONVERGE_LEDGER_KEY_FILE
+              value: /secrets/ledger.key
           ports:
             - name: http
               containerPort: 8080

@@ -88,9 +88,15 @@ async function preparePod(root: string) {
   }
   const secretVolume = pod.volumes.find(({ secret }) => secret !== undefined);
   const tokenFile = join(mountOf(secretVolume?.name), "admin.token");
-  expect(await runExecutable(["keygen", "--admin-token", "-o", tokenFile])).toMatchObject({ code: 0 });
-  giveToGroup(tokenFile);
-  chmodSync(tokenFile, secretVolume?.secret?.defaultMode ?? 0);
+  const keyFile = join(mountOf(secretVolume?.name), "ledger.key");
+  for (const [file, flags] of [
+    [tokenFile, ["--admin-token", "-o"]],
+    [keyFile, ["--key-file"]],
+  ] as const) {
+    expect(await runExecutable(["keygen", ...flags, file], { cwd: root })).toMatchObject({ code: 0 });
+    giveToGroup(file);
+    chmodSync(file, secretVolume?.secret?.defaultMode ?? 0);
+  }
   const volume = mountOf(statefulSet.spec.volumeClaimTemplates[0]?.metadata.name);
   mkdirSync(join(volume, "lost+found"), { mode: 0o700 });
 
