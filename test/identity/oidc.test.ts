@@ -7,6 +7,7 @@ import type { LedgerError } from "../../src/core/errors.ts";
 import { Oidc } from "../../src/record/identity/oidc.ts";
 import { parseClaimRule } from "../../src/record/identity/claim-rules.ts";
 import { NoticeBoard } from "../../src/server/notice-board.ts";
+import { readLines, untilLogged } from "../access/read-lines.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { callTool } from "../support/mcp-call.ts";
 import { startServerProcess } from "../support/server-process.ts";
@@ -175,6 +176,22 @@ test.each([
     displayName,
     name: "oidc:planner",
   });
+});
+
+test("--log-reads names the subject, and the email only if it is verified", async () => {
+  const flags = ["--auth", "always", "--oidc-issuer", issuer, "--oidc-audience", "ledger", "--log-reads"];
+  await using server = await startServerProcess({ flags });
+  for (const isVerified of [true, false]) {
+    const token = await sign({ sub: `s-${isVerified}`, email: "a@example.org", email_verified: isVerified });
+    await createLedgerClient({ url: server.url, token }).append("a", "k", "text");
+    const headers = { authorization: `Bearer ${token}` };
+    await (await fetch(`${server.url}/v1/contexts/a/entries`, { headers })).text();
+  }
+  await untilLogged(server, { caller: "oidc:s-false" });
+  expect(readLines(server)).toEqual([
+    { caller: "oidc:s-true", email: "a@example.org", method: "Get", context: "a" },
+    { caller: "oidc:s-false", method: "Get", context: "a" },
+  ]);
 });
 
 test("an expired token is refused with the field exp, whether it was known before or not", async () => {

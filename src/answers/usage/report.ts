@@ -82,6 +82,8 @@ export async function getUsageReport(
         );
   const report = await count.advance(call, slot, bounds);
   if (count.mustBeginAgain) count = count.again();
+  // The costliest conversations come with their titles.
+  call.reads?.gives(report?.conversations?.map(({ id, user }) => ({ conversation: id, user })) ?? []);
   // The count keeps its periods itself.
   return create(
     GetUsageReportResponseSchema,

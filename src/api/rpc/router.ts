@@ -163,7 +163,9 @@ export function createRpcHandlers(parts: RouterParts): ReadonlyMap<string, Metho
         )(parts.compressAnswers === "accepted" ? sent : acceptingOnlyIfCompressed(sent));
       };
       const isStream = method.methodKind !== "unary";
-      const right = { ...rightOf(method), reading: readingMethod(method.name) };
+      // Health has a method Watch too.
+      const reading = method.parent === Health ? undefined : readingMethod(method.name);
+      const right = { ...rightOf(method), reading };
       return [requestPath, Object.assign(serve, { isStream, right, operation: operations.get(method) })];
     }),
   );
