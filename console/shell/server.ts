@@ -58,6 +58,8 @@ export async function fetchFromServer(input: string | URL | Request, init?: Requ
 const connection = {
   url: serverUrl,
   fetch: fetchFromServer,
+  // With a function, a stream that ends with its token is opened again: a proxy may have refreshed the token.
+  token: () => undefined,
   onRetry: ({ message }) => (outage.value = message),
   interceptors: [
     (next) => async (request) => {

@@ -2,7 +2,7 @@
 
 import { afterAll, describe, expect, test } from "bun:test";
 import type { Page } from "playwright-core";
-import { expectAccessible, lacksChromium, useChromium } from "./browser.ts";
+import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
 import { startTeamLedger } from "./team-ledger.ts";
 
 const open = useChromium();
@@ -14,7 +14,7 @@ const { provider } = ledger;
 type Treatment = string | (() => Response);
 
 /** Passes the console's own files whatever `treat` says, as if the browser had them in its cache. */
-function startProxy(treat: () => Treatment): Bun.Server<undefined> {
+function startProxy(treat: (path: string) => Treatment | Promise<Treatment>): Bun.Server<undefined> {
   return Bun.serve({
     hostname: "127.0.0.1",
     port: 0,
@@ -22,7 +22,7 @@ function startProxy(treat: () => Treatment): Bun.Server<undefined> {
     error: () => new Response(null, { status: 502 }),
     async fetch(request) {
       const { pathname, search } = new URL(request.url);
-      const treatment = pathname.startsWith("/console/") ? "" : treat();
+      const treatment = pathname.startsWith("/console/") ? "" : await treat(pathname);
       if (typeof treatment !== "string") return treatment();
       const { method, signal } = request;
       const headers = new Headers(request.headers);
@@ -71,6 +71,22 @@ describe.skipIf(lacksChromium)("behind a proxy that signs people in (needs Chrom
     await expectEnded(page);
     treatment = token;
     await page.getByText("About chats/refund").waitFor();
+  });
+
+  test("an open page outlives a token that the proxy has refreshed", async () => {
+    let watches = 0;
+    using proxy = startProxy((path) => {
+      const isFirstWatch = path.includes("/Watch") && ++watches === 1;
+      return provider.sign("support", isFirstWatch ? { exp: Date.now() / 1000 + 8 } : {});
+    });
+    await ledger.admin.append("chats/log", "facts", "first fact");
+    await using tab = await open(`${proxy.url.origin}/console/c/chats%2Flog`);
+    await tab.page.getByText("first fact").waitFor();
+    const heading = await tab.page.locator("h1").elementHandle();
+    await until("the watch is opened again", () => watches > 1);
+    await ledger.admin.append("chats/log", "facts", "second fact");
+    await tab.page.getByText("second fact").waitFor();
+    expect(await heading?.isVisible()).toBe(true);
   });
 
   test("a token that expired long ago gets advice for the operator", async () => {

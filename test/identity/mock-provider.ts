@@ -10,6 +10,8 @@ export interface MockProvider extends AsyncDisposable {
   readonly issuer: string;
   /** The claims of each person, by `sub`. The sign-in page has a link for each. Whoever is removed cannot refresh. */
   readonly people: Map<string, JWTPayload>;
+  /** Of the ID tokens that people get from now on, by `sub`; an hour unless set. */
+  readonly lifetimeSeconds: Map<string, number>;
   /** Returns an ID token of a person. */
   readonly sign: (sub: string, changed?: JWTPayload) => Promise<string>;
 }
@@ -19,12 +21,13 @@ export const clientId = "ledger";
 export async function startMockProvider(people: Readonly<Record<string, JWTPayload>>): Promise<MockProvider> {
   const { publicKey, privateKey } = await generateKeyPair("RS256");
   const known = new Map(Object.entries(people));
+  const lifetimeSeconds = new Map<string, number>();
   const sign: MockProvider["sign"] = (sub, changed) =>
     new SignJWT({
       iss: issuer,
       aud: clientId,
       sub,
-      exp: Math.floor(Date.now() / 1000) + 3600,
+      exp: Math.floor(Date.now() / 1000) + (lifetimeSeconds.get(sub) ?? 3600),
       ...known.get(sub),
       ...changed,
     })
@@ -53,7 +56,7 @@ export async function startMockProvider(people: Readonly<Record<string, JWTPaylo
     },
   });
   const issuer: string = server.url.origin;
-  return { issuer, people: known, sign, [Symbol.asyncDispose]: () => server.stop(true) };
+  return { issuer, people: known, lifetimeSeconds, sign, [Symbol.asyncDispose]: () => server.stop(true) };
 }
 
 function signInPage(query: URLSearchParams, subs: readonly string[]): Response {
