@@ -28,7 +28,7 @@ import { openSqliteStore } from "./record/store/sqlite-store.ts";
 import type { Within } from "./system/supervisor/spec.ts";
 import { keepWithinMemory } from "./system/keep-within-memory.ts";
 import { endWithLauncher } from "./system/launcher.ts";
-import { createLog, lineOutput, logStyle } from "./system/log.ts";
+import { createAuditLog, createLog, lineOutput, logStyle } from "./system/log.ts";
 import { isMemoryDirectory, memoryDirectory } from "./system/memory-directory.ts";
 import { findMemoryLimit, type MemoryLimit } from "./system/memory-limit.ts";
 import { runtimeSettings, wantsRuntimeSettings } from "./system/runtime-settings.ts";
@@ -113,9 +113,17 @@ async function serve({ config, settings, warnings, settingsPath }: Resolved<"ser
   const within = endOnMistakes(log);
   const hangUps = hasTerminal() ? undefined : listenForHangUps(log);
   const isNew = config.store === undefined && !existsSync(dataPaths(config.data).ledger);
+  // The wait for a database has no end of its own, and a container's first process ignores signals that it does not handle.
+  const signalledEarly = config.store === undefined ? undefined : stopSignal(hangUps);
   let server: Server;
   try {
-    server = await start({ config, log, within, print: (text) => process.stdout.write(text) });
+    const starting = start({ config, log, within, print: (text) => process.stdout.write(text) });
+    const first = await Promise.race([starting, signalledEarly ?? starting]);
+    if (typeof first === "string") {
+      log.info("stopped before the start had ended", { signal: first });
+      return 0;
+    }
+    server = first;
   } catch (error) {
     const why = (await import("./server/start-failure.ts")).startFailure(error);
     if (why === undefined) throw error;
@@ -125,7 +133,7 @@ async function serve({ config, settings, warnings, settingsPath }: Resolved<"ser
   hangUps?.answer(() => server.reload());
   const hasPortFlag = settings.some(({ source }) => source === portFlag.flag);
   // A program may send a signal as soon as it has read the announcement.
-  const signalled = stopSignal(hangUps);
+  const signalled = signalledEarly ?? stopSignal(hangUps);
   await announce(config, server, { isNew, hasPortFlag, memory });
   return await ended(server, log, signalled, hangUps);
 }
@@ -328,5 +336,6 @@ function createProcessLog({ logLevel, logFormat }: ServerConfig): Log {
   const style = logStyle({ format: logFormat, isTerminal, noColor: process.env["NO_COLOR"] });
   const dropped = (count: number): string =>
     `${count} log lines were dropped, because standard error is not read fast enough\n`;
-  return createLog({ ...style, level: logLevel, write: lineOutput(Bun.stderr.writer(), dropped) });
+  const output = lineOutput(Bun.stderr.writer(), dropped);
+  return { ...createLog({ ...style, level: logLevel, write: output }), audit: createAuditLog(style, output) };
 }

@@ -6,6 +6,7 @@
 
 import type { ConfigError } from "../system/config.ts";
 import type { Clock } from "../core/ports.ts";
+import type { OpenStore } from "../record/ledger/store-port.ts";
 import { answerBudget } from "../api/rpc/byte-budget.ts";
 import { PrometheusMetrics } from "../api/rpc/metrics.ts";
 import type { Within } from "../system/supervisor/spec.ts";
@@ -13,6 +14,7 @@ import { SupervisionTree } from "../system/supervisor/supervision-tree.ts";
 import { openFiles, openFilesMax, watchProcess } from "../system/process-reading.ts";
 import { createSystemClock } from "../system/system-clock.ts";
 import { policyOf } from "./access.ts";
+import { openWhenReachable } from "./database-wait.ts";
 import { DescriptorGuard } from "./descriptor-guard.ts";
 import type { Place } from "../api/feature.ts";
 import { createFeatures } from "./features.ts";
@@ -41,7 +43,7 @@ export interface Server {
   logKey(): Promise<string>;
   /** Resolves when a part failed too often and the server has stopped itself. */
   readonly crashed: Promise<Error>;
-  /** Resolves if the settings are not those of the others that it works with. It goes on until it is stopped. */
+  /** Resolves if the settings do not fit the ledger, or the others that it works with. It goes on until it is stopped. */
   readonly misfit: Promise<ConfigError>;
   /** Reads again what may change in files while the server runs, such as certificates and keys. */
   reload(): void;
@@ -53,21 +55,32 @@ export interface Server {
 }
 
 /**
- * Starts everything. Rejects if a part cannot start, with nothing left running; with ConfigError if a file that a
- * setting names cannot be used; with ListenError or, for gossip, LedgerError if an address cannot be used.
+ * Starts everything, and waits for a database that cannot be reached. Rejects if a part cannot start, with nothing left
+ * running; with ConfigError if a file that a setting names cannot be used; with ListenError or, for gossip, LedgerError if an
+ * address cannot be used.
  */
 export async function startServer(options: ServerOptions): Promise<Server> {
   const { config, log, notices, build, clock = createSystemClock() } = options;
   const readProcess = watchProcess(process);
   const [draining, over] = [new AbortController(), new AbortController()];
   over.signal.addEventListener("abort", () => options.postgres?.stopWaiting());
-  const foundation: Foundation = await createFoundation(options, {
-    clock,
-    draining: draining.signal,
-    ports: () => ({ grpc: listening.grpc.port, http: listening.http.port }),
-    changed: () => readiness.changed(),
-    onCommit: (commit) => metrics.commit(commit),
-  });
+  /** Opened before the parts start, because their starts have a time limit. */
+  let reached: OpenStore | undefined;
+  const openStore = async (): Promise<OpenStore> => {
+    const store = reached;
+    reached = undefined;
+    return store ?? (await options.openStore());
+  };
+  const foundation: Foundation = await createFoundation(
+    { ...options, openStore },
+    {
+      clock,
+      draining: draining.signal,
+      ports: () => ({ grpc: listening.grpc.port, http: listening.http.port }),
+      changed: () => readiness.changed(),
+      onCommit: (commit) => metrics.commit(commit),
+    },
+  );
   const { local, renewals } = foundation;
   const offered = await createFeatures(foundation);
   const { features } = offered;
@@ -101,7 +114,12 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     },
   });
 
-  await tree.start();
+  try {
+    if (options.postgres !== undefined) reached = await openWhenReachable(foundation, listening);
+    await tree.start();
+  } finally {
+    for (const listener of [listening.grpc, listening.http]) listener.endWaiting();
+  }
   renewals.start();
   for (const feature of features) await feature.started?.();
   readiness.started();
@@ -113,6 +131,12 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     await stopGracefully({ foundation, features, listening, tree, draining, over });
     listening.httpBound.stop();
   };
+  // A refusal that is known by now fails the start; one that comes later stops the server.
+  const refusal = await Promise.race([offered.misfit, Promise.resolve(undefined)]);
+  if (refusal !== undefined) {
+    await stop();
+    throw refusal;
+  }
   let stopped: Promise<void> | undefined;
   return {
     grpcPort: listening.grpc.port,
@@ -121,7 +145,7 @@ export async function startServer(options: ServerOptions): Promise<Server> {
     places: features.flatMap((feature) => feature.places?.() ?? []),
     logKey: async () => (await local.integrity.verifierKeys({ kind: "node" })).keys[0] ?? "",
     crashed: tree.crashed,
-    misfit: foundation.extension?.misfit ?? new Promise(() => {}),
+    misfit: Promise.race([offered.misfit, foundation.extension?.misfit ?? offered.misfit]),
     reload: () => renewals.renewAll(),
     stop: () => (stopped ??= stop()),
   };

@@ -65,9 +65,7 @@ export function startWaitingHttp(options: WaitingListenerOptions): WaitingListen
     if (!options.isHostAllowed(request.headers.get("host") ?? undefined)) return refuseHost(request);
     const probed = answerProbe(request, options.check());
     if (probed !== undefined) return probed;
-    const refusal = refuseCaller(request, unavailable());
-    refusal.headers.set("retry-after", String(retryAfterSeconds));
-    return await refusing.fetch(request, { refusal });
+    return await refusing.fetch(request, { refusal: askToRetry(request) });
   };
   const server = Bun.serve({
     hostname: host,
@@ -91,6 +89,14 @@ export function startWaitingHttp(options: WaitingListenerOptions): WaitingListen
       await server.stop(true);
     },
   };
+}
+
+function askToRetry(request: Request): Response {
+  const { body, status, headers } = refuseCaller(request, unavailable());
+  headers.set("retry-after", String(retryAfterSeconds));
+  // A stream is otherwise refused with 200, but clients go on to their next address only after a 503.
+  const isStream = headers.get("content-type")?.startsWith("application/connect+") === true;
+  return new Response(body, { status: isStream ? 503 : status, headers });
 }
 
 function answerProbe({ method, url }: Request, check: Check): Response | undefined {

@@ -47,13 +47,20 @@ async function showReadiness(io: CliIo, options: OptionsOf<typeof grammar>): Pro
   });
   if (!options.quiet) {
     // If the server cannot say, readiness is known all the same.
-    const cluster = await withSession(io, options, askCluster, target).catch((error: unknown) => {
-      if (error instanceof Ended) throw error;
-      return undefined;
-    });
+    const cluster = waitsForDatabase(answer)
+      ? undefined
+      : await withSession(io, options, askCluster, target).catch((error: unknown) => {
+          if (error instanceof Ended) throw error;
+          return undefined;
+        });
     await io.stdout.write(options.json ? answerJson(url, answer, cluster) : answerText(answer, cluster));
   }
   if (!answer.ready) throw new Ended(1);
+}
+
+/** Such a server has no other check yet, and refuses every call. */
+function waitsForDatabase({ lines }: ReadyAnswer): boolean {
+  return lines.every((line) => line.startsWith("[-]database "));
 }
 
 interface ReadyAnswer {
