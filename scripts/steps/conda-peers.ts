@@ -25,6 +25,7 @@ const everydayPackages = {
 const releasePackages = {
   "kube-apiserver": "kubernetes-server>=1.30",
   etcd: "etcd",
+  "oauth2-proxy": "oauth2-proxy>=7.15",
 };
 
 const packages = { ...everydayPackages, ...releasePackages };
