@@ -149,9 +149,11 @@ describePostgres("a server whose database starts late", (database) => {
     await using other = await startServerProcess();
     const url = [waiting.url, other.url];
     await createLedgerClient({ url }).append("demo", "k", "text");
-    const entries = createLedgerClient({ url }).entries("demo")[Symbol.asyncIterator]();
-    expect((await within("a stream has moved on", entries.next())).value).toMatchObject({ key: "k" });
-    await entries.return?.(undefined);
+    const follow = async (): Promise<string | undefined> => {
+      for await (const { key } of createLedgerClient({ url }).entries("demo")) return key;
+      return undefined;
+    };
+    expect(await within("a stream has moved on", follow())).toBe("k");
   });
 
   test.skipIf(lacksPgBouncer)("waits behind a pooler too (needs pgbouncer)", async () => {
