@@ -61,7 +61,7 @@ export async function startMockProvider(people: Readonly<Record<string, JWTPaylo
 
 function signInPage(query: URLSearchParams, subs: readonly string[]): Response {
   const links = subs.map((code) => {
-    const answer = new URLSearchParams({ code, state: query.get("state") ?? "" });
+    const answer = new URLSearchParams({ code, state: query.get("state") ?? "" }).toString();
     return `<a href="${Bun.escapeHTML(`${query.get("redirect_uri")}?${answer}`)}">${Bun.escapeHTML(code)}</a>`;
   });
   return new Response(`<h1>Provider</h1>${links.join(" ")}`, { headers: { "content-type": "text/html" } });

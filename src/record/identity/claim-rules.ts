@@ -55,7 +55,7 @@ export function claimOf(claims: unknown, path: string): unknown {
   if (typeof claims !== "object" || claims === null) return undefined;
   const member = (name: string): unknown =>
     Object.prototype.propertyIsEnumerable.call(claims, name) ? Reflect.get(claims, name) : undefined;
-  let value = member(path) ?? undefined;
+  let value: unknown = member(path) ?? undefined;
   for (let dot = path.indexOf("."); value === undefined && dot >= 0; dot = path.indexOf(".", dot + 1))
     value = claimOf(member(path.slice(0, dot)), path.slice(dot + 1));
   return value;
