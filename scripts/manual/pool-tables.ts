@@ -38,6 +38,8 @@ const scaledPools: Readonly<Record<string, (shares: MemoryShares) => string>> = 
   "watches and followers": (shares) => amount(shares.watchers),
   "connections to the gRPC port": (shares) => amount(shares.grpcConnections),
   "the newest entries of contexts that are read": (shares) => mebibytes(shares.readCacheBytes),
+  "sums of earlier usage reports": (shares) => mebibytes(shares.usagePartsBytes),
+  "messages of the chats that searches have read": (shares) => mebibytes(shares.searchedTextsBytes),
   "caches of SQLite's writer and of the word index": (shares) =>
     mebibytes(shares.writerCacheBytes + shares.segmentCacheBytes),
 };
