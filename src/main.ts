@@ -72,6 +72,7 @@ function tools(): Tools {
       const { storedKeys } = await import("./server/node-key-tools.ts");
       return await storedKeys(config, contextId, await loadHasher());
     },
+    newToken: async () => (await import("./record/access/token-text.ts")).newToken(),
   };
 }
 

@@ -101,4 +101,5 @@ const unusedTools: Tools = {
   copy: unused,
   changeKeys: unused,
   storedKeys: unused,
+  newToken: unused,
 };

@@ -1,3 +1,4 @@
+import type { TokenText } from "../record/access/token-text.ts";
 import type { Access } from "../record/backup/backup-tools.ts";
 import type { Resolved, ServerConfig } from "../system/config.ts";
 import type { CopyRequest, CopyResult } from "../record/copy/copy-ledger.ts";
@@ -33,4 +34,6 @@ export interface Tools {
   changeKeys(config: ServerConfig, change: KeyChange): Promise<ChangedKeys>;
   /** Returns the origin of a context's log, or of the log of logs, and its verifier keys as a server with this configuration has them. */
   storedKeys(config: ServerConfig, contextId: string | undefined): Promise<LogKeys>;
+  /** Makes a token that no ledger knows yet. */
+  newToken(): Promise<TokenText>;
 }

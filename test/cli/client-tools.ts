@@ -19,4 +19,5 @@ export const clientTools: Tools = {
   copy: () => Promise.reject(new Error("copy was called")),
   changeKeys: () => Promise.reject(new Error("changeKeys was called")),
   storedKeys: () => Promise.reject(new Error("storedKeys was called")),
+  newToken: () => Promise.reject(new Error("newToken was called")),
 };

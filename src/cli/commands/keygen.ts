@@ -1,7 +1,6 @@
 import { base64 } from "../../core/base64.ts";
 import { errorCode } from "../../core/errors.ts";
 import { hex } from "../../core/hex.ts";
-import { newToken } from "../../record/access/token-text.ts";
 import { createFile } from "../../system/replace-file.ts";
 import type { CliIo } from "../cli-io.ts";
 import { defineCommand, type Grammar } from "../command.ts";
@@ -58,7 +57,7 @@ with it in --admin-token-file.`,
 /** `keygen`: makes, rotates and retires the keys that checkpoints are signed with, and makes keys for gossip and admin tokens. */
 export const keygenCommand = defineCommand(grammar, async ({ io, tools }, flags) => {
   const json = flags.json === true;
-  if (flags.adminToken === true) return await makeAdminToken(io, adminTokenOutput(flags), json);
+  if (flags.adminToken === true) return await makeAdminToken(io, tools, adminTokenOutput(flags), json);
   if (flags.gossip === true) return await makeGossipKey(io, tools, gossipOutput(flags), json);
   if (flags.output !== undefined) throw new UsageError("--output needs --gossip or --admin-token");
   const change = changeOf(flags);
@@ -126,8 +125,13 @@ async function makeGossipKey(
   await handOver(io, { kind: "key", id, text: base64(key) }, output, json);
 }
 
-async function makeAdminToken(io: CliIo, output: string | undefined, json: boolean): Promise<void> {
-  const { id, text } = newToken();
+async function makeAdminToken(
+  io: CliIo,
+  tools: Tools,
+  output: string | undefined,
+  json: boolean,
+): Promise<void> {
+  const { id, text } = await tools.newToken();
   await handOver(io, { kind: "token", id, text }, output, json);
 }
 
