@@ -231,6 +231,8 @@ export const limits = {
     logListMax: 64,
     logDepthMax: 5,
     logPendingBytesMax: 1 * MiB,
+    auditPendingBytesMax: 8 * MiB,
+    readLinesRememberedMax: 20_000,
     memberNameBytesMax: 255,
     memberMetaBytesMax: 512,
     gossipLabelBytesMax: 255,
