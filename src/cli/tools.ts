@@ -1,4 +1,3 @@
-import type { TokenText } from "../record/access/token-text.ts";
 import type { Access } from "../record/backup/backup-tools.ts";
 import type { Resolved, ServerConfig } from "../system/config.ts";
 import type { CopyRequest, CopyResult } from "../record/copy/copy-ledger.ts";
@@ -35,5 +34,5 @@ export interface Tools {
   /** Returns the origin of a context's log, or of the log of logs, and its verifier keys as a server with this configuration has them. */
   storedKeys(config: ServerConfig, contextId: string | undefined): Promise<LogKeys>;
   /** Makes a token that no ledger knows yet. */
-  newToken(): Promise<TokenText>;
+  newToken(): Promise<{ readonly id: string; readonly text: string }>;
 }
