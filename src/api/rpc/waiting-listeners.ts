@@ -22,7 +22,8 @@ import { cutCall, refuse } from "./grpc/general-stream.ts";
 import { endCall, grpcHeaders } from "./grpc/grpc-answer.ts";
 import type { Check } from "./health-service.ts";
 import { refuseCaller } from "./http/admission.ts";
-import { checkLine, createRefusingApp } from "./http/app.ts";
+import { checkLine, createRefusingApp, readyzParameters } from "./http/app.ts";
+import { readQuery } from "./http/query.ts";
 import { afterBody } from "./http/received-body.ts";
 import { hostRefused, plainText, rawPath, refuseHost } from "./http/refusals.ts";
 import type { Listener, Tls } from "./listeners.ts";
@@ -104,7 +105,7 @@ function answerProbe({ method, url }: Request, check: Check): Response | undefin
   const path = rawPath(url);
   if (path === "/healthz") return new Response("ok\n", { headers: plainText });
   if (path !== "/readyz") return undefined;
-  const verbose = new URL(url, "http://localhost").searchParams.get("verbose") ?? "false";
+  const verbose = readQuery(url, readyzParameters).values.get("verbose") ?? "false";
   if (verbose === "false") return new Response(checkLine(check), { status: 503, headers: plainText });
   const report = { ready: false, degraded: false, checks: [check] };
   return Response.json(report, { status: 503, headers: { "cache-control": "no-store" } });

@@ -57,7 +57,7 @@ export interface HttpAppParts extends Omit<SseParts, "slips" | "pass"> {
 
 /** Of one context, or of many. Ids may have slashes, encoded or as they are. */
 export const watchPath = /^\/v1\/(?:contexts\/(.+)\/)?watch$/;
-const readyzParameters: readonly Parameter[] = [{ name: "verbose" }];
+export const readyzParameters: readonly Parameter[] = [{ name: "verbose" }];
 const tlogParameters: readonly Parameter[] = [
   {
     name: "",
