@@ -66,6 +66,10 @@ test.each([
   for (const part of ['rules" line 2: ', why]) expect(() => readRuleFile(file, parseClaimRule)).toThrow(part);
 });
 
+test("a wrong scope after a right one is not blamed on spaces", () => {
+  expect(() => parseClaimRule("groups=support operate raed:*")).toThrow(/^(?!.*spaces).*"raed:\*"/);
+});
+
 const textOf = (...units: string[]) =>
   fc.string({ unit: fc.constantFrom(...units), minLength: 1, maxLength: 6 });
 const name = textOf("a", "é", ".", ":", "/", "https://", "__proto__");

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { parseScopes, type Scopes, scopeText } from "../access/scopes.ts";
+import { knownScopes, parseScopes, type Scopes, scopeText } from "../access/scopes.ts";
 import { asError, quote } from "../../core/errors.ts";
 
 /** Reads one line. Words with blanks stand in double quotes. Throws an Error that says why not, also from `parseSubject`. */
@@ -21,7 +21,8 @@ export function parseScopeRule<Subject>(
   try {
     return { ...subject, scopes: parseScopes(scopes) };
   } catch (cause) {
-    if (scopes[0]?.includes(":") === true) throw cause;
+    const [first = ""] = scopes;
+    if (first.includes(":") || knownScopes([first]).length > 0) throw cause;
     throw new Error(`${asError(cause).message} (a value with spaces needs double quotes)`, { cause });
   }
 }
