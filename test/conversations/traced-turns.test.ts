@@ -409,6 +409,13 @@ describe("failures", () => {
       ["the chat's route, after the answer", [failed(turn, "500")], ["run"]],
       ["the chat's address, as its caller saw it", [ask(turn), analytics, failed(ask(), "refused")], ["run"]],
       ["what may be the chat's route", [call, early], ["run"]],
+      [
+        "a request that has failed before it had a route",
+        [turn, failed(received("POST", ""), "413")],
+        ["run"],
+      ],
+      ["a question whose answer another request streams", [received("GET", "/events", call), early], ["run"]],
+      ["the chat's route, which only its caller has traced before", [ask(call), early], ["run"]],
       ["any request of a chat without an answer", [analytics], ["run"]],
       ["a tool that is a request", [turn, failed(ofKind("TOOL", { "http.method": "GET" }), "404")], ["tool"]],
     ])("%s", async (_, roots, expected) => {

@@ -9,6 +9,8 @@ import { attributeText, type TelemetryRecord } from "./telemetry-record.ts";
 export interface Traffic {
   /** The same for all requests to one route or address. */
   readonly endpoint: string;
+  /** False without a route or address, as for a request that has failed before it was routed. */
+  readonly hasTarget: boolean;
   /** True for a request that the service has received, with a method that sends data. */
   readonly isSubmission: boolean;
 }
@@ -29,6 +31,7 @@ export function trafficOf({ record, attributes }: TelemetryRecord): Traffic | un
   const target = attributeText(attributes, isSent ? ["url.full", "http.url"] : ["http.route"]);
   return {
     endpoint: `${method ?? ""} ${target?.split("?", 1)[0] ?? ""}`,
+    hasTarget: Boolean(target),
     isSubmission: !isSent && method !== undefined && !readingMethods.has(method),
   };
 }

@@ -65,14 +65,19 @@ function askingTestOf({ spans }: SpanTree, lines: readonly MainLine[]): (span: S
   if (lines.every(({ closing }) => closing.last.error !== undefined)) return () => true;
   const around = new Set(lines.flatMap(({ opening }): (Span | undefined)[] => opening.first.layers));
   const endpoints = new Set<string>();
+  let isSubmissionKnown = false;
   for (const span of spans.toReversed()) {
     if (!around.has(span)) continue;
     around.add(span.parent);
-    if (span.traffic !== undefined) endpoints.add(span.traffic.endpoint);
+    if (span.traffic === undefined) continue;
+    endpoints.add(span.traffic.endpoint);
+    isSubmissionKnown ||= span.traffic.isSubmission;
   }
-  // A queue, or a tracer that loses the context, leaves no request around the calls.
-  return ({ traffic }) =>
-    traffic === undefined || (endpoints.size > 0 ? endpoints.has(traffic.endpoint) : traffic.isSubmission);
+  return ({ traffic }) => {
+    if (traffic === undefined || endpoints.has(traffic.endpoint)) return true;
+    // With a queue, a separate stream for answers or a tracer that loses the context, the question's request is not around the calls.
+    return traffic.isSubmission && !(isSubmissionKnown && traffic.hasTarget);
+  };
 }
 
 function isUnanswered({ run, exchanges }: MainLine): boolean {
