@@ -69,6 +69,7 @@ const readingMethods: Readonly<Record<string, Case<object>>> = {
     { context: trace },
   ],
   ListFeedback: [{ conversationId: chat }, { conversation: chat }],
+  SetTitle: [{ conversationId: trace, title: "" }, { conversation: chat }],
   ExportUser: [{ user }, { user }, ofUser],
   EraseConversations: [{ user, dryRun: true }, { user }],
   SetAttributes: [{ ...preview, names: [{ fact: "user", attribute: word }] }, { prefix: "otel/" }],
@@ -82,7 +83,7 @@ const otherMethods = `
   GetCheckpoint GetTreeHead ProveConsistency ProveContext VerifyContext GetVerifierKeys Join Members Broadcast
   GetContextStatus ListContextStatus GetReplicationStatus ListForks WatchMembers Leave ForgetMember
   ListGossipKeys AddGossipKey UseGossipKey RemoveGossipKey GetConsumer SaveConsumer ListConsumers DeleteConsumer
-  SetTitle ListHalves AddFeedback ListPrices SetPrice RemovePrices LoadPriceList UnloadPriceList
+  ListHalves AddFeedback ListPrices SetPrice RemovePrices LoadPriceList UnloadPriceList
   ListAttributes RegroupTraces SealAttributes Erase Compact BeginBackup ListBackupLogs SignBackup RecordVerifiedBackup
   IssueToken ListTokens RevokeToken WhoAmI IssueTicket Check List Watch ServerReflectionInfo`;
 
@@ -123,6 +124,7 @@ const readingRoutes: Readonly<Record<string, readonly Case<string>[]>> = {
   ],
   "GET /v1/export": [[`GET /v1/export?user=${user}`, { user }, ofUser]],
   "GET /v1/feedback/{context}": [[`GET /v1/feedback/${chat}`, { context: chat }]],
+  "POST /v1/titles/{context}": [[`POST /v1/titles/${chat} {"title":""}`, { conversation: chat }]],
   "GET /v1/overview/preview": [["GET /v1/overview/preview?context=notes/a", note]],
   "PUT /v1/attributes": [[`PUT /v1/attributes?${previewed}&user=${word}`, { prefix: "otel/" }]],
   "DELETE /v1/attributes": [[`DELETE /v1/attributes?${previewed}&facts=tool`, { prefix: "otel/" }]],
@@ -134,7 +136,7 @@ const otherRoutes = `
   ALL /add-checkpoint, ALL /witness/*, ALL /tlog/node/cosigned, ALL /api/public/otel/v1/*, ALL /api/public/scores,
   ALL /api/public/ingestion, GET /api/public/health, GET /api/public/projects, GET /project/*,
   GET /v1/contexts, GET /v1/contexts/{context}, POST /v1/contexts/{context}/entries, POST /v1/feedback/{context},
-  POST /v1/titles/{context}, GET /v1/overview/activity, GET /v1/overview/folders, GET /v1/overview/installation,
+  GET /v1/overview/activity, GET /v1/overview/folders, GET /v1/overview/installation,
   GET /v1/consumers, GET /v1/consumers/{consumer}, PUT /v1/consumers/{consumer}, DELETE /v1/consumers/{consumer},
   GET /v1/prices, PUT /v1/prices, DELETE /v1/prices, PUT /v1/price-list, DELETE /v1/price-list,
   GET /v1/attributes, POST /v1/attributes/regroup`;
@@ -193,6 +195,15 @@ beforeAll(async () => {
     `POST /v1/contexts/notes/a/entries?key=facts&cause=notes/cause@1&meta.about=${word} "The ${word} is red."`,
   ])
     await answerTo(request, bearer(server.adminToken));
+  // While the indexes are behind, an answer may lack what the tests expect it to name.
+  for (const [request, id] of [
+    [`GET /v1/search?${selected}`, note.context],
+    [`GET /v1/conversations?text=${word}`, chat],
+    [`GET /v1/usage?user=${user}`, chat],
+  ] as const)
+    await until(`${request} names ${id}`, async () =>
+      (await (await send(request, bearer(server.adminToken))).text()).includes(id),
+    );
 });
 afterAll(() => server[Symbol.asyncDispose]());
 

@@ -32,6 +32,7 @@ export async function setTitle(
   // An application that sets the same title after each turn must not fill the context.
   if (found.setTitle === title) demandScope(call, place);
   else await writeFeedback(call, { conversationId, place, record: { source: "api", title }, idempotencyKey });
+  if (title === "") call.reads?.write({ conversation: found.ownerId });
   return { conversationId: found.ownerId, title: title || found.derivedTitle };
 }
 

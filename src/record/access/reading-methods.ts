@@ -63,6 +63,8 @@ const rows: Readonly<Record<string, Row>> = {
   ReadInputs: named,
   SealExtract: named,
   ListFeedback: named,
+  // An empty title is answered with the source's own.
+  SetTitle: {},
   ExportUser: named,
   // Its plan names a user's conversations, and the other people in them.
   EraseConversations: named,
