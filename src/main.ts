@@ -35,6 +35,8 @@ import { runtimeSettings, wantsRuntimeSettings } from "./system/runtime-settings
 import { UncaughtErrors } from "./system/uncaught-errors.ts";
 
 const workerUrl = new URL("./server/store-writer.ts", import.meta.url);
+/** How long a stopped server waits for the reader of its log. Docker kills it 2 s after the longest stop. */
+const lastLinesMs = 1000;
 
 endWithLauncher(process.env);
 // A full pipe on stderr that nobody reads would keep the event loop alive for ever: the process ends by itself.
@@ -136,7 +138,12 @@ async function serve({ config, settings, warnings, settingsPath }: Resolved<"ser
   // A program may send a signal as soon as it has read the announcement.
   const signalled = signalledEarly ?? stopSignal(hangUps);
   await announce(config, server, { isNew, hasPortFlag, memory });
-  return await ended(server, log, signalled, hangUps);
+  try {
+    return await ended(server, log, signalled, hangUps);
+  } finally {
+    // The exit discards the lines that their reader has not taken yet.
+    if (config.logReads) await Promise.race([log.audit?.flushed(), Bun.sleep(lastLinesMs)]);
+  }
 }
 
 async function demo(options: DemoOptions): Promise<void> {

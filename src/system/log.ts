@@ -34,6 +34,7 @@ export function createAuditLog(style: Pick<LogOptions, "format" | "colour">, out
   return {
     write: (message, fields) => log.info(message, fields),
     isBackedUp: () => output.pendingBytes() >= limits.auditPendingBytesMax,
+    flushed: output.flushed,
   };
 }
 
@@ -171,6 +172,8 @@ export interface LineOutput {
   /** Writes a line however many wait already. */
   readonly keep: (line: string) => void;
   readonly pendingBytes: () => number;
+  /** Never rejects. */
+  readonly flushed: () => Promise<void>;
 }
 
 /**
@@ -183,6 +186,7 @@ export interface LineOutput {
 export function lineOutput(sink: ByteSink, droppedLine: (count: number) => string): LineOutput {
   let pendingBytes = 0;
   let dropped = 0;
+  let lastFlush = Promise.resolve();
 
   const put = (line: string): void => {
     try {
@@ -194,7 +198,7 @@ export function lineOutput(sink: ByteSink, droppedLine: (count: number) => strin
       const settled = () => {
         pendingBytes -= line.length;
       };
-      flushed.then(settled, settled);
+      lastFlush = flushed.then(settled, settled);
     } catch {
       // The reader has closed. The log is the last to complain, and nobody is left to tell.
     }
@@ -212,5 +216,5 @@ export function lineOutput(sink: ByteSink, droppedLine: (count: number) => strin
     }
     put(line);
   };
-  return Object.assign(write, { keep: put, pendingBytes: () => pendingBytes });
+  return Object.assign(write, { keep: put, pendingBytes: () => pendingBytes, flushed: () => lastFlush });
 }

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
+import { refuseCaller } from "../../src/api/rpc/http/admission.ts";
 import { limits } from "../../src/core/limits.ts";
 import { anonymous } from "../../src/record/access/caller.ts";
 import { Pass } from "../../src/record/access/pass.ts";
@@ -25,7 +26,7 @@ function world(format: "text" | "json" = "json") {
   const parts = { ledger, reserved: new ReservedContexts(ledger) };
   const pass = new Pass(anonymous, { ...parts, readLog });
   const read = (user: string): void => pass.reading(readingMethod("ExportUser")).reads?.gives([{ user }]);
-  return { lines, sinks, state, parts, pass, read };
+  return { lines, sinks, state, parts, pass, read, audit };
 }
 
 test("the same line is written once a minute, however often it comes", () => {
@@ -84,6 +85,34 @@ test("a slow reader of the log loses no line: reads are refused until it catches
   await flushed.promise;
   read("next");
   expect(lines).toHaveLength(given + 1);
+});
+
+test("a stop can wait for the lines that the reader has yet to take", async () => {
+  const { state, read, audit } = world();
+  await audit.flushed();
+  const taken = Promise.withResolvers<number>();
+  state.flushed = taken.promise;
+  read("a");
+  expect(await Promise.race([audit.flushed(), Bun.sleep(0).then(() => "waits")])).toBe("waits");
+  taken.reject(new Error("EPIPE"));
+  await audit.flushed();
+});
+
+test("an EventSource is told to come back while the log has no room", async () => {
+  const { state, pass, read } = world();
+  state.flushed = new Promise(() => {});
+  expect(() => {
+    for (let user = 0; user < 10_000; user += 1) read(String(user).padEnd(4000, "x"));
+  }).toThrow("reads must be logged");
+  const refusal = await Promise.try(() => pass.reading(readingMethod("Watch"))).catch(
+    (error: unknown) => error,
+  );
+  for (const path of ["/v1/watch", "/v1/contexts/c/watch"]) {
+    const url = `http://localhost${path}`;
+    const answer = refuseCaller(new Request(url, { headers: { accept: "text/event-stream" } }), refusal);
+    expect(await answer.text()).toStartWith("retry: 1000\n\n: reads must be logged");
+    expect([answer.ok, refuseCaller(new Request(url), refusal).ok]).toEqual([true, false]);
+  }
 });
 
 test("without the setting, calls share the pass of their caller", () => {

@@ -5,7 +5,7 @@
  */
 
 import { codeToHttpStatus } from "@connectrpc/connect/protocol-connect";
-import { quote } from "../../../core/errors.ts";
+import { LedgerError, quote } from "../../../core/errors.ts";
 import { refused } from "../../../core/reasons.ts";
 import type { Credentials } from "../../../record/access/gate.ts";
 import { toConnectError } from "../connect-error.ts";
@@ -16,6 +16,7 @@ import { rawPath, refusal } from "./refusals.ts";
 import { problem } from "./rest/answers.ts";
 import { langfuseApi, otlpPath, otlpRefusal, scorePaths } from "./rest/otlp.ts";
 import { browserCredential } from "./browser-credentials.ts";
+import { retryStream } from "./sse.ts";
 
 export class RequestCredentials implements Credentials {
   readonly connection: Request;
@@ -49,6 +50,9 @@ export class RequestCredentials implements Credentials {
 export function refuseCaller(request: Request, error: unknown): Response {
   const path = rawPath(request.url);
   if (otlpPath.test(path)) return otlpRefusal(request, error);
+  const isOverloaded = error instanceof LedgerError && error.facts.reason === "OVERLOADED";
+  if (isOverloaded && path.endsWith("/watch"))
+    return retryStream(request, toConnectError(error)) ?? problem(error);
   if (hasProblems(path)) return problem(error);
   return refusal(request, codeToHttpStatus(toConnectError(error).code), error);
 }
