@@ -140,6 +140,7 @@ describe("a sender", () => {
   describe("with many web and database spans", () => {
     const named = { ...bareCall, "session.id": "chat", "user.id": "u", "gen_ai.usage.input_tokens": 3 };
     const query = { "db.system": "postgresql" };
+    const pageLoad = { "http.request.method": "GET" };
     const turn = [
       { id: 1, end: 200, attributes: request },
       { id: 2, parent: 1, attributes: named },
@@ -148,7 +149,7 @@ describe("a sender", () => {
       Array.from({ length }, (_, at) => ({ id: 3 + at, ...spanAt(at) }));
 
     test("is sent to the Collector's recipe if they are in traces of their own", async () => {
-      await storeSpans(...turn, ...many(60, (at) => ({ trace: 2 + (at % 3), attributes: request })));
+      await storeSpans(...turn, ...many(60, (at) => ({ trace: 2 + (at % 3), attributes: pageLoad })));
       const { out } = await cli("senders");
       expect(out).toContain("unrelated spans (in 3 traces): 60 of 62 spans are web requests");
       expect(out).toContain("docs/operations/team.md#drop-unrelated-spans");
@@ -167,6 +168,11 @@ describe("a sender", () => {
       ],
       ["that are few", many(49, () => ({ parent: 1, attributes: query })), ["shop 1 text"]],
       ["that are not most", many(100, (at) => ({ attributes: at % 2 ? query : {} })), ["shop 1 text"]],
+      [
+        "that the recipe keeps",
+        many(60, () => ({ attributes: { "http.request.method": "POST" } })),
+        ["shop 1 text"],
+      ],
       ["that name the user", many(60, () => ({ attributes: { ...query, "user.id": "u" } })), ["shop 1 text"]],
     ])("%s", async (_, spans, expected) => {
       await storeSpans(...turn, ...spans);

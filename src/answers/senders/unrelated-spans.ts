@@ -13,7 +13,10 @@ import { unrelatedKind } from "./lack-headings.ts";
 /** Fewer are not worth a Collector. */
 const unrelatedMin = 50;
 
-/** Takes a whole trace, parents first. A span is related if it names a conversation or a user, or has a call within it. */
+/**
+ * Takes a whole trace, parents first. A span is related if it names a conversation or a user, or has a call within it. Requests
+ * that send data do not count, because the Collector's recipe keeps them.
+ */
 export function unrelatedSpansOf(spans: readonly Span[]): Set<Span> {
   const aroundCalls = new Set<Span | undefined>();
   for (const span of spans.toReversed())
@@ -21,7 +24,9 @@ export function unrelatedSpansOf(spans: readonly Span[]): Set<Span> {
   return new Set(
     spans.filter(
       (span) =>
-        span.traffic !== undefined && (span.named ?? span.user) === undefined && !aroundCalls.has(span),
+        span.traffic?.sendsData === false &&
+        (span.named ?? span.user) === undefined &&
+        !aroundCalls.has(span),
     ),
   );
 }

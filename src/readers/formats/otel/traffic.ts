@@ -11,7 +11,9 @@ export interface Traffic {
   readonly endpoint: string;
   /** False without a route or address, as for a request that has failed before it was routed. */
   readonly hasTarget: boolean;
-  /** True for a request that the service has received, with a method that sends data. */
+  /** True for a request with another method than GET, HEAD or OPTIONS. */
+  readonly sendsData: boolean;
+  /** True for such a request that the service has received. */
   readonly isSubmission: boolean;
 }
 
@@ -29,9 +31,11 @@ export function trafficOf({ record, attributes }: TelemetryRecord): Traffic | un
   const method = attributeText(attributes, methodNames);
   const isSent = record["kind"] === clientSpanKind;
   const target = attributeText(attributes, isSent ? ["url.full", "http.url"] : ["http.route"]);
+  const sendsData = method !== undefined && !readingMethods.has(method);
   return {
     endpoint: `${method ?? ""} ${target?.split("?", 1)[0] ?? ""}`,
     hasTarget: Boolean(target),
-    isSubmission: !isSent && method !== undefined && !readingMethods.has(method),
+    sendsData,
+    isSubmission: sendsData && !isSent,
   };
 }
