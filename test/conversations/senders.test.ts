@@ -140,7 +140,6 @@ describe("a sender", () => {
   describe("with many web and database spans", () => {
     const named = { ...bareCall, "session.id": "chat", "user.id": "u", "gen_ai.usage.input_tokens": 3 };
     const query = { "db.system": "postgresql" };
-    const pageLoad = { "http.request.method": "GET" };
     const turn = [
       { id: 1, end: 200, attributes: request },
       { id: 2, parent: 1, attributes: named },
@@ -149,7 +148,7 @@ describe("a sender", () => {
       Array.from({ length }, (_, at) => ({ id: 3 + at, ...spanAt(at) }));
 
     test("is sent to the Collector's recipe if they are in traces of their own", async () => {
-      await storeSpans(...turn, ...many(60, (at) => ({ trace: 2 + (at % 3), attributes: pageLoad })));
+      await storeSpans(...turn, ...many(60, (at) => ({ trace: 2 + (at % 3), attributes: request })));
       const { out } = await cli("senders");
       expect(out).toContain("unrelated spans (in 3 traces): 60 of 62 spans are web requests");
       expect(out).toContain("docs/operations/team.md#drop-unrelated-spans");
