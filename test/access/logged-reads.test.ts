@@ -208,9 +208,9 @@ beforeAll(async () => {
 afterAll(() => server[Symbol.asyncDispose]());
 
 function send(request: string, headers: Record<string, string>): Promise<Response> {
-  const [, method, path, body] = /^(\S+) (\S+)(?: (.*))?$/.exec(request) ?? [];
+  const [, method = "GET", path, body] = /^(\S+) (\S+)(?: (.*))?$/.exec(request) ?? [];
   const type = body !== undefined && { "content-type": "application/json" };
-  return fetch(`${server.url}${path}`, { method, body, headers: { ...headers, ...type } });
+  return fetch(`${server.url}${path}`, { method, body: body ?? null, headers: { ...headers, ...type } });
 }
 
 /** Reads the whole answer, or a watch until it has caught up. Throws if the request is refused. */
