@@ -104,6 +104,7 @@ test("the token is the only one, commands find it, and it stays revoked after a 
   const server = await start();
   await until("the token is valid", async () => (await answerTo(server, token)) === "OK");
   expect((await runExecutable(["token", "ls", "--url", server.url], { env })).stdout).toContain(token.id);
+  expect((await runExecutable(["status", "--url", server.url], { env })).stderr).toBe("");
   await server.kill();
   const second = await start();
   await clientOf(second, token.text).access.revoke(token.id);
@@ -112,6 +113,11 @@ test("the token is the only one, commands find it, and it stays revoked after a 
   await until("the warning", () => third.stderr().includes(`${token.id} of --admin-token-file is revoked`));
   expect(await answerTo(third, token)).toBe("TOKEN_REVOKED");
   expect((await fetch(`${third.url}/readyz`)).status).toBe(200);
+  expect(await runExecutable(["status", "--url", third.url], { env })).toEqual({
+    code: 0,
+    stdout: "[+]server ok\n",
+    stderr: `the checks and warnings are not shown: they need a valid token with the scope "operate"; the token came from ${token.path}\n`,
+  });
   expect([server, second, third].flatMap(printedTokens)).toEqual([]);
   expect(existsSync(`${data}/admin.token`)).toBe(false);
 });

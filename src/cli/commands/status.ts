@@ -1,5 +1,6 @@
 import { hex } from "../../core/hex.ts";
 import type { ContextStatus, Holder } from "../../gen/converge/ledger/v1/cluster_pb.ts";
+import { tellNotice } from "../backups.ts";
 import type { CliIo } from "../cli-io.ts";
 import { defineCommand, type Grammar, type OptionsOf } from "../command.ts";
 import { type CalledAddress, Ended, UnreachableError } from "../errors.ts";
@@ -54,6 +55,10 @@ async function showReadiness(io: CliIo, options: OptionsOf<typeof grammar>): Pro
           return undefined;
         });
     await io.stdout.write(options.json ? answerJson(url, answer, cluster) : answerText(answer, cluster));
+    if (hidesChecks(answer)) {
+      const message = `the checks and warnings are not shown: they need a valid token with the scope "operate"; ${target.credentials.hint}`;
+      await tellNotice(io, options.json === true, "checks-hidden", message);
+    }
   }
   if (!answer.ready) throw new Ended(1);
 }
@@ -61,6 +66,11 @@ async function showReadiness(io: CliIo, options: OptionsOf<typeof grammar>): Pro
 /** Such a server has no other check yet, and refuses every call. */
 function waitsForDatabase({ lines }: ReadyAnswer): boolean {
   return lines.every((line) => line.startsWith("[-]database "));
+}
+
+/** A caller without the scope "operate" gets one line for the whole server, which looks well even if a part is degraded. */
+function hidesChecks({ lines }: ReadyAnswer): boolean {
+  return lines.every((line) => checkPattern.exec(line)?.[2] === "server");
 }
 
 interface ReadyAnswer {
