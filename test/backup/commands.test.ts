@@ -97,6 +97,7 @@ test("restore says what to do about admin.token", async () => {
   const { stderr } = await runExecutable(["restore", at("tokens"), "--data", at("with-tokens")]);
   expect(stderr).toContain("auditors need that key in their policies, and witnesses in --witness-logs");
   expect(stderr).toContain("admin.token is not restored");
+  expect(stderr).toContain("keep your --admin-token-file");
 });
 
 test("a restore repeats the erasures and revocations of a newer source, or says that it cannot", async () => {

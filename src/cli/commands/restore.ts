@@ -17,7 +17,7 @@ import { collect, configOption, jsonOption, loadSettings, settingOptions } from 
 import { countText, row } from "../text.ts";
 
 const tokensLine =
-  'the tokens in the backup stay valid, and admin.token is not restored or issued again: copy the old one into the data directory. If it is lost, run "converge-ledger keygen --admin-token -o FILE", and serve with --admin-token-file FILE (docs/operations/security.md)';
+  'the tokens in the backup stay valid, and admin.token is not restored or issued again: keep your --admin-token-file, or copy the old admin.token into the data directory. If it is lost, run "converge-ledger keygen --admin-token -o FILE", and serve with --admin-token-file FILE (docs/operations/security.md)';
 
 const grammar = {
   description: "restore a backup into an empty data directory or PostgreSQL database",
