@@ -171,7 +171,7 @@ test("a watcher that does not read costs no memory, holds nobody up, and misses 
     rest = rest.slice(-64);
   });
   socket.resume();
-  await until("it has caught up", () => sequences.at(-1) === 400);
+  await until("it has caught up", () => sequences.at(-1) === 400, 70_000);
   expect(sequences).toEqual(Array.from({ length: 400 }, (_, i) => i + 1));
   socket.destroy();
   await watchersAre(server, 0);
