@@ -8,7 +8,7 @@ import { openPageFolder, type PageFolder } from "./page-folder.ts";
 setDefaultTimeout(120_000);
 
 /** Languages of blocks that show something, and are nothing to run. test/adapters/duckdb.test.ts runs the SQL. */
-const shown = ["text", "json", "sql", "promql", "nginx"];
+const shown = ["text", "json", "sql", "promql", "nginx", "yaml"];
 
 const pages: { readonly path: string; readonly blocks: readonly CodeBlock[] }[] = [];
 for (const path of documents().toSorted())
@@ -107,6 +107,13 @@ test("only these examples are not run", () => {
     "docs/operations/running.md: needs systemd and root",
     "docs/operations/running.md: needs Docker",
     "docs/operations/scaling.md: needs a database; test/postgres copies so",
+    "docs/operations/team.md: needs Docker",
+    "docs/operations/team.md: needs Kubernetes",
+    "docs/operations/team.md: needs Kubernetes",
+    "docs/operations/team.md: needs Kubernetes",
+    "docs/operations/team.md: needs Kubernetes and a bucket",
+    "docs/operations/team.md: needs a bucket",
+    "docs/operations/team.md: needs a Collector",
     "docs/reference/api.md: installs packages from PyPI",
     "docs/reference/cli.md: test/demo runs it",
     "docs/reference/first-implementation.md: needs a snapshot of the first implementation",
