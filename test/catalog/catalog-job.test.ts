@@ -360,34 +360,6 @@ test("the job marks few contexts in a transaction, until a backlog turns out to 
   expect(await marksOfWrites(70)).toEqual([32, 32, 6]);
 });
 
-test.each([
-  ["at once after a second of marking without appends", false, 0],
-  ["a second after the marking, if appends came during it", true, idleMs],
-])("a backlog is read %s", async (_, hasAppends, waitMs) => {
-  const world = catalogWorld();
-  const { clock, catalogStore } = world;
-  const write = catalogStore.write.bind(catalogStore);
-  const last = { pages: 0, markedMs: 0, storedMs: 0 };
-  spyOn(catalogStore, "write").mockImplementation(async (change) => {
-    if (change.marks?.length) {
-      await clock.advance(idleMs / 2);
-      last.pages += 1;
-      last.markedMs = clock.monotonicMs();
-    }
-    if (change.rows?.length) last.storedMs = clock.monotonicMs();
-    return await write(change);
-  });
-  await using running = start(world, { entries: async () => (hasAppends ? last.pages : 0) });
-  await say(world.ledger, "first", "hello");
-  await running.wait(5);
-  await Promise.all(Array.from({ length: 70 }, (_, at) => say(world.ledger, `chats/${at}`, "hello")));
-  while ((await catalogStore.countMarks()) > 0 || last.pages < 4) {
-    await clock.advance(idleMs);
-    for (let turns = 0; turns < 1000; turns += 1) await nextTurn();
-  }
-  expect(last.storedMs - last.markedMs).toBe(waitMs);
-});
-
 test("beside steady appends the job marks a backlog in short transactions", async () => {
   const world = catalogWorld();
   using write = spyOn(world.catalogStore, "write");

@@ -77,10 +77,6 @@ export class CatalogJob {
   #followedMs = -Infinity;
   /** The pages since all changes were last marked. */
   #pagesInRow = 0;
-  /** The first of those pages since which no entry has come. */
-  #silentFrom = { atMs: 0, entries: 0 };
-  /** For so long no entry had come when the last page was marked. It counts as a part of the wait for an idle ledger. */
-  #silentMs = 0;
   #probed = { atMs: -Infinity, entries: 0 };
   /** True while another server has changes to mark. */
   #awaitsMarks = false;
@@ -158,7 +154,7 @@ export class CatalogJob {
       if (outcome !== "more") break;
       await clock.yield();
     }
-    return this.#isIdle ? 0 : Math.max(0, idleMs - this.#silentMs);
+    return this.#isIdle ? 0 : idleMs;
   }
 
   /** While a crowd talks, one look marks and reads the chats of several seconds. Its silence ends the wait. */
@@ -216,7 +212,6 @@ export class CatalogJob {
   async #untilMarked(): Promise<StepOutcome | undefined> {
     const snapshot = await this.#catalog.writer.snapshot();
     this.#awaitsMarks = false;
-    this.#silentMs = 0;
     if (snapshot === undefined) return this.#parts.isOnDuty() ? await this.#follow() : "idle";
     return await (this.#share.isMine(markingId) ? this.#follow() : this.#observe(snapshot));
   }
@@ -226,17 +221,12 @@ export class CatalogJob {
     const { writer, parts } = this.#catalog;
     const sparesAppends = this.#pace.isBusy && !this.#pace.isFull && this.#pagesInRow < mediumPagesMax;
     const size = this.#pagesInRow < smallPagesMax ? "small" : sparesAppends ? "medium" : "large";
-    const entries = this.#entries.atStep;
-    const pageMs = parts.clock.monotonicMs();
-    if (this.#pagesInRow === 0 || entries !== this.#silentFrom.entries)
-      this.#silentFrom = { atMs: pageMs, entries };
     const followed = await writer.follow(size);
     if (followed === undefined) return "idle";
     this.#pagesInRow = followed.behind > 0 ? this.#pagesInRow + 1 : 0;
     if (followed.behind > 0) return "more";
     if (!this.#hasRetriedGaps) await this.#retryGaps(followed.keys.undecided);
-    this.#silentMs = pageMs - this.#silentFrom.atMs;
-    this.#quiet.observe(followed, this.#silentMs);
+    this.#quiet.observe(followed);
     this.#followedMs = parts.clock.monotonicMs();
     return undefined;
   }

@@ -66,13 +66,10 @@ export class QuietMarks {
     return this.#clock.monotonicMs() - this.#changedMs >= idleMs;
   }
 
-  /**
-   * Takes the catalog when few changes or none are left to mark, and the time for which no entry is known to have come. The marks that
-   * it has the first time are taken for old ones.
-   */
-  observe({ version, manifest, behind }: Followed, silentMs = 0): void {
+  /** Takes the catalog when few changes or none are left to mark. The marks that it has the first time are taken for old ones. */
+  observe({ version, manifest, behind }: Followed): void {
     const nowMs = this.#clock.monotonicMs();
-    if (manifest.position !== this.#position || behind > 0) this.#changedMs = nowMs - silentMs;
+    if (manifest.position !== this.#position || behind > 0) this.#changedMs = nowMs;
     this.#position = manifest.position;
     if (this.#versions.at(-1)?.version !== version) this.#versions.push({ version, atMs: nowMs });
     while ((this.#versions[1]?.atMs ?? nowMs) <= nowMs - quietMs) this.#versions.shift();
