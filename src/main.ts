@@ -28,7 +28,7 @@ import { openSqliteStore } from "./record/store/sqlite-store.ts";
 import type { Within } from "./system/supervisor/spec.ts";
 import { keepWithinMemory } from "./system/keep-within-memory.ts";
 import { endWithLauncher } from "./system/launcher.ts";
-import { createAuditLog, createLog, lineOutput, logStyle } from "./system/log.ts";
+import { type BufferedAuditLog, createAuditLog, createLog, lineOutput, logStyle } from "./system/log.ts";
 import { isMemoryDirectory, memoryDirectory } from "./system/memory-directory.ts";
 import { findMemoryLimit, type MemoryLimit } from "./system/memory-limit.ts";
 import { runtimeSettings, wantsRuntimeSettings } from "./system/runtime-settings.ts";
@@ -142,7 +142,7 @@ async function serve({ config, settings, warnings, settingsPath }: Resolved<"ser
     return await ended(server, log, signalled, hangUps);
   } finally {
     // The exit discards the lines that their reader has not taken yet.
-    if (config.logReads) await Promise.race([log.audit?.flushed(), Bun.sleep(lastLinesMs)]);
+    if (config.logReads) await Promise.race([log.audit.flushed(), Bun.sleep(lastLinesMs)]);
   }
 }
 
@@ -339,7 +339,7 @@ function memoryText({ bytes, source }: MemoryLimit): string {
   return `${Math.floor(bytes / 2 ** 20)} MiB (${source})`;
 }
 
-function createProcessLog({ logLevel, logFormat }: ServerConfig): Log {
+function createProcessLog({ logLevel, logFormat }: ServerConfig): Log & { readonly audit: BufferedAuditLog } {
   const isTerminal = process.stderr.isTTY === true;
   const style = logStyle({ format: logFormat, isTerminal, noColor: process.env["NO_COLOR"] });
   const dropped = (count: number): string =>

@@ -26,8 +26,6 @@ export interface AuditLog {
   write(message: string, fields: LogFields): void;
   /** True while so many lines wait for the reader of the log that what causes them must stop. */
   isBackedUp(): boolean;
-  /** Resolves once the reader has taken all lines so far, or has closed. */
-  flushed(): Promise<void>;
 }
 
 /** What somebody should look after. */

@@ -28,8 +28,16 @@ export function createLog({ level: lowest, format, colour, write }: LogOptions):
   return { debug: at("debug"), info: at("info"), warn: at("warn"), error: at("error") };
 }
 
+export interface BufferedAuditLog extends AuditLog {
+  /** Resolves once the reader has taken all lines so far, or has closed. */
+  flushed(): Promise<void>;
+}
+
 /** Returns a log whose lines have the level `info`, and share `output` with the others. */
-export function createAuditLog(style: Pick<LogOptions, "format" | "colour">, output: LineOutput): AuditLog {
+export function createAuditLog(
+  style: Pick<LogOptions, "format" | "colour">,
+  output: LineOutput,
+): BufferedAuditLog {
   const log = createLog({ ...style, level: "info", write: output.keep });
   return {
     write: (message, fields) => log.info(message, fields),

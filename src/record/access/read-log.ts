@@ -33,7 +33,7 @@ const keyLengthMax = 200;
 
 /** Writes the same line at most once a minute. */
 export class ReadLog {
-  readonly #log: Omit<AuditLog, "flushed">;
+  readonly #log: AuditLog;
   readonly #clock: Pick<Clock, "monotonicMs">;
   /** When lines were written, the oldest first. */
   readonly #writtenAtMs = new Map<string, number>();
