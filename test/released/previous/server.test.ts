@@ -1,6 +1,6 @@
 // A recent release serves a ledger that this checkout has written and indexed, and this checkout then takes it over again.
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { bodyOf, rpc, type Target } from "../../../scripts/record-release/calls.ts";
+import { bodyOf, type Exchange, rpc, type Target } from "../../../scripts/record-release/calls.ts";
 import { contexts, entry, longSizes } from "../../../scripts/record-release/content.ts";
 import { append } from "../../../scripts/record-release/fill.ts";
 import { embeddingFlags, untilIndexed } from "../../../scripts/record-release/indexes.ts";
@@ -18,6 +18,14 @@ import { describeWaysBack } from "./ways-back.ts";
 
 /** Release 0.5.0 keeps their data, and lacks some of their calls and fields. */
 const newTopics: readonly Topic[] = ["conversations", "labelled chats"];
+
+/** Fields of answers that release 0.6.0 does not have. */
+const newFields: ReadonlySet<string> = new Set(["stoppedCalls"]);
+
+function withoutNewFields({ call, answer }: Exchange): Exchange {
+  const text = JSON.stringify(answer, (name, value: unknown) => (newFields.has(name) ? undefined : value));
+  return { call, answer: JSON.parse(text) as Exchange["answer"] };
+}
 
 describeWaysBack("a ledger", {
   async write({ data, storeFlags }, folder, backUp) {
@@ -59,7 +67,7 @@ describeWaysBack("a ledger", {
       test(`it answers as this checkout did: ${topic}`, async () => {
         const exchanges = ledger().written.exchanges[topic] ?? [];
         expect(exchanges).not.toBeEmpty();
-        await expectAnswers(target, exchanges);
+        await expectAnswers(target, exchanges.map(withoutNewFields));
       });
 
     if (!isRestored)
