@@ -531,7 +531,10 @@ export const otherReasonTexts: Partial<Record<ErrorCode, Readonly<Record<string,
       "retry with the same idempotency key",
     ],
     HOME_DISPUTED: ["the nodes disagree about the context's leader", "try again"],
-    HOME_NOT_READY: ["the context's leader has not finished taking over", "try again"],
+    HOME_NOT_READY: [
+      "the context's leader has not finished taking over, or the replica that answered is behind",
+      "try again",
+    ],
     JOIN_ADDRESS_UNKNOWN: [
       "in a JoinOutcome: a host name cannot be resolved",
       "check the name and the resolver, or give an IP address",

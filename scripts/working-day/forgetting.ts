@@ -85,8 +85,9 @@ export class Forgetting {
   }
 
   async #erase(person: Person, mayBeIncomplete: boolean): Promise<boolean> {
-    const { ledger, outages, journal } = this.#settings;
+    const { ledger, outages, journal, upgraded } = this.#settings;
     const { id } = person;
+    const meetsOldServer = Bun.peek.status(upgraded) === "pending";
     const hasLackedNode = outages.watch();
     const startMs = Date.now();
     try {
@@ -100,7 +101,10 @@ export class Forgetting {
         journal.differ(`the erasure of ${id} names other users: ${otherUsers.join(", ")}`);
       return true;
     } catch (error) {
-      if (hasLackedNode() && readFailure(error).code === "UNAVAILABLE") {
+      const { code, reason } = readFailure(error);
+      // A node of 0.6.0 that is stopping takes its outdated replica for another history.
+      const isOfOldNode = meetsOldServer && reason === "HISTORY_REPLACED";
+      if (hasLackedNode() && (code === "UNAVAILABLE" || isOfOldNode)) {
         journal.record(`incomplete for ${id} without a node: ${String(error)}`);
         journal.count("  erased again after a node was away");
         await outages.untilOver();

@@ -245,6 +245,7 @@ export class SelectionReader {
       resumeToken: noToken,
       maxBytes: pageBytesMax,
       minSequence: 0n,
+      knownSequence: through,
     };
     if (afterHash === undefined || after === 0) return await this.#ledger.get(request);
     if (key === "") {

@@ -29,7 +29,7 @@ import { forwardedRecentList, listAllRecent } from "./cluster-recent-lists.ts";
 import { ClusterWatches } from "./cluster-watches.ts";
 import { anyCopySuffix, Forwarder } from "./forwarder.ts";
 import { listsOfAll, withReport } from "./node-lists.ts";
-import { toldToPeer } from "./outcomes.ts";
+import { toldToPeer, shorterThanKnown } from "./outcomes.ts";
 import { decodeWatchOpen, snapshotParts, verifySteps, watchMessages } from "./streams.ts";
 import { ClusterFollowing } from "../following/cluster-following.ts";
 import {
@@ -127,8 +127,15 @@ export class ClusterLedger implements LedgerApi {
 
   get(request: GetRequest, signal?: AbortSignal): Promise<GetResult> {
     const { routing, local } = this.#parts;
-    if (routing.isCurrent(request.contextId)) return local.get(request, signal);
-    return this.#reads.get(request, { hops: 0, signal, holder: request.holder });
+    const { contextId, knownSequence, holder } = request;
+    const reading = routing.isCurrent(contextId)
+      ? local.get(request, signal)
+      : this.#reads.get(request, { hops: 0, signal, holder });
+    if (knownSequence === undefined) return reading;
+    return reading.then((answer) => {
+      if (answer.latestSequence < knownSequence) throw shorterThanKnown(contextId);
+      return answer;
+    });
   }
 
   watch(request: WatchRequest, sink: WatchSink): Promise<Watching> {

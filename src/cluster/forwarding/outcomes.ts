@@ -158,6 +158,13 @@ export function notCurrent(cause: unknown): LedgerError {
   return unavailable(text, { reason: "HOME_NOT_READY", remedy: "try again", retryAfterMs: 500 }, cause);
 }
 
+/** Returns UNAVAILABLE. A node that is stopping or was paused may be behind without knowing it, even as the leader. */
+export function shorterThanKnown(contextId: string): LedgerError {
+  const text = `context ${quote(contextId)} has fewer entries than were listed: the replica that answered is behind, or the history was replaced`;
+  const remedy = "try again; if that fails too, start again from the beginning";
+  return unavailable(text, { reason: "HOME_NOT_READY", ...ofContext(contextId), remedy });
+}
+
 function unavailable(text: string, facts: ErrorFacts, cause?: unknown): LedgerError {
   return new LedgerError("UNAVAILABLE", text, { retryAfterMs: 200, ...facts }, { cause });
 }

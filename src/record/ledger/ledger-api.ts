@@ -40,6 +40,8 @@ export interface GetRequest extends Omit<GetInput, "contextId" | "key"> {
   readonly minSequence: bigint;
   /** True if any copy may answer, also one that has not heard of the newest entries. */
   readonly anyCopy?: boolean;
+  /** An entry that the caller knows of, as from a list. A cluster fails with UNAVAILABLE if the copy that answers ends before it. */
+  readonly knownSequence?: number;
 }
 
 /** Reads all entries of a context, from the first one. */

@@ -64,7 +64,9 @@ export const entriesParameters: readonly QueryParameter[] = [
   },
 ];
 
-type Range = Required<Omit<GetRequest, "maxBytes" | "hold" | "anyCopy" | "isCheck" | "holder">>;
+type Range = Required<
+  Omit<GetRequest, "maxBytes" | "hold" | "anyCopy" | "knownSequence" | "isCheck" | "holder">
+>;
 
 /** Answers a page of entries, or, to clients that accept them, a line for each entry that was asked for. */
 export async function readEntries(read: Asked): Promise<Response> {

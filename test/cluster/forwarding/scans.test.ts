@@ -1,0 +1,52 @@
+import { describe, expect, spyOn, test } from "bun:test";
+import { countEntries } from "../../../src/answers/scan/count.ts";
+import { type ScanCall, scanEntries } from "../../../src/answers/scan/scan.ts";
+import { callOf, selection } from "../../search/scan/scanning.ts";
+import { appendMany, factsOf } from "../../support/ledger-world.ts";
+import { ClusterWorld } from "../support/cluster-world.ts";
+
+/** A context of 3 entries, of which the second node has 2. */
+async function lagging(): Promise<ClusterWorld> {
+  const world = new ClusterWorld({ nodes: 4, holders: 3 });
+  await appendMany(world.node(1).local, "c", 2);
+  await world.copy(1, 2);
+  await appendMany(world.node(1).local, "c", 1);
+  return world;
+}
+
+async function scanned(call: ScanCall): Promise<number> {
+  const request = { selection: selection(), keepParts: true, allowGaps: true, resumeToken: "" };
+  return (await Array.fromAsync(scanEntries(call, request))).flatMap(({ entries }) => entries).length;
+}
+
+async function counted(call: ScanCall): Promise<number> {
+  const request = { selection: selection(), groupBy: ["key"], sums: [], timeZone: "", allowGaps: true };
+  const { tally } = await countEntries(call, { ...request, pageToken: "" });
+  return tally.total.count;
+}
+
+describe.each([
+  ["a scan", scanned],
+  ["a count", counted],
+])("%s that has listed more entries than the answering replica has", (_, read) => {
+  test.each([2, 4])("is unavailable at node %d until the leader is back", async (number) => {
+    const cluster = await lagging();
+    const { world, ledger } = cluster.node(number);
+    const get = ledger.get.bind(ledger);
+    const losingLeader = spyOn(ledger, "get").mockImplementation((request) => {
+      cluster.dead.add("n1");
+      return get(request);
+    });
+    expect(await factsOf(read(callOf(world, { ledger })))).toMatchObject({ code: "UNAVAILABLE" });
+    losingLeader.mockRestore();
+    cluster.dead.clear();
+    expect(await read(callOf(world, { ledger }))).toBe(3);
+  });
+
+  test("is unavailable at a node that still takes itself for the leader", async () => {
+    const { world, ledger, routing } = (await lagging()).node(2);
+    routing.home = routing.selfId;
+    await routing.lead();
+    expect(await factsOf(read(callOf(world, { ledger })))).toMatchObject({ code: "UNAVAILABLE" });
+  });
+});
