@@ -533,7 +533,7 @@ export const otherReasonTexts: Partial<Record<ErrorCode, Readonly<Record<string,
     HOME_DISPUTED: ["the nodes disagree about the context's leader", "try again"],
     HOME_NOT_READY: [
       "the context's leader has not finished taking over, or the replica that answered is behind",
-      "try again",
+      "try again; if a count keeps failing, start it without its token",
     ],
     JOIN_ADDRESS_UNKNOWN: [
       "in a JoinOutcome: a host name cannot be resolved",

@@ -204,7 +204,8 @@ export function answerFrom(all: readonly StoredEntry[], request: GetRequest): Ge
     resumeToken.length === 0
       ? Math.min(latestSequence, Number(request.afterSequence))
       : all.findLast(({ sequence }) => sameBytes(tokenAt(sequence), resumeToken))?.sequence;
-  if (after === undefined || request.minSequence > latestSequence) return undefined;
+  const lacksEntry = request.minSequence > latestSequence || (request.knownSequence ?? 0) > latestSequence;
+  if (after === undefined || lacksEntry) return undefined;
   const end = beforeSequence === 0n ? latestSequence : Math.min(latestSequence, Number(beforeSequence) - 1);
   const through = Math.max(after, end);
   const inRange = all.slice(after, through).filter((stored) => key === "" || entryOf(stored)?.key === key);

@@ -1,8 +1,9 @@
 import { describe, expect, spyOn, test } from "bun:test";
 import { countEntries } from "../../../src/answers/scan/count.ts";
 import { type ScanCall, scanEntries } from "../../../src/answers/scan/scan.ts";
+import { ContextSet } from "../../../src/record/ledger/context-set.ts";
 import { callOf, selection } from "../../search/scan/scanning.ts";
-import { appendMany, factsOf } from "../../support/ledger-world.ts";
+import { appendMany, failureOf } from "../../support/ledger-world.ts";
 import { ClusterWorld } from "../support/cluster-world.ts";
 
 /** A context of 3 entries, of which the second node has 2. */
@@ -14,8 +15,8 @@ async function lagging(): Promise<ClusterWorld> {
   return world;
 }
 
-async function scanned(call: ScanCall): Promise<number> {
-  const request = { selection: selection(), keepParts: true, allowGaps: true, resumeToken: "" };
+async function scanned(call: ScanCall, selected = selection()): Promise<number> {
+  const request = { selection: selected, keepParts: true, allowGaps: true, resumeToken: "" };
   return (await Array.fromAsync(scanEntries(call, request))).flatMap(({ entries }) => entries).length;
 }
 
@@ -24,6 +25,24 @@ async function counted(call: ScanCall): Promise<number> {
   const { tally } = await countEntries(call, { ...request, pageToken: "" });
   return tally.total.count;
 }
+
+async function expectTooShort(reading: Promise<number>): Promise<void> {
+  const { code, facts, message } = await failureOf(reading);
+  expect([code, facts.reason]).toEqual(["UNAVAILABLE", "HOME_NOT_READY"]);
+  expect(message).toContain("fewer entries than were listed");
+}
+
+test("an erasure's set of contexts does not take a replica that is behind for the whole context", async () => {
+  const cluster = await lagging();
+  const { world, ledger } = cluster.node(2);
+  const call = callOf(world);
+  const set = new ContextSet(ledger, undefined, call.signal);
+  set.expect(["c"]);
+  await set.describe("c");
+  cluster.dead.add("n1");
+  const ofContext = selection({ contexts: { id: "c", isPrefix: false } });
+  await expectTooShort(scanned({ ...call, ledger: set }, ofContext));
+});
 
 describe.each([
   ["a scan", scanned],
@@ -37,7 +56,7 @@ describe.each([
       cluster.dead.add("n1");
       return get(request);
     });
-    expect(await factsOf(read(callOf(world, { ledger })))).toMatchObject({ code: "UNAVAILABLE" });
+    await expectTooShort(read(callOf(world, { ledger })));
     losingLeader.mockRestore();
     cluster.dead.clear();
     expect(await read(callOf(world, { ledger }))).toBe(3);
@@ -47,6 +66,6 @@ describe.each([
     const { world, ledger, routing } = (await lagging()).node(2);
     routing.home = routing.selfId;
     await routing.lead();
-    expect(await factsOf(read(callOf(world, { ledger })))).toMatchObject({ code: "UNAVAILABLE" });
+    await expectTooShort(read(callOf(world, { ledger })));
   });
 });
