@@ -65,7 +65,7 @@ export class Forgetting {
     const { crowd, journal, upgraded } = this.#settings;
     const running = this.#answeringChats(person);
     const answers = running.flatMap((chat) => crowd.answering.get(chat) ?? []);
-    const meetsOldServer = Bun.peek.status(upgraded) === "pending";
+    const meetsOldServer = this.#hasOldServer();
     // A chat's first trace may arrive between the erasure's plan and its end.
     const isExporting = crowd.chats.some(
       (chat) =>
@@ -85,9 +85,9 @@ export class Forgetting {
   }
 
   async #erase(person: Person, mayBeIncomplete: boolean): Promise<boolean> {
-    const { ledger, outages, journal, upgraded } = this.#settings;
+    const { ledger, outages, journal } = this.#settings;
     const { id } = person;
-    const meetsOldServer = Bun.peek.status(upgraded) === "pending";
+    const meetsOldServer = this.#hasOldServer();
     const hasLackedNode = outages.watch();
     const startMs = Date.now();
     try {
@@ -114,6 +114,10 @@ export class Forgetting {
       journal.record(`incomplete for ${id}: ${error.message}`);
       return false;
     }
+  }
+
+  #hasOldServer(): boolean {
+    return Bun.peek.status(this.#settings.upgraded) === "pending";
   }
 
   #answeringChats(person: Person): Chat[] {

@@ -1,20 +1,12 @@
 import { describe, expect, test } from "bun:test";
 import type { GetRequest } from "../../../src/record/ledger/ledger-api.ts";
 import { ClusterWorld } from "../support/cluster-world.ts";
+import { lagging } from "../support/lagging.ts";
 import { appendMany, factsOf, failureOf } from "../../support/ledger-world.ts";
 
 function asking(parts: Partial<GetRequest> = {}): GetRequest {
   const unset = { key: "", afterSequence: 0n, limit: 0, maxBytes: 0, minSequence: 0n };
   return { contextId: "c", ...unset, resumeToken: new Uint8Array(), ...parts };
-}
-
-/** A context of 3 entries, of which the second holder has 2 and the third none yet. */
-async function lagging(nodes = 4): Promise<ClusterWorld> {
-  const world = new ClusterWorld({ nodes, holders: 3 });
-  await appendMany(world.node(1).local, "c", 2);
-  await world.copy(1, 2);
-  await appendMany(world.node(1).local, "c", 1);
-  return world;
 }
 
 const sizeAt = async (

@@ -3,17 +3,8 @@ import { countEntries } from "../../../src/answers/scan/count.ts";
 import { type ScanCall, scanEntries } from "../../../src/answers/scan/scan.ts";
 import { ContextSet } from "../../../src/record/ledger/context-set.ts";
 import { callOf, selection } from "../../search/scan/scanning.ts";
-import { appendMany, failureOf } from "../../support/ledger-world.ts";
-import { ClusterWorld } from "../support/cluster-world.ts";
-
-/** A context of 3 entries, of which the second node has 2. */
-async function lagging(): Promise<ClusterWorld> {
-  const world = new ClusterWorld({ nodes: 4, holders: 3 });
-  await appendMany(world.node(1).local, "c", 2);
-  await world.copy(1, 2);
-  await appendMany(world.node(1).local, "c", 1);
-  return world;
-}
+import { failureOf } from "../../support/ledger-world.ts";
+import { lagging } from "../support/lagging.ts";
 
 async function scanned(call: ScanCall, selected = selection()): Promise<number> {
   const request = { selection: selected, keepParts: true, allowGaps: true, resumeToken: "" };
