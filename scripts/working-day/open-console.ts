@@ -35,48 +35,63 @@ export function launchBrowser(): Promise<Browser> {
   });
 }
 
+interface Moments {
+  readonly upgraded: Promise<void>;
+  /** The day's events are over, and its time is up. The crowd talks on until the console has been checked. */
+  readonly over: Promise<unknown>;
+  readonly closing: AbortSignal;
+}
+
 /** The old version's list stays open through the upgrade. The new one is loaded once, and must outlast the kills. */
 export async function watchConsole(
   browser: Browser,
   settings: ConsoleSettings,
-  { upgraded, closing }: { upgraded: Promise<void>; closing: AbortSignal },
+  moments: Moments,
 ): Promise<void> {
+  const { upgraded, over, closing } = moments;
   const { url, crowd, journal, folder } = settings;
   const [list, conversation] = [await newTab(browser, journal), await newTab(browser, journal)];
   await open(list, `${url}/console/`, "main", settings);
   await upgraded;
   await open(list, `${url}/console/`, ".row-title a", settings);
   const loadedMs = Date.now();
-  while (!closing.aborted) {
+  let hasFollowed = false;
+  while (!closing.aborted && !(hasFollowed && hasCome(over))) {
     const chat = [...crowd.continuing].findLast(({ expires, person }) => !expires && !person.isForgotten);
     if (chat === undefined) await pause(lookMs, closing);
-    else await follow(conversation, chat, settings, closing);
+    else if (await follow(conversation, chat, settings, moments)) hasFollowed = true;
   }
   const sinceMs = Math.max(loadedMs, Date.now() - newChatMs);
-  const newest = crowd.chats.filter(({ turns }) => (turns[0]?.startedMs ?? 0) > sinceMs);
-  await shows(list, "a chat that began in the last minutes", settings, () => newest.map(({ word }) => word));
+  const newest = (): string[] =>
+    crowd.chats.filter(({ turns }) => (turns[0]?.startedMs ?? 0) > sinceMs).map(({ word }) => word);
+  await shows(list, "a chat that began in the last minutes", settings, newest);
   await list.screenshot({ path: `${folder}/console-list.png` });
 }
 
-/** The page must show each further question without a reload. */
+function hasCome(moment: Promise<unknown>): boolean {
+  return Bun.peek.status(moment) !== "pending";
+}
+
+/** The page must show each further question without a reload. Returns false if the chat has had none. */
 async function follow(
   page: Page,
   chat: Chat,
   settings: ConsoleSettings,
-  closing: AbortSignal,
-): Promise<void> {
+  { over, closing }: Moments,
+): Promise<boolean> {
   const { url, crowd, journal } = settings;
   const id = conversationIdOf(chat);
   await open(page, `${url}/console/c/${encodeURIComponent(id)}`, "main h1", settings);
   const turnsBefore = chat.turns.length;
-  while (!closing.aborted && crowd.continuing.has(chat) && chat.turns.length < turnsBefore + 3)
-    await pause(lookMs, closing);
-  if (chat.turns.length === turnsBefore) return;
+  const awaitsTurn = (): boolean => chat.turns.length < turnsBefore + (hasCome(over) ? 1 : 3);
+  while (!closing.aborted && crowd.continuing.has(chat) && awaitsTurn()) await pause(lookMs, closing);
+  if (chat.turns.length === turnsBefore) return false;
   const newestQuestion = (): string[] => [
     chat.person.isForgotten ? "" : firstWord(chat.turns.at(-1)?.question ?? ""),
   ];
   if (await shows(page, `the newest question of ${id}`, settings, newestQuestion))
     journal.count("running conversations followed in the console");
+  return true;
 }
 
 async function shows(

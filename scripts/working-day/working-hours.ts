@@ -41,11 +41,14 @@ export async function workingHours(stage: Stage): Promise<Levels[]> {
     await kill(stage, forgetting, at);
     if (stage.onCluster) await pauseAndReplace(stage, forgetting, at);
   });
+  const moments = { upgraded, over: Promise.all([killed, at(1)]), closing: signal };
   const [levels] = await Promise.all([
     killed.then(() => Promise.all(servers.map((server) => sampleLevels(server, signal)))),
-    Promise.all([killed, at(1)]).then(() => closing.abort()),
     crowd.talk(applications, afterTurn, signal),
-    watchConsole(browser, { url: servers[0].url, crowd, journal, folder }, { upgraded, closing: signal }),
+    Promise.all([
+      moments.over,
+      watchConsole(browser, { url: servers[0].url, crowd, journal, folder }, moments),
+    ]).then(() => closing.abort()),
     backUp(stage, signal),
   ]);
   await Promise.all([forgetting.finish(), applications.flush(), browser.close()]);
