@@ -10,14 +10,14 @@ import { limits } from "../../src/core/limits.ts";
 import { ListConversationsRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
 import { type CatalogWorld, catalogWorld } from "../catalog/catalog-world.ts";
 import { eraseAll } from "../catalog/chats.ts";
-import { viewOf } from "../catalog/fresh-reading.ts";
-import { traceContext } from "../conversations/written-traces.ts";
+import { appendEntries, viewOf } from "../catalog/fresh-reading.ts";
+import { storedSpans, traceContext } from "../conversations/written-traces.ts";
 import { loadRecording } from "../recordings/recordings.ts";
 import { selection } from "../search/scan/scanning.ts";
 import { append } from "../support/ledger-world.ts";
 import { sized } from "../support/sized.ts";
 import { recordedWorld, reportOf } from "./reporting.ts";
-import { type Call, exchange, refundChat, responseId, said, send } from "./told-calls.ts";
+import { type Call, exchange, refundChat, responseId, said, send, spanOf } from "./told-calls.ts";
 
 interface Asked {
   readonly prefix?: string;
@@ -345,6 +345,23 @@ test.each([
 ])("a history of %s after a chat of user-1 gives %d refunds", async (user, refunds) => {
   const calls = refundChat(10, "call_0").map((call, nth) => ({ ...call, user: nth < 2 ? "user-1" : user }));
   expect((await figuresOf(await worldWith(...calls))).steps["tool ok"]).toBe(refunds);
+});
+
+test("cached tokens that the other trace tells later lower the call's cost", async () => {
+  const world = await worldWith({ ...app, tokens: null });
+  const span = spanOf(sdk);
+  const cached = { ...span.attributes, "gen_ai.usage.cache_read.input_tokens": 400 };
+  const costs: (number | undefined)[] = [];
+  for (const next of [
+    { ...span, parent: span.id - 1 },
+    { ...span, id: span.id - 1, attributes: cached },
+  ]) {
+    for (const [id, entries] of await storedSpans([next])) await appendEntries(world.ledger, id, entries);
+    costs.push((await reportOf([world.call()])).totals?.spend?.total);
+  }
+  const read = await reportOf([{ ...world.call(), catalog: undefined }]);
+  expect(costs[1]).toBe(read.totals?.spend?.total);
+  expect(costs[1]).toBeLessThan(costs[0] ?? 0);
 });
 
 test("many calls with one id do not hide another pair in their write", async () => {

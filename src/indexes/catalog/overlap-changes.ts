@@ -5,6 +5,7 @@
  * @module
  */
 
+import { sameBytes } from "../../core/same-bytes.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { bestOverlaps } from "../../readers/overlaps/compare.ts";
 import type { Overlap } from "../../readers/overlaps/overlap.ts";
@@ -17,6 +18,8 @@ import { soughtKeysOf, type Telling, tellingOf } from "../../readers/overlaps/te
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
 import type { CatalogStore } from "../../record/store/catalog-store.ts";
 import type { Keys } from "./keys.ts";
+import { packOverlaps } from "./packed-overlaps.ts";
+import { Packer } from "./packing.ts";
 import { copyOf } from "./row-body.ts";
 import { findRows, findStored, rowOf } from "./stored-rows.ts";
 
@@ -165,27 +168,17 @@ export class OverlapChanges {
   }
 }
 
+/** Compares the stored forms, so that no fact of a copy is overlooked. */
 function isSame(overlaps: readonly Overlap[], others: readonly Overlap[]): boolean {
-  const textOf = (overlap: Overlap): string =>
-    JSON.stringify({
-      ...overlap,
-      additions: overlap.additions.map(({ position, copy }) => [
-        position,
-        ...[
-          copy.status,
-          copy.error,
-          copy.cost,
-          copy.model,
-          copy.durationMs,
-          copy.tokens?.input,
-          copy.tokens?.output,
-        ],
-      ]),
-    });
+  const bytesOf = (overlap: Overlap): Uint8Array => {
+    const packer = new Packer();
+    packOverlaps(packer, [overlap], "");
+    return packer.take();
+  };
   return (
     overlaps.length === others.length &&
     overlaps.every(
-      (overlap, at) => overlap === others[at] || textOf(overlap) === textOf(others[at] ?? overlap),
+      (overlap, at) => overlap === others[at] || sameBytes(bytesOf(overlap), bytesOf(others[at] ?? overlap)),
     )
   );
 }
