@@ -1,4 +1,5 @@
 import { isToolPart } from "../../../core/ui-message/message.js";
+import { approvalOf } from "../../../core/ui-message/tool-part.js";
 import { isObject } from "../../json.js";
 import { isSigned, refersToItem, withoutItems } from "./provider-items.js";
 import { settledCall } from "./tool-calls.js";
@@ -61,7 +62,8 @@ class HistoryWriter {
         const parts = plain
             .filter((part) => this.#isAsModelSaw || !isSigned(part))
             .map((part) => (isToolPart(part) ? this.#portable(part, isContinued) : part));
-        if (parts.length < stored.length || parts.some((part, at) => part !== stored[at] || hasFailed(part)))
+        const isChanged = parts.length < stored.length || parts.some((part, at) => part !== stored[at]);
+        if (isChanged || parts.some(hasFailed) || hadResultsOutOfOrder(parts))
             this.#isAsModelSaw = false;
         return parts.length > 0 && step.some(([, part]) => isStepStart(part)) ? [stepStart, ...parts] : parts;
     }
@@ -103,6 +105,10 @@ function isBlank({ type, text }) {
 }
 function isStepStart({ type }) {
     return type === stepStart.type;
+}
+function hadResultsOutOfOrder(parts) {
+    const approvals = parts.filter(isToolPart).map((call) => approvalOf(call)["approved"] === true);
+    return approvals.some((isApproved, at) => isApproved && approvals[at + 1] === false);
 }
 function hasFailed({ state }) {
     return state === "output-error" || state === "output-denied";

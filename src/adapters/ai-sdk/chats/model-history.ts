@@ -6,6 +6,7 @@
  */
 
 import { isToolPart, type UiMessage, type UiPart } from "../../../core/ui-message/message.ts";
+import { approvalOf } from "../../../core/ui-message/tool-part.ts";
 import { isObject } from "../../json.ts";
 import { isSigned, refersToItem, withoutItems } from "./provider-items.ts";
 import { settledCall } from "./tool-calls.ts";
@@ -84,8 +85,8 @@ class HistoryWriter {
     const parts = plain
       .filter((part) => this.#isAsModelSaw || !isSigned(part))
       .map((part) => (isToolPart(part) ? this.#portable(part, isContinued) : part));
-    if (parts.length < stored.length || parts.some((part, at) => part !== stored[at] || hasFailed(part)))
-      this.#isAsModelSaw = false;
+    const isChanged = parts.length < stored.length || parts.some((part, at) => part !== stored[at]);
+    if (isChanged || parts.some(hasFailed) || hadResultsOutOfOrder(parts)) this.#isAsModelSaw = false;
     return parts.length > 0 && step.some(([, part]) => isStepStart(part)) ? [stepStart, ...parts] : parts;
   }
 
@@ -134,6 +135,12 @@ function isBlank({ type, text }: UiPart): boolean {
 
 function isStepStart({ type }: UiPart): boolean {
   return type === stepStart.type;
+}
+
+/** Within its answer the model got the results of approved calls last. A history has all in the order of their calls. */
+function hadResultsOutOfOrder(parts: readonly UiPart[]): boolean {
+  const approvals = parts.filter(isToolPart).map((call) => approvalOf(call)["approved"] === true);
+  return approvals.some((isApproved, at) => isApproved && approvals[at + 1] === false);
 }
 
 /** Within its answer the model got an error without its mask, and a denial in other words. */

@@ -96,6 +96,14 @@ test("signed reasoning ends where the history differs from what the model had, u
   ]);
 });
 
+test("signed reasoning ends where the model got the result of an approved call out of order", () => {
+  const [plain, paid] = [call("output-available"), { ...approved, state: "output-available" }];
+  const after = (...calls: UiPart[]): string[] =>
+    outlineOf([[step, ...calls, step, signed("s"), text("Done.")]]);
+  expect(after(plain, paid)).toEqual(["| output-available output-available | s text"]);
+  expect(after(paid, plain)).toEqual(["| output-available output-available | text"]);
+});
+
 test("an approved call of an earlier step gets a result, because no run will give it one", () => {
   const parts = [step, approved, step, text("Meanwhile."), waiting];
   expect(outlineOf([parts], { isContinued: true })).toEqual(["| output-error | text output-denied"]);
