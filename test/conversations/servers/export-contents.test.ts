@@ -40,7 +40,12 @@ function withUser({ id, word, sample }: Copy): Sample {
   return new Map([...sample, [id, named ?? []]]);
 }
 
-const tracedWithoutUser = ["orders.adk", "orders.adk+schema-1", "orders.litellm"];
+const tracedWithoutUser = [
+  "invoice.instructor+langfuse",
+  "orders.adk",
+  "orders.adk+schema-1",
+  "orders.litellm",
+];
 const files = recordingsWith(
   "twins.langchain+openinference",
   "twins.adk",
