@@ -5,6 +5,7 @@ import { create } from "@bufbuild/protobuf";
 import { endlessChat } from "../../scripts/bench/rows/catalog/month.ts";
 import { Thread } from "../../scripts/bench/rows/catalog/stored-chats.ts";
 import { Tracer } from "../../scripts/bench/rows/catalog/traced-chats.ts";
+import { erasureKey } from "../../src/core/erasure.ts";
 import { shares } from "../../src/core/memory-shares.ts";
 import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { Player } from "../../src/readers/formats/langgraph/replay.ts";
@@ -12,7 +13,7 @@ import { pointerPayloadOf } from "../../src/readers/formats/otel/pointers.ts";
 import { Narrator } from "../../src/readers/formats/otel/turns/narrator.ts";
 import { KeptReaders } from "../../src/readers/kept-readers.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
-import { ReadProgress } from "../../src/readers/read-progress.ts";
+import { OutdatedProgress, ReadProgress } from "../../src/readers/read-progress.ts";
 import { conversationSteps } from "../../src/readers/rows/step-rows.ts";
 import { lineOf } from "../../src/readers/summary.ts";
 import { portOf } from "../conversations/contexts-port.ts";
@@ -33,7 +34,7 @@ interface Chat {
 const encoder = new TextEncoder();
 
 class GrowingChat {
-  readonly progress = new ReadProgress(undefined, { packsSpans: true });
+  progress = new ReadProgress(undefined, { packsSpans: true });
   readonly #id: string;
   readonly #contexts = new Map<string, Entry[]>();
 
@@ -63,7 +64,13 @@ async function expectFreshResults({ id, pieces }: Chat): Promise<void> {
   let [earlier, earlierCopy]: [() => unknown, unknown] = [() => undefined, undefined];
   for (const [at, piece] of pieces.entries()) {
     chat.add(piece);
-    const kept = await chat.read();
+    const kept = await chat.read().catch((error: unknown) => {
+      // Only an erasure may outdate the readers. A server then begins with new ones.
+      if (!(error instanceof OutdatedProgress && piece.some(([, { key }]) => key === erasureKey)))
+        throw error;
+      chat.progress = new ReadProgress(undefined, { packsSpans: true });
+      return chat.read();
+    });
     const fresh = (await chat.read(new ReadProgress(undefined, { packsSpans: true })))();
     expect(kept(), `after piece ${at}`).toEqual(fresh);
     expect(earlier(), `the result before piece ${at}`).toEqual(earlierCopy);
