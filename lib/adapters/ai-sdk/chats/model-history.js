@@ -63,7 +63,7 @@ class HistoryWriter {
             .filter((part) => this.#isAsModelSaw || !isSigned(part))
             .map((part) => (isToolPart(part) ? this.#portable(part, isContinued) : part));
         const isChanged = parts.length < stored.length || parts.some((part, at) => part !== stored[at]);
-        if (isChanged || parts.some(hasFailed) || hadResultsOutOfOrder(parts))
+        if (isChanged || parts.some(hasFailed) || mayHaveOtherOrder(parts))
             this.#isAsModelSaw = false;
         return parts.length > 0 && step.some(([, part]) => isStepStart(part)) ? [stepStart, ...parts] : parts;
     }
@@ -106,9 +106,12 @@ function isBlank({ type, text }) {
 function isStepStart({ type }) {
     return type === stepStart.type;
 }
-function hadResultsOutOfOrder(parts) {
-    const approvals = parts.filter(isToolPart).map((call) => approvalOf(call)["approved"] === true);
-    return approvals.some((isApproved, at) => isApproved && approvals[at + 1] === false);
+function mayHaveOtherOrder(parts) {
+    const calls = parts.filter((part) => isToolPart(part) && part["providerExecuted"] !== true);
+    return calls
+        .slice(0, -1)
+        .map(approvalOf)
+        .some(({ approved, isAutomatic }) => approved === true && isAutomatic !== true);
 }
 function hasFailed({ state }) {
     return state === "output-error" || state === "output-denied";

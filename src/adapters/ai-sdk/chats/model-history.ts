@@ -86,7 +86,7 @@ class HistoryWriter {
       .filter((part) => this.#isAsModelSaw || !isSigned(part))
       .map((part) => (isToolPart(part) ? this.#portable(part, isContinued) : part));
     const isChanged = parts.length < stored.length || parts.some((part, at) => part !== stored[at]);
-    if (isChanged || parts.some(hasFailed) || hadResultsOutOfOrder(parts)) this.#isAsModelSaw = false;
+    if (isChanged || parts.some(hasFailed) || mayHaveOtherOrder(parts)) this.#isAsModelSaw = false;
     return parts.length > 0 && step.some(([, part]) => isStepStart(part)) ? [stepStart, ...parts] : parts;
   }
 
@@ -137,10 +137,13 @@ function isStepStart({ type }: UiPart): boolean {
   return type === stepStart.type;
 }
 
-/** Within its answer the model got the results of approved calls last. A history has all in the order of their calls. */
-function hadResultsOutOfOrder(parts: readonly UiPart[]): boolean {
-  const approvals = parts.filter(isToolPart).map((call) => approvalOf(call)["approved"] === true);
-  return approvals.some((isApproved, at) => isApproved && approvals[at + 1] === false);
+/** Within its answer the model got the results of calls that the user approved last, as they ended. A history has the calls' order. */
+function mayHaveOtherOrder(parts: readonly UiPart[]): boolean {
+  const calls = parts.filter((part) => isToolPart(part) && part["providerExecuted"] !== true);
+  return calls
+    .slice(0, -1)
+    .map(approvalOf)
+    .some(({ approved, isAutomatic }) => approved === true && isAutomatic !== true);
 }
 
 /** Within its answer the model got an error without its mask, and a denial in other words. */

@@ -96,13 +96,30 @@ test("signed reasoning ends where the history differs from what the model had, u
   ]);
 });
 
-test("signed reasoning ends where the model got the result of an approved call out of order", () => {
-  const [plain, paid] = [call("output-available"), { ...approved, state: "output-available" }];
-  const after = (...calls: UiPart[]): string[] =>
-    outlineOf([[step, ...calls, step, signed("s"), text("Done.")]]);
-  expect(after(plain, paid)).toEqual(["| output-available output-available | s text"]);
-  expect(after(paid, plain)).toEqual(["| output-available output-available | text"]);
-});
+test.each([
+  ["plain", "approved", true],
+  ["automatic", "plain", true],
+  ["approved", "ofProvider", true],
+  ["approved", "plain", false],
+  ["approved", "automatic", false],
+  ["approved", "approved", false],
+] as const)(
+  "signed reasoning needs the order in which the model got the results: %s, %s",
+  (first, second, stays) => {
+    const kinds = {
+      plain: {},
+      approved: { approval: { id: "ask", approved: true } },
+      automatic: { approval: { id: "ask", approved: true, isAutomatic: true } },
+      ofProvider: { providerExecuted: true },
+    };
+    const calls = [first, second].map((kind, at) =>
+      call("output-available", { toolCallId: `c${at}`, ...kinds[kind] }),
+    );
+    expect(outlineOf([[step, ...calls, step, signed("s"), text("Done.")]])).toEqual([
+      `| output-available output-available | ${stays ? "s " : ""}text`,
+    ]);
+  },
+);
 
 test("an approved call of an earlier step gets a result, because no run will give it one", () => {
   const parts = [step, approved, step, text("Meanwhile."), waiting];
