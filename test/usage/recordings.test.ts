@@ -48,11 +48,15 @@ async function expectAgreement(call: CatalogCall, filters: Partial<UsageRequest>
   expect((spend?.total ?? 0) - (spend?.estimated ?? 0)).toBeCloseTo(Number(sums["step.cost"] ?? 0), 9);
   for (const rows of [days, models])
     expect(rows.reduce((sum, { tokens = 0n }) => sum + tokens, 0n)).toBe(inputTokens + outputTokens);
+  const exactModels = [
+    ...models.flatMap(({ parts }) => parts),
+    ...models.filter(({ parts }) => parts.length === 0),
+  ];
   for (const { group, count, median, p95 } of groups) {
     const kind = group["step.kind"];
     if (kind !== "tool" && kind !== "model") continue;
     const { calls, durations } =
-      (kind === "tool" ? tools : models).find(({ name }) => name === (group[`step.${kind}`] ?? "")) ??
+      (kind === "tool" ? tools : exactModels).find(({ name }) => name === (group[`step.${kind}`] ?? "")) ??
       expect.unreachable();
     expect([calls, durations?.medianMs, durations?.p95Ms]).toEqual([
       count,
