@@ -55,12 +55,14 @@ export async function watchConsole(
   await upgraded;
   await open(list, `${url}/console/`, ".row-title a", settings);
   const loadedMs = Date.now();
-  let hasFollowed = false;
-  while (!closing.aborted && !(hasFollowed && hasCome(over))) {
+  let followed = 0;
+  const isDone = (): boolean => hasCome(over) && (followed > 0 || journal.differences.length > 0);
+  while (!closing.aborted && !isDone()) {
     const chat = [...crowd.continuing].findLast(({ expires, person }) => !expires && !person.isForgotten);
     if (chat === undefined) await pause(lookMs, closing);
-    else if (await follow(conversation, chat, settings, moments)) hasFollowed = true;
+    else if (await follow(conversation, chat, settings, moments)) followed += 1;
   }
+  journal.count("running conversations followed in the console", followed);
   const sinceMs = Math.max(loadedMs, Date.now() - newChatMs);
   const newest = (): string[] =>
     crowd.chats.filter(({ turns }) => (turns[0]?.startedMs ?? 0) > sinceMs).map(({ word }) => word);
@@ -72,26 +74,23 @@ function hasCome(moment: Promise<unknown>): boolean {
   return Bun.peek.status(moment) !== "pending";
 }
 
-/** The page must show each further question without a reload. Returns false if the chat has had none. */
+/** The page must show each further question without a reload. Returns true if it has shown one. */
 async function follow(
   page: Page,
   chat: Chat,
   settings: ConsoleSettings,
   { over, closing }: Moments,
 ): Promise<boolean> {
-  const { url, crowd, journal } = settings;
+  const { url, crowd } = settings;
   const id = conversationIdOf(chat);
   await open(page, `${url}/console/c/${encodeURIComponent(id)}`, "main h1", settings);
-  const turnsBefore = chat.turns.length;
+  const newestQuestion = (): string => firstWord(chat.turns.at(-1)?.question ?? "");
+  const [turnsBefore, questionBefore] = [chat.turns.length, newestQuestion()];
   const awaitsTurn = (): boolean => chat.turns.length < turnsBefore + (hasCome(over) ? 1 : 3);
   while (!closing.aborted && crowd.continuing.has(chat) && awaitsTurn()) await pause(lookMs, closing);
-  if (chat.turns.length === turnsBefore) return false;
-  const newestQuestion = (): string[] => [
-    chat.person.isForgotten ? "" : firstWord(chat.turns.at(-1)?.question ?? ""),
-  ];
-  if (await shows(page, `the newest question of ${id}`, settings, newestQuestion))
-    journal.count("running conversations followed in the console");
-  return true;
+  if (newestQuestion() === questionBefore) return false;
+  const expected = (): string[] => [chat.person.isForgotten ? "" : newestQuestion()];
+  return (await shows(page, `the newest question of ${id}`, settings, expected)) && !chat.person.isForgotten;
 }
 
 async function shows(
