@@ -10,14 +10,14 @@ import { limits } from "../../src/core/limits.ts";
 import { ListConversationsRequestSchema } from "../../src/gen/converge/ledger/v1/conversations_pb.ts";
 import { type CatalogWorld, catalogWorld } from "../catalog/catalog-world.ts";
 import { eraseAll } from "../catalog/chats.ts";
-import { appendEntries, viewOf } from "../catalog/fresh-reading.ts";
-import { storedSpans, traceContext } from "../conversations/written-traces.ts";
+import { viewOf } from "../catalog/fresh-reading.ts";
+import { traceContext } from "../conversations/written-traces.ts";
 import { loadRecording } from "../recordings/recordings.ts";
 import { selection } from "../search/scan/scanning.ts";
 import { append } from "../support/ledger-world.ts";
 import { sized } from "../support/sized.ts";
 import { recordedWorld, reportOf } from "./reporting.ts";
-import { type Call, exchange, refundChat, responseId, said, send, spanOf } from "./told-calls.ts";
+import { type Call, exchange, refundChat, responseId, said, send, sendSpan, spanOf } from "./told-calls.ts";
 
 interface Asked {
   readonly prefix?: string;
@@ -356,7 +356,7 @@ test("cached tokens that the other trace tells later lower the call's cost", asy
     { ...span, parent: span.id - 1 },
     { ...span, id: span.id - 1, attributes: cached },
   ]) {
-    for (const [id, entries] of await storedSpans([next])) await appendEntries(world.ledger, id, entries);
+    await sendSpan(world.ledger, next);
     costs.push((await reportOf([world.call()])).totals?.spend?.total);
   }
   const read = await reportOf([{ ...world.call(), catalog: undefined }]);

@@ -58,8 +58,12 @@ export function spanOf(call: Call): WrittenSpan {
   return { trace, id: firstMs + startMs, end: firstMs + endMs, service, attributes, ...(error && { error }) };
 }
 
-export async function send(ledger: Ledger, call: Call, prefix = "otel/"): Promise<void> {
-  for (const [contextId, entries] of await storedSpans([spanOf(call)], prefix))
+export function send(ledger: Ledger, call: Call, prefix?: string): Promise<void> {
+  return sendSpan(ledger, spanOf(call), prefix);
+}
+
+export async function sendSpan(ledger: Ledger, span: WrittenSpan, prefix = "otel/"): Promise<void> {
+  for (const [contextId, entries] of await storedSpans([span], prefix))
     await appendEntries(ledger, contextId, entries);
 }
 
