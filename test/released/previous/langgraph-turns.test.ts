@@ -6,6 +6,7 @@ import {
   hasKeptState,
   hasNestedHandOver,
 } from "../../adapters/langgraph/random/graph-plan.ts";
+import type { SaverPlan } from "../../adapters/langgraph/random/protocol.ts";
 import { SaverError, sharedType, TwinThreads } from "../../adapters/langgraph/random/twin-threads.ts";
 import { describeLanguages, seeds } from "../../adapters/langgraph/random/world.ts";
 import { beforeCatalog } from "./before-catalog.ts";
@@ -21,6 +22,29 @@ const keptSubgraph: GraphPlan = {
 const deltaAroundList: GraphPlan = {
   stages: [{ nodes: [{ name: "agent", subgraph: keptSubgraph, isWrapped: false }], sends: 0 }],
   snapshotFrequency: 1000,
+  keepsState: false,
+};
+
+/** With the durability `exit`, the subgraph's write names pieces that the paused checkpoint replaces by one. */
+const subgraphBesidePause: GraphPlan = {
+  stages: [
+    {
+      nodes: [
+        { name: "question", action: "ask" },
+        {
+          name: "helper",
+          subgraph: {
+            stages: [{ nodes: [{ name: "note", action: "note" }], sends: 0 }],
+            snapshotFrequency: 0,
+            keepsState: false,
+          },
+          isWrapped: false,
+        },
+      ],
+      sends: 0,
+    },
+  ],
+  snapshotFrequency: 0,
   keepsState: false,
 };
 
@@ -104,10 +128,43 @@ describe.skipIf(beforeCatalog.isLacking)(`with the saver of 0.4.0 ${beforeCatalo
         await threads.expectSameState(current);
       }
       await threads.prune(old);
+      // Its task then runs again, as docs/upgrade.md says and the next tests show.
+      if (await threads.hasWriteWithErasedPiece()) return;
       await threads.expectSameState(threads.newSaver());
       await threads.finish(current);
       await threads.wholeTurn(current);
       await threads.expectSameCheckpoints(threads.newSaver());
+    });
+
+    describe("a finished task of a paused step, whose write names replaced pieces,", () => {
+      async function pause(options: Partial<SaverPlan> = {}): Promise<ReturnType<typeof begin>> {
+        const { threads, old } = begin(1, subgraphBesidePause);
+        const current = threads.newSaver(options);
+        await threads.wholeTurn(current, { durability: "sync", fails: false });
+        await threads.say(current, { durability: "exit", fails: false });
+        return { threads, old };
+      }
+
+      test("runs again after its prune", async () => {
+        const { threads, old } = await pause();
+        await threads.prune(old);
+        expect(await threads.hasWriteWithErasedPiece()).toBe(true);
+        const { next } = await threads.ask(threads.newSaver(), { kind: "state" });
+        expect(next).toContain("helper");
+        await threads.expectSameEnd(threads.newSaver());
+      });
+
+      test("stays finished after its prune if sharing is off", async () => {
+        const { threads, old } = await pause({ shareLists: false });
+        await threads.prune(old);
+        await threads.expectSameState(threads.newSaver());
+      });
+
+      test("stays finished after the prune of this version", async () => {
+        const { threads } = await pause();
+        await threads.prune(threads.newSaver());
+        await threads.expectSameState(threads.newSaver());
+      });
     });
 
     test.each(["sync", "async", "exit"] as const)(

@@ -6,7 +6,7 @@
  */
 
 import { expect } from "bun:test";
-import { createLedgerClient } from "../../../../src/client/index.ts";
+import { createLedgerClient, type LedgerEntry } from "../../../../src/client/index.ts";
 import { SeededRandom } from "../../../../src/server/demo/random.ts";
 import type { ApplicationProcess } from "./application-process.ts";
 import { linesOf, subtract, withoutIds } from "./comparable.ts";
@@ -82,16 +82,13 @@ export class TwinThreads {
   /** Answers the interrupts and repeats the failed nodes, up to the end of the turn. */
   async finish(saver: Saver, options: Partial<Invocation> = {}): Promise<void> {
     const invocation = { ...this.#randomInvocation(), fails: false, ...options };
-    await this.#onBoth(saver, async (each) => {
-      const states: State[] = [];
-      while (states.length < resumptionsMax) {
-        const state = await this.ask(each, { kind: "state" });
-        states.push(state);
-        if (state.tasks.length === 0) return states;
-        await this.ask(each, { ...invocation, answer: interruptsOf(state) });
-      }
-      throw new Error(`${this.#story()}\nThe turn of ${each.plan.name} does not end`);
-    });
+    await this.#onBoth(saver, (each) => this.#statesToEnd(each, invocation));
+  }
+
+  /** Finishes the turn, and compares only its last state. */
+  async expectSameEnd(saver: Saver): Promise<void> {
+    const invocation = { ...this.#randomInvocation(), fails: false };
+    await this.#onBoth(saver, async (each) => (await this.#statesToEnd(each, invocation)).at(-1));
   }
 
   async wholeTurn(saver: Saver, options: Partial<Invocation> = {}): Promise<void> {
@@ -177,9 +174,32 @@ export class TwinThreads {
   }
 
   async countSharedValues(): Promise<number> {
+    return (await this.#entries()).filter(isShared).length;
+  }
+
+  async hasWriteWithErasedPiece(): Promise<boolean> {
+    const entries = await this.#entries();
+    const stored = new Set(entries.map(({ key }) => key));
+    return entries
+      .filter((entry) => isShared(entry) && entry.key.startsWith("write:"))
+      .flatMap((write) => write.json<{ lists: { keys: string[] }[] }>().lists)
+      .some(({ keys }) => keys.some((key) => !stored.has(key)));
+  }
+
+  #entries(): Promise<LedgerEntry[]> {
     const ledger = createLedgerClient({ url: this.#world.server().url });
-    const entries = await Array.fromAsync(ledger.get(`${this.#id}/${this.#ledgerThread}`));
-    return entries.filter(({ metadata }) => metadata["type"] === sharedType).length;
+    return Array.fromAsync(ledger.get(`${this.#id}/${this.#ledgerThread}`));
+  }
+
+  async #statesToEnd(saver: Saver, invocation: Invocation): Promise<State[]> {
+    const states: State[] = [];
+    while (states.length < resumptionsMax) {
+      const state = await this.ask(saver, { kind: "state" });
+      states.push(state);
+      if (state.tasks.length === 0) return states;
+      await this.ask(saver, { ...invocation, answer: interruptsOf(state) });
+    }
+    throw new Error(`${this.#story()}\nThe turn of ${saver.plan.name} does not end`);
   }
 
   async #onBoth(saver: Saver, act: (saver: Saver) => Promise<unknown>): Promise<void> {
@@ -213,6 +233,10 @@ export class TwinThreads {
   #story(): string {
     return [JSON.stringify(this.graph), ...this.#log].join("\n");
   }
+}
+
+function isShared({ metadata }: LedgerEntry): boolean {
+  return metadata["type"] === sharedType;
 }
 
 function interruptsOf({ tasks }: State): string[] {
