@@ -1,5 +1,7 @@
 // A rolling upgrade: the LangGraph savers of 0.4.0 and of this checkout take turns on random graphs.
 import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { findPython } from "../../../scripts/steps/python-environment.ts";
+import { capture } from "../../../scripts/steps/run.ts";
 import { ApplicationProcess } from "../../adapters/langgraph/random/application-process.ts";
 import {
   type GraphPlan,
@@ -25,7 +27,7 @@ const deltaAroundList: GraphPlan = {
   keepsState: false,
 };
 
-/** With the durability `exit`, the subgraph's write names pieces that the paused checkpoint replaces by one. */
+/** With the durability `exit`, the subgraph's write names pieces that the paused checkpoint merges into one piece. */
 const subgraphBesidePause: GraphPlan = {
   stages: [
     {
@@ -47,6 +49,10 @@ const subgraphBesidePause: GraphPlan = {
   snapshotFrequency: 0,
   keepsState: false,
 };
+
+const python = await findPython();
+/** There the application calls the saver from threads, so a checkpoint may be stored before its writes are planned. */
+const isPython310 = python !== undefined && (await capture([python, "--version"])).out.includes(" 3.10.");
 
 const saverRefusal = new RegExp(RegExp.escape(sharedType));
 /** If a checkpoint names pieces before a shared value, the old command joins them all, which gives no valid JSON. */
@@ -112,40 +118,47 @@ describe.skipIf(beforeCatalog.isLacking)(`with the saver of 0.4.0 ${beforeCatalo
       },
     );
 
-    test.each(seeds(3, 3, 30))("its prune, copy and move lose nothing silently, seed %d", async (seed) => {
-      const { threads, old } = begin(seed);
-      const current = threads.newSaver();
-      await threads.wholeTurn(current, { durability: "sync" });
-      await threads.expectSharing();
-      await threads.say(current, { fails: true });
-      if (language === "python") {
-        const target = await world().postgres.newDatabase();
-        const move = { kind: "move", target } as const;
-        const isMoved = await unlessRefused(threads.ask(old, move), moveRefusal);
-        if (!isMoved) await threads.ask(current, move);
-        await threads.expectSameHistory(threads.newSaver({ url: target }));
-        await threads.copy(old);
-        await threads.expectSameState(current);
-      }
-      await threads.prune(old);
-      // Its task then runs again, as docs/upgrade.md says and the next tests show.
-      if (await threads.hasWriteWithErasedPiece()) return;
-      await threads.expectSameState(threads.newSaver());
-      await threads.finish(current);
-      await threads.wholeTurn(current);
-      await threads.expectSameCheckpoints(threads.newSaver());
-    });
+    test.each(seeds(3, 3, 30))(
+      "the thread continues after its prune, copy and move, seed %d",
+      async (seed) => {
+        const { threads, old } = begin(seed);
+        const current = threads.newSaver();
+        await threads.wholeTurn(current, { durability: "sync" });
+        await threads.expectSharing();
+        await threads.say(current, { fails: true });
+        if (language === "python") {
+          const target = await world().postgres.newDatabase();
+          const move = { kind: "move", target } as const;
+          const isMoved = await unlessRefused(threads.ask(old, move), moveRefusal);
+          if (!isMoved) await threads.ask(current, move);
+          await threads.expectSameHistory(threads.newSaver({ url: target }));
+          await threads.copy(old);
+          await threads.expectSameState(current);
+        }
+        await threads.prune(old);
+        if (await threads.hasWriteWithErasedPiece()) {
+          // The task of such a write runs again, as docs/upgrade.md says.
+          await threads.expectSameEnd(threads.newSaver());
+          return await threads.wholeTurn(current);
+        }
+        await threads.expectSameState(threads.newSaver());
+        await threads.finish(current);
+        await threads.wholeTurn(current);
+        await threads.expectSameCheckpoints(threads.newSaver());
+      },
+    );
 
     describe("a finished task of a paused step, whose write names replaced pieces,", () => {
       async function pause(options: Partial<SaverPlan> = {}): Promise<ReturnType<typeof begin>> {
         const { threads, old } = begin(1, subgraphBesidePause);
         const current = threads.newSaver(options);
         await threads.wholeTurn(current, { durability: "sync", fails: false });
-        await threads.say(current, { durability: "exit", fails: false });
+        await threads.say(current, { durability: "exit", fails: false, isAsync: true });
         return { threads, old };
       }
 
-      test("runs again after its prune", async () => {
+      const lacksOrder = language === "python" && isPython310;
+      test.skipIf(lacksOrder)("runs again after the prune of 0.4.0 (in Python, needs 3.11)", async () => {
         const { threads, old } = await pause();
         await threads.prune(old);
         expect(await threads.hasWriteWithErasedPiece()).toBe(true);
@@ -154,7 +167,7 @@ describe.skipIf(beforeCatalog.isLacking)(`with the saver of 0.4.0 ${beforeCatalo
         await threads.expectSameEnd(threads.newSaver());
       });
 
-      test("stays finished after its prune if sharing is off", async () => {
+      test("stays finished after the prune of 0.4.0 if sharing is off", async () => {
         const { threads, old } = await pause({ shareLists: false });
         await threads.prune(old);
         await threads.expectSameState(threads.newSaver());
