@@ -13,7 +13,7 @@ import type { BaseCheckpointSaver, CheckpointTuple } from "@langchain/langgraph-
 import { PostgresSaver } from "@langchain/langgraph-checkpoint-postgres";
 import { lines } from "../../../support/lines.ts";
 import { importFrom } from "../../released/scenario.ts";
-import { hasNestedHandOver } from "./graph-plan.ts";
+import { mayLoseHandOver } from "./graph-plan.ts";
 import { buildGraph, digest, type Graph, PlannedError, question, type Values } from "./graph.ts";
 import type { Answer, Invocation, Request, SaverPlan } from "./protocol.ts";
 
@@ -130,9 +130,9 @@ async function perform(request: Request): Promise<unknown> {
   const run = {
     fails: operation.kind === "invoke" && operation.fails === true,
     // With another durability, LangGraph hands a checkpoint to the saver after later nodes have begun.
-    // After a nested hand-over the root may get no write, and `PostgresSaver` then loses an edit in place that `invoke` returns.
+    // If the root gets no write, `PostgresSaver` loses an edit in place that `invoke` returns.
     editsInPlace:
-      operation.kind === "invoke" && operation.durability === "sync" && !hasNestedHandOver(request.graph),
+      operation.kind === "invoke" && operation.durability === "sync" && !mayLoseHandOver(request.graph),
     retried: new Set<string>(),
     waitForSaver: () => calls.wait(),
   };

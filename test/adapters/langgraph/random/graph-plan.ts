@@ -106,8 +106,16 @@ export function hasKeptState(graph: GraphPlan): boolean {
 
 /** Tells if a subgraph of a subgraph hands over to its parent. */
 export function hasNestedHandOver(graph: GraphPlan): boolean {
-  const nested = subgraphsOf(graph).flatMap(subgraphsOf).flatMap(graphsIn);
-  return nested.flatMap(nodesOf).some((node) => "action" in node && node.action === "handOver");
+  return subgraphsOf(graph).flatMap(subgraphsOf).flatMap(graphsIn).some(handsOver);
+}
+
+/** In JavaScript, the root may get no write after a nested hand-over, or after one from a subgraph that keeps its state. */
+export function mayLoseHandOver(graph: GraphPlan): boolean {
+  return hasNestedHandOver(graph) || subgraphsOf(graph).some((each) => each.keepsState && handsOver(each));
+}
+
+function handsOver(graph: GraphPlan): boolean {
+  return nodesOf(graph).some((node) => "action" in node && node.action === "handOver");
 }
 
 /** Returns the graph, and its subgraphs of any depth. */
