@@ -248,6 +248,19 @@ describe("the page's copy of an answer", () => {
     expect(assistant.toolRuns).toEqual(["pay"]);
   });
 
+  test("a second tab's approval joins the running answer, and does not stop its tool", async () => {
+    const { chats, assistant, post, held } = await waiting("pay");
+    const hold = new Hold();
+    assistant.holdNextTool(hold);
+    const first = await post({ messages: changed(held, approved) });
+    await hold.reached;
+    const second = await post({ messages: changed(held, approved) });
+    hold.release();
+    for (const response of [first, second]) expect(await response.text()).toContain("paid in full");
+    expect(lastCall(await chats.load(id))).toMatchObject({ output: "paid in full" });
+    expect(assistant.toolRuns).toEqual(["pay"]);
+  });
+
   test("an approved tool whose run was stopped does not run again", async () => {
     const { chats, assistant, open, held } = await waiting("pay");
     const hold = new Hold();
