@@ -1,7 +1,5 @@
 // A rolling upgrade: the LangGraph savers of 0.4.0 and of this checkout take turns on random graphs.
 import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { findPython } from "../../../scripts/steps/python-environment.ts";
-import { capture } from "../../../scripts/steps/run.ts";
 import { ApplicationProcess } from "../../adapters/langgraph/random/application-process.ts";
 import {
   type GraphPlan,
@@ -49,10 +47,6 @@ const subgraphBesidePause: GraphPlan = {
   snapshotFrequency: 0,
   keepsState: false,
 };
-
-const python = await findPython();
-/** There the application calls the saver from threads, so a checkpoint may be stored before its writes are planned. */
-const isPython310 = python !== undefined && (await capture([python, "--version"])).out.includes(" 3.10.");
 
 const saverRefusal = new RegExp(RegExp.escape(sharedType));
 /** If a checkpoint names pieces before a shared value, the old command joins them all, which gives no valid JSON. */
@@ -153,12 +147,13 @@ describe.skipIf(beforeCatalog.isLacking)(`with the saver of 0.4.0 ${beforeCatalo
         const { threads, old } = begin(1, subgraphBesidePause);
         const current = threads.newSaver(options);
         await threads.wholeTurn(current, { durability: "sync", fails: false });
-        await threads.say(current, { durability: "exit", fails: false, isAsync: true });
+        // A write that is planned after the checkpoint is stored would name the merged piece.
+        const order = { isAsync: false, putsAfterWriteTo: "messages" };
+        await threads.say(current, { durability: "exit", fails: false, ...order });
         return { threads, old };
       }
 
-      const lacksOrder = language === "python" && isPython310;
-      test.skipIf(lacksOrder)("runs again after the prune of 0.4.0 (in Python, needs 3.11)", async () => {
+      test("runs again after the prune of 0.4.0", async () => {
         const { threads, old } = await pause();
         await threads.prune(old);
         expect(await threads.hasWriteWithErasedPiece()).toBe(true);

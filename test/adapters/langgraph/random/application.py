@@ -59,11 +59,38 @@ class Calls:
                 self._changed.notify_all()
 
 
+class Order:
+    """LangGraph stores a checkpoint and its writes from several threads, so timing would decide which comes first."""
+
+    def __init__(self) -> None:
+        self._is_written = threading.Event()
+        self.plan(None)
+
+    def plan(self, channel: str | None) -> None:
+        self._channel = channel
+        if channel is None:
+            self._is_written.set()
+        else:
+            self._is_written.clear()
+
+    def note_stored(self, writes: Any) -> None:
+        if any(channel == self._channel for channel, _ in writes):
+            self._is_written.set()
+
+    def wait_for_write(self) -> None:
+        self._is_written.wait()
+
+
 calls = Calls()
+order = Order()
 connections = ExitStack()
 
 
 class TrackedLedgerSaver(LedgerSaver):
+    def put(self, *arguments: Any) -> Any:
+        order.wait_for_write()
+        return super().put(*arguments)
+
     async def aput(self, *arguments: Any) -> Any:
         with calls.track(is_put=True):
             return await super().aput(*arguments)
@@ -71,6 +98,7 @@ class TrackedLedgerSaver(LedgerSaver):
     async def aput_writes(self, config: Any, writes: Any, task_id: str, task_path: str = "") -> None:
         with calls.track(is_put=False):
             await super().aput_writes(config, writes, task_id, task_path)
+        order.note_stored(writes)
 
 
 class TrackedPostgresSaver(PostgresSaver):
@@ -158,6 +186,7 @@ def invoke(graph: Any, config: Json, operation: Json) -> Any:
     # Before Python 3.11, `interrupt` does not work in `ainvoke`.
     can_await = isinstance(graph.checkpointer, LedgerSaver) and sys.version_info >= (3, 11)
     calls.plan_kill(operation.get("kill"))
+    order.plan(operation.get("putsAfterWriteTo"))
     try:
         if operation.get("isAsync") and can_await:
             return asyncio.run(graph.ainvoke(given, config, durability=operation["durability"]))["messages"]
@@ -166,6 +195,7 @@ def invoke(graph: Any, config: Json, operation: Json) -> Any:
         return "failed"
     finally:
         calls.kill_now()
+        order.plan(None)
 
 
 def move(source: str, target: str, prefix: str) -> None:

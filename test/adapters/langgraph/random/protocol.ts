@@ -26,6 +26,8 @@ export interface Invocation {
   readonly fails?: boolean;
   /** Python calls `ainvoke` on a ledger. */
   readonly isAsync?: boolean;
+  /** In Python without `isAsync`, a ledger's `put` waits until a write to this channel is stored. */
+  readonly putsAfterWriteTo?: string;
   /** Sends SIGKILL when that many of the saver's calls have returned, from the first `put` on, or else at the end. */
   readonly kill?: { readonly pids: readonly number[]; readonly afterCalls: number };
 }
