@@ -78,7 +78,8 @@ class Order:
             self._is_written.set()
 
     def wait_for_write(self) -> None:
-        self._is_written.wait()
+        if not self._is_written.wait(timeout=60):
+            raise TimeoutError(f"no write to the channel {self._channel} was stored")
 
 
 calls = Calls()
