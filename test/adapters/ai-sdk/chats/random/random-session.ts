@@ -125,13 +125,14 @@ export class RandomSession {
   async #twoDecisions(): Promise<UIMessage[]> {
     if (!this.#canDecide()) return await this.#plain();
     const [tabs, requests] = [[this.#page, this.#tab(this.expected)], this.assistant.histories.length];
-    const callsBefore = this.assistant.calls.length;
     await Promise.all(tabs.map((tab) => this.#decide(tab)));
     const loaded = await this.#load();
-    // If the answer has ended without a new part before the slower tab asks, that request is a retry.
-    const firstCall = this.assistant.calls[callsBefore];
-    const isEmpty = firstCall?.text === "" && firstCall.toolCalls.length === 0;
-    if (isEmpty && this.assistant.histories.length === requests + 2) return loaded;
+    if (this.assistant.histories.length === requests + 2) {
+      // A retry: the faster tab's answer has ended without a new part or result before the slower tab asked.
+      const progress = tabs.map(({ held }) => progressOf(held)).toSorted((left, right) => left - right);
+      expect(progress).toEqual([progressOf(this.expected), progressOf(loaded)]);
+      return loaded;
+    }
     expect(this.assistant.histories.length).toBe(requests + 1);
     return (tabs.find(({ held }) => Bun.deepEquals(held, loaded)) ?? this.#page).held;
   }
