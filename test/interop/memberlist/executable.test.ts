@@ -94,20 +94,24 @@ describe.skipIf(memberlistLacks !== undefined)(`memberlist and the executable${l
     await using cluster = await startMixedCluster();
     const [stopped] = cluster[kind];
     const others = cluster.nodes.filter((node) => node !== stopped);
-    const incarnation = incarnationIn(await stopped.members(), stopped.name);
+    // The others may suspect an older incarnation than its own: it can stop before it has told them of new tags.
+    let suspected: readonly MemberSeen[] = [];
 
     stopped.signal("SIGSTOP");
     try {
       await until(`somebody suspects ${stopped.name}`, async () => {
         const seen = await Promise.all(others.map((node) => node.members()));
-        return seen.flat().some(({ name, state }) => name === stopped.name && state === "suspect");
+        suspected = seen.flat().filter(({ name, state }) => name === stopped.name && state === "suspect");
+        return suspected.length > 0;
       });
     } finally {
       stopped.signal("SIGCONT");
     }
 
     await agreeOn(cluster.nodes, all("alive", cluster.nodes), crashKnownMs);
-    expect(incarnationIn(await stopped.members(), stopped.name)).toBeGreaterThan(incarnation);
+    expect(incarnationIn(await stopped.members(), stopped.name)).toBeGreaterThan(
+      incarnationIn(suspected, stopped.name),
+    );
     // A rumour is passed on a few times, to nodes chosen at random: rarely one does not hear the contradiction in time.
     const deaths = [
       ...cluster.go.map(({ events }) => events.filter(({ event }) => event === "leave").length),
