@@ -29,6 +29,8 @@ export class RandomSession {
   readonly #earlier: UIMessage[][] = [[]];
   /** The calls of the page's tool in answers that have broken off. The store takes no output for them. */
   readonly #abandoned = new Set<string>();
+  /** For each run of the model, the tab that asked for it. */
+  readonly #askers: Page[] = [];
   #page: Page;
 
   constructor(seed: number, newStore: () => Store) {
@@ -129,7 +131,7 @@ export class RandomSession {
     const loaded = await this.#load();
     if (this.assistant.histories.length === requests + 2) {
       // A retry: the faster tab's answer has ended without a new part or result before the slower tab asked.
-      const progress = tabs.map(({ held }) => progressOf(held)).toSorted((left, right) => left - right);
+      const progress = this.#askers.slice(-2).map(({ held }) => progressOf(held));
       expect(progress).toEqual([progressOf(this.expected), progressOf(loaded)]);
       return loaded;
     }
@@ -233,9 +235,14 @@ export class RandomSession {
   }
 
   #tab(messages: readonly UIMessage[]): Page {
+    const answer: RandomAssistant["answer"] = (history, signal) => {
+      this.#askers.push(tab);
+      return this.assistant.answer(history, signal);
+    };
     const handler: Handler = async (request) =>
-      withoutErrors(await handlerOf(this.#newStore(), this.assistant.answer)(request));
-    return new Page(this.id, handler, messages);
+      withoutErrors(await handlerOf(this.#newStore(), answer)(request));
+    const tab = new Page(this.id, handler, messages);
+    return tab;
   }
 
   async #load(): Promise<UIMessage[]> {
