@@ -49,6 +49,11 @@ const collectIntervalMs = { watch: 2000, other: 100 } as const;
 const restPerCollection = 4;
 /** Compiled code only grows. It is dropped if a collection leaves less than this part free, at most once in the interval. */
 const codeDrop = { reserve: 0.25, intervalMs: 120_000 } as const;
+/**
+ * The probe leaves out the executable's pages, but `top` shows them, and a cgroup is charged for them. Compiled code makes room for
+ * them, as far as this part of the limit above `baseBytes` goes: the smallest servers would have to drop their code all the time.
+ */
+const executable = { bytes: 96 * 1024 * 1024, partMax: 1 / 3 } as const;
 const smallPageBytesMax = 16 * 1024;
 /** As entries, encoded, and in the buffer of the connection. */
 const copiesPerPage = 3;
@@ -64,6 +69,8 @@ export class MemoryGauge {
   #limitBytes = Number.POSITIVE_INFINITY;
   /** What the parts are parts of. */
   #scaleBytes = Number.POSITIVE_INFINITY;
+  /** A collection that leaves more than this drops the compiled code. */
+  #codeDropBytes = Number.POSITIVE_INFINITY;
   #probe: MemoryProbe | undefined;
   #usedBytes = 0;
   /** The lowest reading since the last collection. */
@@ -78,6 +85,11 @@ export class MemoryGauge {
   watch(limitBytes: number, probe: MemoryProbe | undefined): void {
     this.#limitBytes = limitBytes;
     this.#scaleBytes = Math.min(limitBytes, Math.sqrt(limitBytes * baseBytes));
+    const executableBytes = Math.min(
+      executable.bytes,
+      Math.max(0, limitBytes - baseBytes) * executable.partMax,
+    );
+    this.#codeDropBytes = limitBytes - this.#scaleBytes * codeDrop.reserve - executableBytes;
     this.#probe = probe;
     this.#usedBytes = this.#lowBytes = 0;
     this.#restedMs = this.#trickledMs = this.#codeDroppedMs = Number.NEGATIVE_INFINITY;
@@ -165,8 +177,7 @@ export class MemoryGauge {
     const endMs = probe.monotonicMs();
     this.#restedMs = endMs + (endMs - startMs) * restPerCollection;
     this.#usedBytes = this.#lowBytes = probe.usedBytes();
-    const isShort = this.#usedBytes > this.#limitBytes - this.#scaleBytes * codeDrop.reserve;
-    if (!isShort || endMs - this.#codeDroppedMs < codeDrop.intervalMs) return;
+    if (this.#usedBytes <= this.#codeDropBytes || endMs - this.#codeDroppedMs < codeDrop.intervalMs) return;
     this.#codeDroppedMs = endMs;
     probe.dropCode?.();
   }

@@ -62,6 +62,26 @@ describe("the shares of memory", () => {
   });
 });
 
+test.each([
+  [244, 183],
+  [256, 192],
+  [512, 336],
+  [1024, 800],
+])("a server with %d MiB drops compiled code above %d MiB", (limitMib, keptMib) => {
+  const drops = [keptMib, keptMib + 1].map((usedMib) => {
+    let isDropped = false;
+    gauge.watch(limitMib * MiB, {
+      usedBytes: () => usedMib * MiB,
+      collect() {},
+      dropCode: () => (isDropped = true),
+      monotonicMs: () => 0,
+    });
+    gauge.check();
+    return isDropped;
+  });
+  expect(drops).toEqual([false, true]);
+});
+
 describe("a server with 2 GiB", () => {
   test("neither collects nor holds work back while a third is free", () => {
     let collections = 0;
