@@ -47,11 +47,11 @@ const readStep = 1 / 512;
 const collectIntervalMs = { watch: 2000, other: 100 } as const;
 /** The interval is longer by so many times the duration of the last collection, so that a large heap leaves time for calls. */
 const restPerCollection = 4;
-/** Compiled code only grows. It is dropped if a collection leaves less than this part free, at most once in the interval. */
+/** Compiled code only grows. It is dropped, once in the interval, if a collection leaves less than this part free beside `executable`. */
 const codeDrop = { reserve: 0.25, intervalMs: 120_000 } as const;
 /**
- * The probe leaves out the executable's pages, but `top` shows them, and a cgroup is charged for them. Compiled code makes room for
- * them, as far as this part of the limit above `baseBytes` goes: the smallest servers would have to drop their code all the time.
+ * The probe leaves out the executable's pages, but `top` shows them, and a cgroup is charged for them. So code is dropped earlier by
+ * their size, but by at most this part of the limit above `baseBytes`: otherwise the smallest servers would drop it all the time.
  */
 const executable = { bytes: 96 * 1024 * 1024, partMax: 1 / 3 } as const;
 const smallPageBytesMax = 16 * 1024;

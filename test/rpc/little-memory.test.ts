@@ -82,6 +82,14 @@ test.each([
   expect(drops).toEqual([false, true]);
 });
 
+test("the executable's pages take no room from calls", () => {
+  const admitted = [384, 385].map((usedMib) => {
+    gauge.watch(512 * MiB, { usedBytes: () => usedMib * MiB, collect() {}, monotonicMs: () => 0 });
+    return gauge.hasRoom(MiB, "shared");
+  });
+  expect(admitted).toEqual([true, false]);
+});
+
 describe("a server with 2 GiB", () => {
   test("neither collects nor holds work back while a third is free", () => {
     let collections = 0;
