@@ -26,6 +26,7 @@ import {
   said,
   turns,
 } from "./span-trees.ts";
+import { conversationIn, storedSpans } from "./written-traces.ts";
 
 describe("side calls", () => {
   type Program = (past: string[], question: string, answer: string) => Node[];
@@ -105,6 +106,19 @@ describe("turns", () => {
   );
   const alone = turns.map(([question, answer]) => model("", [question], answer));
   const [first = {}, second = {}, third = {}] = plain;
+
+  test.each([
+    ["the model's answer", forDog, [forDog]],
+    ["an answer of its own", "Ask at the desk.", [forDog, "Ask at the desk."]],
+  ])("whose run has %s, and ends before its call by a clock with milliseconds", async (_, given, answers) => {
+    const session = { "session.id": "chat" };
+    const spans = await storedSpans([
+      { trace: 1, id: 1, attributes: { ...session, ...first.attributes } },
+      { trace: 2, id: 10, attributes: { ...session, ...run(dog, given).attributes } },
+      { trace: 2, id: 11, parent: 10, attributes: { ...session, ...second.attributes } },
+    ]);
+    expect(chatOf(await conversationIn(spans, "otel/shop/chat"))).toEqual([bike, forBike, dog, ...answers]);
+  });
 
   test.each<[string, Node[]]>([
     ["in one trace", [request(...plain)]],

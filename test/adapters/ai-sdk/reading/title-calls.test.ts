@@ -100,6 +100,8 @@ async function expectTitleApart(setup: Setup, script: Script): Promise<void> {
   };
   const history: UIMessage[] = [];
   for (const [at, [text, answer]] of script.turns.entries()) {
+    // Spans begin at whole milliseconds, and no person asks twice within one.
+    if (at > 0) await Bun.sleep(2);
     const message: UIMessage = { id: generateId(), role: "user", parts: [{ type: "text", text }] };
     history.push(message);
     const generate = async (messages: UIMessage[]): Promise<ReturnType<typeof streamText>> =>

@@ -13,7 +13,7 @@ import { type Inputs, withoutResults } from "./inputs.ts";
 import { neighboursMax } from "./model-calls.ts";
 import type { Narration } from "./narration.ts";
 import type { Request } from "./open-calls.ts";
-import { endOf, errorOf, type Operation, type Place, placeOf } from "./operations.ts";
+import { beginsBy, endOf, errorOf, type Operation, type Place, placeOf } from "./operations.ts";
 import {
   changedArgumentsOf,
   embeddingOf,
@@ -104,7 +104,7 @@ export class Narrator {
     if (answer === undefined || span?.isError === true) return;
     const calls = exchanges
       .flatMap((exchange) => exchange.calls)
-      .filter(({ startNs }) => startNs <= answer.span.endNs);
+      .filter((call) => beginsBy(call, answer.span));
     const given = calls.map((call) => wordsOf(call.answer)).filter(Boolean);
     if ([given.at(-1), given.join("")].includes(wordsOf(answer.message))) return;
     const message = {

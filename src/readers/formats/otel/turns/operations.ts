@@ -35,6 +35,7 @@ export interface Surroundings {
   readonly agent?: Span | undefined;
 }
 
+const millisecondNs = 1_000_000n;
 const helperKinds: ReadonlySet<string> = new Set(["guardrail", "evaluator", "retriever", "reranker"]);
 
 export class SpanTree {
@@ -105,6 +106,14 @@ export function operationOf(layers: Call<Span>, failedAround?: Span): Operation 
 
 export function byStart(one: { readonly startNs: bigint }, other: { readonly startNs: bigint }): number {
   return Number(one.startNs - other.startNs);
+}
+
+/**
+ * True if an operation has begun by the end of a span. OpenTelemetry for JavaScript cuts a start to whole milliseconds and adds the
+ * exact duration, so a span may seem to end up to a millisecond too early.
+ */
+export function beginsBy({ startNs }: Operation, span: Span): boolean {
+  return startNs <= span.endNs + (span.startNs % millisecondNs === 0n ? millisecondNs - 1n : 0n);
 }
 
 export function errorOf(layers: readonly Span[]): string {

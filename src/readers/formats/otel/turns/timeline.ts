@@ -7,7 +7,7 @@
 import type { Span } from "../trace.ts";
 import type { Turn } from "./chat.ts";
 import type { ModelCall } from "./model-calls.ts";
-import { byStart, type Operation } from "./operations.ts";
+import { beginsBy, byStart, type Operation } from "./operations.ts";
 import type { Outline, Purpose } from "./outline.ts";
 import { toolsBesideAgents } from "./tools-beside.ts";
 import { quotes } from "./wording.ts";
@@ -78,7 +78,7 @@ function happeningsOf({ tree, turns, purposes, delegations, crashes }: Outline):
   });
   const ends = turns.flatMap((turn): Happening[] => {
     const { span } = turn.run;
-    return span === undefined ? [] : [{ kind: "turn end", turn, span, startNs: span.endNs }];
+    return span === undefined ? [] : [{ kind: "turn end", turn, span, startNs: endOfTurn(turn, span) }];
   });
   // Clocks with milliseconds give equal times to successive spans, of which the earlier has ended by then.
   const calls = [...models, ...others].toSorted((a, b) => Number(a.span.endNs - b.span.endNs));
@@ -87,6 +87,16 @@ function happeningsOf({ tree, turns, purposes, delegations, crashes }: Outline):
     ...ends,
     ...crashes.map((span): Happening => ({ kind: "crash", span, startNs: span.endNs })),
   ];
+}
+
+/** A turn does not end before a call that has begun within its span. */
+function endOfTurn({ exchanges }: Turn, span: Span): bigint {
+  return exchanges
+    .flatMap(({ calls }) => calls)
+    .reduce(
+      (endNs, call) => (call.startNs > endNs && beginsBy(call, span) ? call.startNs : endNs),
+      span.endNs,
+    );
 }
 
 /** A question comes before all that its turn does to prepare the answer. */
