@@ -14,6 +14,7 @@ import {
   type Node,
   read,
   request,
+  rolesOf,
   rules,
   said,
 } from "./span-trees.ts";
@@ -56,8 +57,17 @@ test.each(["find_fare", "Fares.findFare"])("a plain span %s gives the tool its f
   expect(toolsOf(await read(request(asks, broken(name), answers)))).toEqual(["find_fare error"]);
 });
 
+test("a plain span is the tool if it ends in the millisecond in which the next call begins", async () => {
+  const conversation = await read(request(asks, { ...broken("find_fare"), longerMs: 1 }, answers));
+  expect([toolsOf(conversation), rolesOf(conversation)]).toEqual([
+    ["find_fare error"],
+    "system user assistant tool assistant",
+  ]);
+});
+
 test.each<[string, Node[]]>([
   ["has another name", [asks, broken("GET"), answers]],
+  ["ends a millisecond into the next call", [asks, { ...broken("find_fare"), longerMs: 2 }, answers]],
   ["runs before the request", [broken("find_fare"), asks, answers]],
   ["runs after the result", [asks, answers, broken("find_fare")]],
 ])("a plain span that %s is not the tool", async (_, steps) => {

@@ -138,6 +138,14 @@ test.each([
   }
 });
 
+test("a subagent beside its tool comes before the result, although it seems to end a little later", async () => {
+  const research: Asked = ["research", { task: "bike" }];
+  const span = { ...tool("research", { task: "bike" }, "3"), longerMs: 4, restNs: 100_000 };
+  const subagent = ofKind("AGENT", { "gen_ai.agent.name": "research" }, model("", ["bike"], "3"));
+  const conversation = await read(request(asking(research), span, subagent, goingOn([research], "3")));
+  expect(rolesOf(conversation)).toBe("user assistant task assistant tool assistant");
+});
+
 test("a subagent beside a span with a longer name comes before the one result", async () => {
   const research: Asked = ["research", { task: "bike" }];
   const span = tool("tool - research", { task: "bike" }, "3", { delayMs: 20 });

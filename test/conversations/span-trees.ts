@@ -14,6 +14,9 @@ export interface Node {
   readonly attributes?: Record<string, unknown>;
   readonly error?: string;
   readonly delayMs?: number;
+  /** Moves only its own end. */
+  readonly longerMs?: number;
+  readonly restNs?: number;
   readonly children?: readonly Node[];
 }
 
@@ -71,7 +74,7 @@ export function storedTrees(roots: readonly Node[]): ReturnType<typeof storedSpa
   const spans: WrittenSpan[] = [];
   let clock = 0;
   const add = (
-    { children = [], delayMs = 0, attributes, ...rest }: Node,
+    { children = [], delayMs = 0, longerMs = 0, attributes, ...rest }: Node,
     trace: number,
     parent?: number,
   ): void => {
@@ -82,7 +85,7 @@ export function storedTrees(roots: readonly Node[]): ReturnType<typeof storedSpa
       trace,
       id,
       ...(parent && { parent }),
-      end: (clock += 1),
+      end: (clock += 1) + longerMs,
       attributes: { "session.id": "chat", ...attributes },
     });
   };

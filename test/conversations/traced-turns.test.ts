@@ -26,7 +26,6 @@ import {
   said,
   turns,
 } from "./span-trees.ts";
-import { conversationIn, storedSpans } from "./written-traces.ts";
 
 describe("side calls", () => {
   type Program = (past: string[], question: string, answer: string) => Node[];
@@ -106,19 +105,6 @@ describe("turns", () => {
   );
   const alone = turns.map(([question, answer]) => model("", [question], answer));
   const [first = {}, second = {}, third = {}] = plain;
-
-  test.each([
-    ["the model's answer", forDog, [forDog]],
-    ["an answer of its own", "Ask at the desk.", [forDog, "Ask at the desk."]],
-  ])("whose run has %s, and ends before its call by a clock with milliseconds", async (_, given, answers) => {
-    const session = { "session.id": "chat" };
-    const spans = await storedSpans([
-      { trace: 1, id: 1, attributes: { ...session, ...first.attributes } },
-      { trace: 2, id: 10, attributes: { ...session, ...run(dog, given).attributes } },
-      { trace: 2, id: 11, parent: 10, attributes: { ...session, ...second.attributes } },
-    ]);
-    expect(chatOf(await conversationIn(spans, "otel/shop/chat"))).toEqual([bike, forBike, dog, ...answers]);
-  });
 
   test.each<[string, Node[]]>([
     ["in one trace", [request(...plain)]],
@@ -518,5 +504,43 @@ describe("the advice to trace the model", () => {
     ["a tool, which a model may have called", crash(ofKind("TOOL", {}, brokenSearch)), true],
   ])("for %s", async (_, root, isGiven) => {
     expect(JSON.stringify((await read(root)).caveats).includes("no call of a model")).toBe(isGiven);
+  });
+});
+
+describe("starts that are cut to milliseconds", () => {
+  const [first, second] = [model("", [bike], forBike), model("", [bike, forBike, dog], forDog)];
+  /** It seems to end half a millisecond before its only child begins. */
+  const quick = (node: Node): Node => ({ ...node, longerMs: -3 });
+
+  test.each([
+    ["the model's answer", forDog, [forDog]],
+    ["an answer of its own", "Ask at the desk.", [forDog, "Ask at the desk."]],
+  ])("a quick run with %s ends after its call", async (_, given, answers) => {
+    const conversation = await read(first, quick(run(dog, given, second)));
+    expect(chatOf(conversation)).toEqual([bike, forBike, dog, ...answers]);
+  });
+
+  test("a quick run fails after its call", async () => {
+    const conversation = await read(first, quick(failed(run(dog, undefined, second), "No JSON.")));
+    expect(rolesOf(conversation)).toBe(
+      rolesOf(await read(first, failed(run(dog, undefined, second), "No JSON."))),
+    );
+    expect(conversation.messages.at(-1)?.parts).toMatchObject([{ text: "No JSON." }]);
+  });
+
+  test.each([
+    ["in the millisecond in which the call begins are before", 1, true],
+    ["a millisecond later are after", 2, false],
+  ])("documents that are found %s the answer", async (_, longerMs, isBefore) => {
+    const found = ofKind("RETRIEVER", { "retrieval.documents.0.document.content": "Bikes: 3" });
+    const { messages } = await read(run(bike, forBike, { ...found, longerMs }, first));
+    expect(messages.map(({ role }) => role === "assistant")).toEqual([false, !isBefore, isBefore]);
+  });
+
+  test("a call without a mark has the error of a span that seems to end a little earlier", async () => {
+    const around = failed(request(model("", [bike])), "Bad gateway.");
+    const shown = async (node: Node): Promise<unknown> =>
+      (await read(node)).messages.map(({ role, parts }) => [role, parts]);
+    expect(await shown({ ...around, longerMs: -1, restNs: 100_000 })).toEqual(await shown(around));
   });
 });

@@ -20,6 +20,8 @@ export interface WrittenSpan {
   /** Also its start, in milliseconds. */
   readonly id: number;
   readonly end?: number;
+  /** Is added to `end`. Below a million. */
+  readonly restNs?: number;
   readonly name?: string;
   readonly kind?: number;
   readonly parent?: number;
@@ -44,6 +46,7 @@ export async function storedSpans(
       trace = 1,
       id,
       end = id,
+      restNs = 500_000,
       name = "span",
       kind,
       parent,
@@ -62,7 +65,7 @@ export async function storedSpans(
         name,
         kind,
         startTimeUnixNano: `${id}000000`,
-        endTimeUnixNano: `${end}500000`,
+        endTimeUnixNano: `${end}${String(restNs).padStart(6, "0")}`,
         status: error === undefined ? undefined : { code: 2, message: error },
         events,
         attributes,

@@ -13,7 +13,7 @@ import { type Inputs, withoutResults } from "./inputs.ts";
 import { neighboursMax } from "./model-calls.ts";
 import type { Narration } from "./narration.ts";
 import type { Request } from "./open-calls.ts";
-import { beginsBy, endOf, errorOf, type Operation, type Place, placeOf } from "./operations.ts";
+import { endOf, errorOf, type Operation, type Place, placeOf } from "./operations.ts";
 import {
   changedArgumentsOf,
   embeddingOf,
@@ -25,6 +25,7 @@ import {
 import type { Purpose } from "./outline.ts";
 import { RunResults } from "./run-results.ts";
 import type { Setting } from "./setting.ts";
+import { latestEndOf } from "./span-ends.ts";
 import type { Event, TurnStart } from "./timeline.ts";
 import type { Transcript } from "./transcript.ts";
 import { hasPart, notRecorded, wordsOf } from "./wording.ts";
@@ -104,7 +105,7 @@ export class Narrator {
     if (answer === undefined || span?.isError === true) return;
     const calls = exchanges
       .flatMap((exchange) => exchange.calls)
-      .filter((call) => beginsBy(call, answer.span));
+      .filter(({ startNs }) => startNs <= latestEndOf(answer.span));
     const given = calls.map((call) => wordsOf(call.answer)).filter(Boolean);
     if ([given.at(-1), given.join("")].includes(wordsOf(answer.message))) return;
     const message = {

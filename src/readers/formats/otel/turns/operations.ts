@@ -10,6 +10,7 @@ import type { Finish, Tokens } from "../../../message.ts";
 import { type Call, callsOf } from "../calls.ts";
 import type { PlacedRecord, Span } from "../trace.ts";
 import { InferredRoles } from "./inferred-roles.ts";
+import { placedEndsOf } from "./span-ends.ts";
 import { toolLayerComparison } from "./tool-layers.ts";
 import { failedSpanAround, lastStepsOfFailures } from "./unmarked-failures.ts";
 import { hasPart } from "./wording.ts";
@@ -35,7 +36,6 @@ export interface Surroundings {
   readonly agent?: Span | undefined;
 }
 
-const millisecondNs = 1_000_000n;
 const helperKinds: ReadonlySet<string> = new Set(["guardrail", "evaluator", "retriever", "reranker"]);
 
 export class SpanTree {
@@ -47,6 +47,7 @@ export class SpanTree {
   /** By span, the surroundings of its children. */
   readonly #within = new Map<Span | undefined, Surroundings>();
   #recordingScopes: ReadonlySet<string | undefined> | undefined;
+  #placedEnds: ReadonlyMap<Span, bigint> | undefined;
 
   constructor(spans: readonly Span[]) {
     this.spans = spans;
@@ -87,6 +88,11 @@ export class SpanTree {
     return layers.some(({ instrumentation }) => scopes.has(instrumentation.name));
   }
 
+  /** Returns the time by which the end of the span is ordered among the starts of others. */
+  placedEndOf(span: Span): bigint {
+    return (this.#placedEnds ??= placedEndsOf(this.spans)).get(span) ?? span.endNs;
+  }
+
   /** True if the span has no parent in this conversation. */
   isRoot({ parent }: Span): boolean {
     return !this.#within.has(parent);
@@ -106,14 +112,6 @@ export function operationOf(layers: Call<Span>, failedAround?: Span): Operation 
 
 export function byStart(one: { readonly startNs: bigint }, other: { readonly startNs: bigint }): number {
   return Number(one.startNs - other.startNs);
-}
-
-/**
- * True if an operation has begun by the end of a span. OpenTelemetry for JavaScript cuts a start to whole milliseconds and adds the
- * exact duration, so a span may seem to end up to a millisecond too early.
- */
-export function beginsBy({ startNs }: Operation, span: Span): boolean {
-  return startNs <= span.endNs + (span.startNs % millisecondNs === 0n ? millisecondNs - 1n : 0n);
 }
 
 export function errorOf(layers: readonly Span[]): string {

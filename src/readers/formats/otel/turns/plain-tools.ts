@@ -8,6 +8,7 @@ import { plainNameOf } from "../tool-likeness.ts";
 import type { Span } from "../trace.ts";
 import type { Exchange } from "./exchanges.ts";
 import { byStart, type Operation, operationOf, type SpanTree } from "./operations.ts";
+import { earliestEndOf } from "./span-ends.ts";
 
 interface Wait {
   readonly tool: string;
@@ -38,10 +39,10 @@ export function plainToolsOf(
     const spans = latestFirst.get(keyOf({ traceId, name: tool })) ?? [];
     while ((spans.at(-1)?.startNs ?? startNs) < startNs) spans.pop();
     const span = spans.at(-1);
-    if (span === undefined || span.endNs > endNs) return [];
+    if (span === undefined || earliestEndOf(span) > endNs) return [];
     spans.pop();
     // Its result comes after the messages of a subagent within it.
-    return { ...operationOf([span]), calledAs: tool, startNs: span.endNs };
+    return { ...operationOf([span]), calledAs: tool, startNs: tree.placedEndOf(span) };
   });
 }
 

@@ -7,8 +7,9 @@
 import type { Span } from "../trace.ts";
 import type { Turn } from "./chat.ts";
 import type { ModelCall } from "./model-calls.ts";
-import { beginsBy, byStart, type Operation } from "./operations.ts";
+import { byStart, type Operation, type SpanTree } from "./operations.ts";
 import type { Outline, Purpose } from "./outline.ts";
+import { latestEndOf } from "./span-ends.ts";
 import { toolsBesideAgents } from "./tools-beside.ts";
 import { quotes } from "./wording.ts";
 
@@ -73,29 +74,29 @@ function happeningsOf({ tree, turns, purposes, delegations, crashes }: Outline):
     return [
       span.kind === "embedding"
         ? { ...common, kind: "embedding" }
-        : { ...common, kind: "retrieval", startNs: span.endNs },
+        : { ...common, kind: "retrieval", startNs: tree.placedEndOf(span) },
     ];
   });
   const ends = turns.flatMap((turn): Happening[] => {
     const { span } = turn.run;
-    return span === undefined ? [] : [{ kind: "turn end", turn, span, startNs: endOfTurn(turn, span) }];
+    return span === undefined ? [] : [{ kind: "turn end", turn, span, startNs: endOfTurn(turn, span, tree) }];
   });
   // Clocks with milliseconds give equal times to successive spans, of which the earlier has ended by then.
   const calls = [...models, ...others].toSorted((a, b) => Number(a.span.endNs - b.span.endNs));
   return [
     ...calls,
     ...ends,
-    ...crashes.map((span): Happening => ({ kind: "crash", span, startNs: span.endNs })),
+    ...crashes.map((span): Happening => ({ kind: "crash", span, startNs: tree.placedEndOf(span) })),
   ];
 }
 
-/** A turn does not end before a call that has begun within its span. */
-function endOfTurn({ exchanges }: Turn, span: Span): bigint {
+/** A turn does not end before a call that has begun during its span, even if that lies beside it. */
+function endOfTurn({ exchanges }: Turn, span: Span, tree: SpanTree): bigint {
   return exchanges
     .flatMap(({ calls }) => calls)
     .reduce(
-      (endNs, call) => (call.startNs > endNs && beginsBy(call, span) ? call.startNs : endNs),
-      span.endNs,
+      (endNs, { startNs }) => (startNs > endNs && startNs <= latestEndOf(span) ? startNs : endNs),
+      tree.placedEndOf(span),
     );
 }
 

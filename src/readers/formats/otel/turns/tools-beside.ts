@@ -11,6 +11,7 @@ import type { Exchange } from "./exchanges.ts";
 import { neighboursMax } from "./model-calls.ts";
 import type { Operation, SpanTree } from "./operations.ts";
 import type { Outline } from "./outline.ts";
+import { latestEndOf } from "./span-ends.ts";
 
 /** Returns the tool that has run each such subagent: by the span of the agent, or by each of its spans if none has that kind. */
 export function toolsBesideAgents({ tree, purposes }: Outline): Map<Span | undefined, Operation> {
@@ -39,7 +40,9 @@ function toolDuring(inner: Span, name: string, tree: SpanTree): Operation | unde
     .slice(Math.max(0, end - neighboursMax), end)
     .findLast(
       ({ span }) =>
-        areRelatedNames(span.tool, name) && span.endNs >= inner.endNs && tree.around(span).agent !== inner,
+        areRelatedNames(span.tool, name) &&
+        latestEndOf(span) >= inner.endNs &&
+        tree.around(span).agent !== inner,
     );
 }
 

@@ -7,6 +7,7 @@
 
 import type { Call } from "../calls.ts";
 import type { Span } from "../trace.ts";
+import { latestEndOf } from "./span-ends.ts";
 
 /** Returns, for each failed span, the child that has ended last, unless that has a failure of its own or outlasts it. */
 export function lastStepsOfFailures(spans: readonly Span[]): Map<Span, Span> {
@@ -20,7 +21,7 @@ export function lastStepsOfFailures(spans: readonly Span[]): Map<Span, Span> {
   }
   const steps = new Map<Span, Span>();
   for (const [failed, step] of last)
-    if (step !== undefined && !step.isError && step.endNs <= failed.endNs) steps.set(failed, step);
+    if (step !== undefined && !step.isError && step.endNs <= latestEndOf(failed)) steps.set(failed, step);
   return steps;
 }
 
