@@ -537,6 +537,17 @@ describe("starts that are cut to milliseconds", () => {
     expect(messages.map(({ role }) => role === "assistant")).toEqual([false, !isBefore, isBefore]);
   });
 
+  test("a run fails after an agent that has answered in the same millisecond", async () => {
+    const agent = ofKind("AGENT", { "input.value": bike, "output.value": forBike });
+    const around = failed(request(agent), "No JSON.");
+    const { messages } = await read({ ...around, longerMs: -1, restNs: 900_000 });
+    expect(messages.flatMap(({ parts }) => parts)).toMatchObject([
+      { text: bike },
+      { text: forBike },
+      { text: "No JSON." },
+    ]);
+  });
+
   test("a call without a mark has the error of a span that seems to end a little earlier", async () => {
     const around = failed(request(model("", [bike])), "Bad gateway.");
     const shown = async (node: Node): Promise<unknown> =>

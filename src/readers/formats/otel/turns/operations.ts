@@ -10,7 +10,6 @@ import type { Finish, Tokens } from "../../../message.ts";
 import { type Call, callsOf } from "../calls.ts";
 import type { PlacedRecord, Span } from "../trace.ts";
 import { InferredRoles } from "./inferred-roles.ts";
-import { placedEndsOf } from "./span-ends.ts";
 import { toolLayerComparison } from "./tool-layers.ts";
 import { failedSpanAround, lastStepsOfFailures } from "./unmarked-failures.ts";
 import { hasPart } from "./wording.ts";
@@ -47,7 +46,6 @@ export class SpanTree {
   /** By span, the surroundings of its children. */
   readonly #within = new Map<Span | undefined, Surroundings>();
   #recordingScopes: ReadonlySet<string | undefined> | undefined;
-  #placedEnds: ReadonlyMap<Span, bigint> | undefined;
 
   constructor(spans: readonly Span[]) {
     this.spans = spans;
@@ -86,11 +84,6 @@ export class SpanTree {
         .map((span) => span.instrumentation.name),
     ));
     return layers.some(({ instrumentation }) => scopes.has(instrumentation.name));
-  }
-
-  /** Returns the time by which the end of the span is ordered among the starts of others. */
-  placedEndOf(span: Span): bigint {
-    return (this.#placedEnds ??= placedEndsOf(this.spans)).get(span) ?? span.endNs;
   }
 
   /** True if the span has no parent in this conversation. */

@@ -39,10 +39,11 @@ export function plainToolsOf(
     const spans = latestFirst.get(keyOf({ traceId, name: tool })) ?? [];
     while ((spans.at(-1)?.startNs ?? startNs) < startNs) spans.pop();
     const span = spans.at(-1);
-    if (span === undefined || earliestEndOf(span) > endNs) return [];
+    // Between two calls with the same start, the times cannot tell where it stands.
+    if (span === undefined || (startNs < endNs ? earliestEndOf(span) : span.endNs) > endNs) return [];
     spans.pop();
-    // Its result comes after the messages of a subagent within it.
-    return { ...operationOf([span]), calledAs: tool, startNs: tree.placedEndOf(span) };
+    // Its result comes after the messages of a subagent within it, and before the next call.
+    return { ...operationOf([span]), calledAs: tool, startNs: span.endNs < endNs ? span.endNs : endNs };
   });
 }
 

@@ -7,9 +7,9 @@
 import type { Span } from "../trace.ts";
 import type { Turn } from "./chat.ts";
 import type { ModelCall } from "./model-calls.ts";
-import { byStart, type Operation, type SpanTree } from "./operations.ts";
+import { byStart, type Operation } from "./operations.ts";
 import type { Outline, Purpose } from "./outline.ts";
-import { latestEndOf } from "./span-ends.ts";
+import { earliestEndOf, laterEndsOf, latestEndOf } from "./span-ends.ts";
 import { toolsBesideAgents } from "./tools-beside.ts";
 import { quotes } from "./wording.ts";
 
@@ -66,6 +66,12 @@ function happeningsOf({ tree, turns, purposes, delegations, crashes }: Outline):
     const { startNs, span, tool } = purpose.call;
     return { kind: "model", purpose, startNs, span, tool };
   });
+  const callStarts = new Set(purposes.flatMap(({ call }) => (call.helper === undefined ? call.startNs : [])));
+  // Documents come before a call that may have begun just after they were found.
+  const foundAt = (span: Span): bigint =>
+    callStarts.has(earliestEndOf(span)) ? earliestEndOf(span) : span.endNs;
+  const laterEnds = laterEndsOf(tree.spans);
+  const endOf = (span: Span): bigint => laterEnds.get(span) ?? span.endNs;
   const others = [...tree.operations, ...delegations].flatMap((operation): Happening[] => {
     const { span, startNs } = operation;
     if (span.kind === "llm") return [];
@@ -74,29 +80,31 @@ function happeningsOf({ tree, turns, purposes, delegations, crashes }: Outline):
     return [
       span.kind === "embedding"
         ? { ...common, kind: "embedding" }
-        : { ...common, kind: "retrieval", startNs: tree.placedEndOf(span) },
+        : { ...common, kind: "retrieval", startNs: foundAt(span) },
     ];
   });
   const ends = turns.flatMap((turn): Happening[] => {
     const { span } = turn.run;
-    return span === undefined ? [] : [{ kind: "turn end", turn, span, startNs: endOfTurn(turn, span, tree) }];
+    return span === undefined
+      ? []
+      : [{ kind: "turn end", turn, span, startNs: endOfTurn(turn, span, endOf(span)) }];
   });
   // Clocks with milliseconds give equal times to successive spans, of which the earlier has ended by then.
   const calls = [...models, ...others].toSorted((a, b) => Number(a.span.endNs - b.span.endNs));
   return [
     ...calls,
     ...ends,
-    ...crashes.map((span): Happening => ({ kind: "crash", span, startNs: tree.placedEndOf(span) })),
+    ...crashes.map((span): Happening => ({ kind: "crash", span, startNs: endOf(span) })),
   ];
 }
 
 /** A turn does not end before a call that has begun during its span, even if that lies beside it. */
-function endOfTurn({ exchanges }: Turn, span: Span, tree: SpanTree): bigint {
+function endOfTurn({ exchanges }: Turn, span: Span, spanEndNs: bigint): bigint {
   return exchanges
     .flatMap(({ calls }) => calls)
     .reduce(
       (endNs, { startNs }) => (startNs > endNs && startNs <= latestEndOf(span) ? startNs : endNs),
-      tree.placedEndOf(span),
+      spanEndNs,
     );
 }
 
