@@ -553,5 +553,7 @@ describe("starts that are cut to milliseconds", () => {
     const shown = async (node: Node): Promise<unknown> =>
       (await read(node)).messages.map(({ role, parts }) => [role, parts]);
     expect(await shown({ ...around, longerMs: -1, restNs: 100_000 })).toEqual(await shown(around));
+    // A whole millisecond earlier, the call has outlasted it.
+    expect(await shown({ ...around, longerMs: -2 })).not.toEqual(await shown(around));
   });
 });

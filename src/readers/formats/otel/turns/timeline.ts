@@ -71,7 +71,7 @@ function happeningsOf({ tree, turns, purposes, delegations, crashes }: Outline):
   const foundAt = (span: Span): bigint =>
     callStarts.has(earliestEndOf(span)) ? earliestEndOf(span) : span.endNs;
   const laterEnds = laterEndsOf(tree.spans);
-  const endOf = (span: Span): bigint => laterEnds.get(span) ?? span.endNs;
+  const endedAt = (span: Span): bigint => laterEnds.get(span) ?? span.endNs;
   const others = [...tree.operations, ...delegations].flatMap((operation): Happening[] => {
     const { span, startNs } = operation;
     if (span.kind === "llm") return [];
@@ -87,14 +87,14 @@ function happeningsOf({ tree, turns, purposes, delegations, crashes }: Outline):
     const { span } = turn.run;
     return span === undefined
       ? []
-      : [{ kind: "turn end", turn, span, startNs: endOfTurn(turn, span, endOf(span)) }];
+      : [{ kind: "turn end", turn, span, startNs: endOfTurn(turn, span, endedAt(span)) }];
   });
   // Clocks with milliseconds give equal times to successive spans, of which the earlier has ended by then.
   const calls = [...models, ...others].toSorted((a, b) => Number(a.span.endNs - b.span.endNs));
   return [
     ...calls,
     ...ends,
-    ...crashes.map((span): Happening => ({ kind: "crash", span, startNs: endOf(span) })),
+    ...crashes.map((span): Happening => ({ kind: "crash", span, startNs: endedAt(span) })),
   ];
 }
 
