@@ -34,6 +34,8 @@ export class Rumours {
   /** When an accuser was last told that it is wrong, by its slot. */
   readonly #answeredMs = new Map<number, number>();
   readonly #moves = new Moves();
+  /** Where a member says it has started again, while it still counts as alive at its former address. */
+  readonly #restartedAt = new Map<number, Endpoint>();
 
   constructor(node: NodeContext) {
     this.#node = node;
@@ -96,6 +98,7 @@ export class Rumours {
     this.#changed(slot, isForgotten ? "forgotten" : isLeaving ? "left" : "died");
     if (isForgotten) this.#forgotten.add(slot);
     else this.#tell(slot, message);
+    this.#tellRestarted(slot, message);
   }
 
   /**
@@ -163,6 +166,7 @@ export class Rumours {
     this.#answeredMs.delete(slot);
     this.#suspicions.delete(slot);
     this.#moves.removed(slot);
+    this.#restartedAt.delete(slot);
   }
 
   /**
@@ -237,7 +241,10 @@ export class Rumours {
     const isNewer = incarnation > table.incarnationOf(slot);
     const state = table.stateOf(slot);
     if (state === stateCodes.left) return isNewer || incarnation < countedIncarnationsMax;
-    if (state === stateCodes.dead && isNewer && options.isSameNode?.(knownMeta, meta) === true) return true;
+    if (isNewer && options.isSameNode?.(knownMeta, meta) === true) {
+      if (state === stateCodes.dead) return true;
+      this.#restartedAt.set(slot, other);
+    }
     counters.nameConflicts++;
     outbox.notice({ kind: "name-conflict", name, known, other });
     return isNewer && this.#moves.wasAt(slot, other, this.#node.nowMs);
@@ -344,6 +351,14 @@ export class Rumours {
   /** Tells a member what is said about it: with luck it is not so. */
   #tell(slot: number, message: Suspect | Dead): void {
     this.#node.gossiper.sendAlone(slot, this.#node.table.profileOf(slot).endpoint, message);
+  }
+
+  /** Its new address may be taken from now on. Without this, it would repeat it only at the next exchange of all states. */
+  #tellRestarted(slot: number, message: Dead): void {
+    const endpoint = this.#restartedAt.get(slot);
+    this.#restartedAt.delete(slot);
+    if (endpoint !== undefined && message.from !== message.node)
+      this.#node.gossiper.sendAlone(slot, endpoint, message);
   }
 
   #passOn(slot: number, message: Alive | Suspect | Dead): void {

@@ -181,6 +181,49 @@ describe("alive of a member at another address", () => {
     expect(node.view()["b"]).toBe("suspect");
   });
 
+  /** The addresses to which the node sends a report of the death of b at once. */
+  const toldOf = (node: SoloNode, dead = deadOf("b")): string[] =>
+    node.sent(node.hears("z", dead), "dead").map(({ to }) => to);
+
+  test.each(["alive", "suspect"])("that was dropped while it was %s is told of its death, once", (state) => {
+    const node = new SoloNode({ members: ["b"], ...same });
+    if (state === "suspect") node.hears("z", suspectOf("b"));
+    node.hears("x", aliveOf("b", newer));
+    expect(toldOf(node)).toEqual(["b", "x"]);
+    expect(node.member("b")).toMatchObject({ endpoint: placeOf("b"), state: "dead" });
+    node.hears("b", aliveOf("b", { incarnation: incarnation + 2 }));
+    expect(toldOf(node, deadOf("b", { incarnation: incarnation + 2 }))).toEqual(["b"]);
+  });
+
+  test("that was dropped is taken on its answer to that, without an exchange of states", () => {
+    const returned = new SoloNode({ members: ["a"] });
+    const claim = selfAlive();
+    const former = { ...claim, ...placeOf("old"), incarnation: ownIncarnation - 1 };
+    const node = new SoloNode({ name: "a", endpoint: placeOf("a"), members: [former], ...same });
+    node.hears(selfName, claim);
+    node.hears("z", suspectOf(selfName, { incarnation: former.incarnation }));
+    const told = node.packets(node.pass(100_000)).filter(({ to }) => to === selfName);
+    const answers = returned.sent(returned.hears("a", ...told.flatMap(({ messages }) => messages)), "alive");
+    expect(answers).toEqual([{ to: "a", ...claim }]);
+    expect(changes(node.hears(selfName, ...answers))).toEqual([`joined ${selfName}`]);
+    expect(node.member(selfName)).toMatchObject({ endpoint: placeOf(selfName), state: "alive" });
+  });
+
+  test.each<[string, Partial<Alive>]>([
+    ["of another node", { meta: Uint8Array.of(1) }],
+    ["no newer", { incarnation }],
+  ])("that is %s is not told of its death", (_, other) => {
+    const node = new SoloNode({ members: ["b"], ...same });
+    node.hears("x", aliveOf("b", { ...newer, ...other }));
+    expect(toldOf(node)).toEqual(["b"]);
+  });
+
+  test("that was dropped is not told that it has left", () => {
+    const node = new SoloNode({ members: ["b"], ...same });
+    node.hears("x", aliveOf("b", newer));
+    expect(toldOf(node, leftOf("b"))).toEqual(["b"]);
+  });
+
   test("is dropped after its death, unless it is the same node", () => {
     const node = new SoloNode({ members: ["b"] });
     node.hears("x", deadOf("b"));
