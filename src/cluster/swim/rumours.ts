@@ -355,10 +355,12 @@ export class Rumours {
 
   /** Its new address may be taken from now on. Without this, it would repeat it only at the next exchange of all states. */
   #tellRestarted(slot: number, message: Dead): void {
+    const { gossiper, self } = this.#node;
     const endpoint = this.#restartedAt.get(slot);
     this.#restartedAt.delete(slot);
+    // It answers the accuser, and may not know the first one.
     if (endpoint !== undefined && message.from !== message.node)
-      this.#node.gossiper.sendAlone(slot, endpoint, message);
+      gossiper.sendAlone(slot, endpoint, { ...message, from: self.name });
   }
 
   #passOn(slot: number, message: Alive | Suspect | Dead): void {

@@ -201,8 +201,8 @@ describe("alive of a member at another address", () => {
     const former = { ...claim, ...placeOf("old"), incarnation: ownIncarnation - 1 };
     const node = new SoloNode({ name: "a", endpoint: placeOf("a"), members: [former], ...same });
     node.hears(selfName, claim);
-    node.hears("z", suspectOf(selfName, { incarnation: former.incarnation }));
-    const told = node.packets(node.pass(100_000)).filter(({ to }) => to === selfName);
+    const death = deadOf(selfName, { incarnation: former.incarnation });
+    const told = node.packets(node.hears("z", death)).filter(({ to }) => to === selfName);
     const answers = returned.sent(returned.hears("a", ...told.flatMap(({ messages }) => messages)), "alive");
     expect(answers).toEqual([{ to: "a", ...claim }]);
     expect(changes(node.hears(selfName, ...answers))).toEqual([`joined ${selfName}`]);
