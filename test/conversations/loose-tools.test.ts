@@ -65,6 +65,13 @@ test("a plain span is the tool if it ends in the millisecond in which the next c
   ]);
 });
 
+test("the result of a plain span comes after a quick call within it, although it seems to end earlier", async () => {
+  const inner = { ...model("", ["What does a bike cost?"], "3"), longerMs: -1, restNs: 100_000 };
+  const rolesWith = async (longerMs: number): Promise<string> =>
+    rolesOf(await read(request(asks, { name: "find_fare", children: [inner], longerMs }, answers)));
+  expect(await rolesWith(-3)).toBe(await rolesWith(0));
+});
+
 test.each<[string, Node[]]>([
   ["has another name", [asks, broken("GET"), answers]],
   ["ends a millisecond into the next call", [asks, { ...broken("find_fare"), longerMs: 2 }, answers]],

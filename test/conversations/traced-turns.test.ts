@@ -537,6 +537,17 @@ describe("starts that are cut to milliseconds", () => {
     expect(messages.map(({ role }) => role === "assistant")).toEqual([false, !isBefore, isBefore]);
   });
 
+  test("documents that are found in the millisecond in which a tool begins are before it", async () => {
+    const found = ofKind("RETRIEVER", { "retrieval.documents.0.document.content": "Bikes: 3" });
+    const tool = ofKind("TOOL", { "tool.name": "find_fare", "input.value": "bike", "output.value": "3" });
+    const partsWith = async (longerMs: number): Promise<unknown> =>
+      (await read(run(bike, forBike, { ...found, longerMs }, tool, first))).messages.map(
+        ({ role, parts }) => [role, parts.map(({ kind }) => kind)],
+      );
+    expect(await partsWith(1)).toEqual(await partsWith(0));
+    expect(await partsWith(2)).not.toEqual(await partsWith(0));
+  });
+
   test("a run fails after an agent that has answered in the same millisecond", async () => {
     const agent = ofKind("AGENT", { "input.value": bike, "output.value": forBike });
     const around = failed(request(agent), "No JSON.");

@@ -66,8 +66,11 @@ function happeningsOf({ tree, turns, purposes, delegations, crashes }: Outline):
     const { startNs, span, tool } = purpose.call;
     return { kind: "model", purpose, startNs, span, tool };
   });
-  const callStarts = new Set(purposes.flatMap(({ call }) => (call.helper === undefined ? call.startNs : [])));
-  // Documents come before a call that may have begun just after they were found.
+  const callStarts = new Set([
+    ...purposes.flatMap(({ call }) => (call.helper === undefined ? call.startNs : [])),
+    ...tree.operations.flatMap(({ span, startNs }) => (span.kind === "tool" ? startNs : [])),
+  ]);
+  // Documents come before a call of a model or a tool that may have begun just after they were found.
   const foundAt = (span: Span): bigint =>
     callStarts.has(earliestEndOf(span)) ? earliestEndOf(span) : span.endNs;
   const laterEnds = laterEndsOf(tree.spans);
