@@ -18,6 +18,7 @@ from graph import Json, PlannedError, Run, build_graph, digest, question
 from langchain_core.messages import BaseMessage
 from langgraph.channels import NamedBarrierValue, NamedBarrierValueAfterFinish
 from langgraph.checkpoint.postgres import PostgresSaver
+from langgraph.errors import EmptyInputError
 from langgraph.types import Command, Interrupt, Send, StateSnapshot
 
 from converge_ledger.langgraph import LedgerSaver
@@ -194,6 +195,11 @@ def invoke(graph: Any, config: Json, operation: Json) -> Any:
         return graph.invoke(given, config, durability=operation["durability"])["messages"]
     except PlannedError:
         return "failed"
+    except EmptyInputError:
+        if "checkpointId" not in operation:
+            raise
+        # LangGraph cannot run again from every checkpoint, on any saver.
+        return "no input"
     finally:
         calls.kill_now()
         order.plan(None)

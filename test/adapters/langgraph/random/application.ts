@@ -8,7 +8,7 @@
 
 import { BaseMessage } from "@langchain/core/messages";
 import type { RunnableConfig } from "@langchain/core/runnables";
-import { Command, type StateSnapshot } from "@langchain/langgraph";
+import { Command, EmptyInputError, type StateSnapshot } from "@langchain/langgraph";
 import type { BaseCheckpointSaver, CheckpointTuple } from "@langchain/langgraph-checkpoint";
 import { PostgresSaver } from "@langchain/langgraph-checkpoint-postgres";
 import { lines } from "../../../support/lines.ts";
@@ -117,6 +117,8 @@ async function invoke(graph: Graph, config: RunnableConfig, invocation: Invocati
     return (values as Values).messages;
   } catch (error) {
     if (error instanceof PlannedError) return "failed";
+    // LangGraph cannot run again from every checkpoint, on any saver.
+    if (error instanceof EmptyInputError && invocation.checkpointId !== undefined) return "no input";
     throw error;
   } finally {
     await calls.wait();
