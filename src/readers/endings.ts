@@ -10,6 +10,7 @@ import type { Conversation, PlacedMessage } from "./conversation.ts";
 import { finishOfFailure, isCancellation, stopNoticeOf } from "./formats/response/failure-texts.ts";
 import type { Finish, Message, Notice, Part } from "./message.ts";
 import { messagesOfStep, type Step, stepsOf } from "./steps.ts";
+import { tellsStop } from "./stops.ts";
 
 type Told = Pick<Conversation, "source" | "messages">;
 
@@ -24,7 +25,7 @@ const sideData = /^(?:data|source)-/;
 export function withEndings({ source, messages }: Told): readonly PlacedMessage[] {
   if (!messages.some(mayEndBadly)) return messages;
   const subagents = new Set(messages.flatMap(({ role, agent }) => (role === "task" ? (agent ?? []) : [])));
-  const endings = new Endings(subagents);
+  const endings = new Endings(subagents, beforeStoppedRetries(messages));
   for (const turn of turnsOf(stepsOf({ source, messages }))) endings.settle(turn);
   return messages.flatMap((message) => {
     const final = endings.changed.get(message) ?? message;
@@ -51,6 +52,17 @@ function mayEndBadly({ finish, parts }: Message): boolean {
   );
 }
 
+/** Returns the messages whose retry was stopped at once. Such a retry is no step. */
+function beforeStoppedRetries(messages: readonly PlacedMessage[]): Set<PlacedMessage> {
+  return new Set(
+    messages.filter(({ agent, user }, at) => {
+      const next = messages[at + 1];
+      if (next?.role !== "assistant" || next.agent !== agent || next.user !== user) return false;
+      return tellsStop(next) && next.opensTurn !== true && next.answersEarlierQuestion !== true;
+    }),
+  );
+}
+
 /** The turns of several users may overlap. */
 function turnsOf(steps: readonly Step[]): Step[][] {
   const turns: Step[][] = [];
@@ -73,9 +85,11 @@ class Endings {
   readonly changed = new Map<PlacedMessage, PlacedMessage>();
   /** The agents that were given a task. They answer their caller, and any other agent answers the user. */
   readonly #subagents: ReadonlySet<string>;
+  readonly #beforeStoppedRetries: ReadonlySet<PlacedMessage>;
 
-  constructor(subagents: ReadonlySet<string>) {
+  constructor(subagents: ReadonlySet<string>, beforeStopped: ReadonlySet<PlacedMessage>) {
     this.#subagents = subagents;
+    this.#beforeStoppedRetries = beforeStopped;
   }
 
   settle(turn: readonly Step[]): void {
@@ -123,6 +137,7 @@ class Endings {
     if (last === undefined) return undefined;
     const finish = finishes.get(last);
     if (!isFlagged(finish) || !isBlank(last) || (own.length === 0 && finish === "empty")) return undefined;
+    if (messagesOfStep(last).some((piece) => this.#beforeStoppedRetries.has(piece))) return undefined;
     const hasEndedOtherwise = turn
       .slice(turn.indexOf(last))
       .some(

@@ -226,3 +226,18 @@ test("only a new answer to the same question mends a missing one", () => {
   expect(failuresOf(...chat, regenerated(5, 1))).toBe(1);
   expect(failuresOf(...chat, regenerated(5, 3))).toBe(0);
 });
+
+test("a retry that the user stops before its first step ends the turn without a failure", () => {
+  const stopped = (node: number, question: number): Line => ({
+    ...answered(node, [], { id: "stopped", run: { ending: "stopped", firstPart: 0 } }),
+    metadata: place(node, question),
+  });
+  const blank = (node: number): Line => ({
+    ...answered(node, [step], { id: "blank", ...ended("length") }),
+    metadata: place(node, 3),
+  });
+  const chat = [asked(1, "Why?"), answered(2, [step, text("So.")]), asked(3, "And?")];
+  expect(failuresOf(...chat, blank(4), stopped(5, 3))).toBe(0);
+  expect(failuresOf(...chat, blank(4), stopped(5, 1))).toBe(1);
+  expect(failuresOf(...chat, stopped(4, 3), blank(5))).toBe(1);
+});
