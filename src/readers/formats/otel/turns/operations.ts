@@ -10,6 +10,7 @@ import type { Finish, Tokens } from "../../../message.ts";
 import { type Call, callsOf } from "../calls.ts";
 import type { PlacedRecord, Span } from "../trace.ts";
 import { InferredRoles } from "./inferred-roles.ts";
+import { laterEndsOf } from "./span-ends.ts";
 import { toolLayerComparison } from "./tool-layers.ts";
 import { failedSpanAround, lastStepsOfFailures } from "./unmarked-failures.ts";
 import { hasPart } from "./wording.ts";
@@ -46,6 +47,7 @@ export class SpanTree {
   /** By span, the surroundings of its children. */
   readonly #within = new Map<Span | undefined, Surroundings>();
   #recordingScopes: ReadonlySet<string | undefined> | undefined;
+  #laterEnds: ReadonlyMap<Span, bigint> | undefined;
 
   constructor(spans: readonly Span[]) {
     this.spans = spans;
@@ -84,6 +86,11 @@ export class SpanTree {
         .map((span) => span.instrumentation.name),
     ));
     return layers.some(({ instrumentation }) => scopes.has(instrumentation.name));
+  }
+
+  /** Returns the end of the span, or that of something within it which only seems later. */
+  endOf(span: Span): bigint {
+    return (this.#laterEnds ??= laterEndsOf(this.spans)).get(span) ?? span.endNs;
   }
 
   /** True if the span has no parent in this conversation. */

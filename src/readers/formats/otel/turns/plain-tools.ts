@@ -8,7 +8,7 @@ import { plainNameOf } from "../tool-likeness.ts";
 import type { Span } from "../trace.ts";
 import type { Exchange } from "./exchanges.ts";
 import { byStart, type Operation, operationOf, type SpanTree } from "./operations.ts";
-import { earliestEndOf, laterEndsOf } from "./span-ends.ts";
+import { earliestEndOf } from "./span-ends.ts";
 
 interface Wait {
   readonly tool: string;
@@ -35,7 +35,6 @@ export function plainToolsOf(
     (span) => span.kind === "other" && (span.parent === undefined || keyOf(span.parent) !== keyOf(span)),
   );
   const latestFirst = Map.groupBy(plain.toSorted(byStart).toReversed(), keyOf);
-  const laterEnds = laterEndsOf(tree.spans);
   return waits.toSorted(byStart).flatMap(({ tool, traceId, startNs, endNs }) => {
     const spans = latestFirst.get(keyOf({ traceId, name: tool })) ?? [];
     while ((spans.at(-1)?.startNs ?? startNs) < startNs) spans.pop();
@@ -44,7 +43,7 @@ export function plainToolsOf(
     if (span === undefined || (startNs < endNs ? earliestEndOf(span) : span.endNs) > endNs) return [];
     spans.pop();
     // Its result comes after the messages of a subagent within it, and before the next call.
-    const resultNs = laterEnds.get(span) ?? span.endNs;
+    const resultNs = tree.endOf(span);
     return { ...operationOf([span]), calledAs: tool, startNs: resultNs < endNs ? resultNs : endNs };
   });
 }

@@ -9,7 +9,7 @@ import type { Turn } from "./chat.ts";
 import type { ModelCall } from "./model-calls.ts";
 import { byStart, type Operation } from "./operations.ts";
 import type { Outline, Purpose } from "./outline.ts";
-import { earliestEndOf, laterEndsOf, latestEndOf } from "./span-ends.ts";
+import { earliestEndOf, latestEndOf } from "./span-ends.ts";
 import { toolsBesideAgents } from "./tools-beside.ts";
 import { quotes } from "./wording.ts";
 
@@ -73,8 +73,6 @@ function happeningsOf({ tree, turns, purposes, delegations, crashes }: Outline):
   // Documents come before a call of a model or a tool that may have begun just after they were found.
   const foundAt = (span: Span): bigint =>
     callStarts.has(earliestEndOf(span)) ? earliestEndOf(span) : span.endNs;
-  const laterEnds = laterEndsOf(tree.spans);
-  const endedAt = (span: Span): bigint => laterEnds.get(span) ?? span.endNs;
   const others = [...tree.operations, ...delegations].flatMap((operation): Happening[] => {
     const { span, startNs } = operation;
     if (span.kind === "llm") return [];
@@ -90,14 +88,14 @@ function happeningsOf({ tree, turns, purposes, delegations, crashes }: Outline):
     const { span } = turn.run;
     return span === undefined
       ? []
-      : [{ kind: "turn end", turn, span, startNs: endOfTurn(turn, span, endedAt(span)) }];
+      : [{ kind: "turn end", turn, span, startNs: endOfTurn(turn, span, tree.endOf(span)) }];
   });
   // Clocks with milliseconds give equal times to successive spans, of which the earlier has ended by then.
   const calls = [...models, ...others].toSorted((a, b) => Number(a.span.endNs - b.span.endNs));
   return [
     ...calls,
     ...ends,
-    ...crashes.map((span): Happening => ({ kind: "crash", span, startNs: endedAt(span) })),
+    ...crashes.map((span): Happening => ({ kind: "crash", span, startNs: tree.endOf(span) })),
   ];
 }
 
