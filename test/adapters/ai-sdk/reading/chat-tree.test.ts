@@ -241,3 +241,27 @@ test("a retry that the user stops before its first step ends the turn without a 
   expect(failuresOf(...chat, blank(4), stopped(5, 1))).toBe(1);
   expect(failuresOf(...chat, stopped(4, 3), blank(5))).toBe(1);
 });
+
+test.each<[string, object, boolean]>([
+  ["a stop of the same speaker", {}, false],
+  ["another notice", { parts: [{ kind: "notice", text: "Saved." }] }, true],
+  ["a stop in a new turn", { opensTurn: true }, true],
+  ["a stop of another agent", { agent: "helper" }, true],
+  ["a stop for another user", { user: "other" }, true],
+])("whether an empty answer has failed before %s", (_, change, hasFailed) => {
+  const told = read("ai-sdk", [
+    asked(1, "Why?"),
+    answered(2, [step], ended("length")),
+    {
+      ...answered(3, [], { id: "stopped", run: { ending: "stopped", firstPart: 0 } }),
+      metadata: place(3, 1),
+    },
+  ]);
+  const messages = told.messages.map((message, at) => ({
+    ...message,
+    contextId: "chat",
+    ...(at === 2 && change),
+  }));
+  const [, blank] = withEndings({ source: "ai-sdk", messages });
+  expect(blank?.parts.some((part) => part.kind === "notice" && part.isError)).toBe(hasFailed);
+});
