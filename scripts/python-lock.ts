@@ -1,5 +1,5 @@
 /**
- * Writes python/requirements/*.txt from python/pyproject.toml: every package pinned, for all platforms and supported Pythons.
+ * Writes python/requirements/*.txt from python/pyproject.toml: every package pinned, for all platforms.
  * These files name no registry, while uv.lock does.
  *
  *   bun scripts/python-lock.ts              keeps the pins that still fit

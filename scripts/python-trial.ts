@@ -36,7 +36,7 @@ const { values, positionals: interpreters } = parseArgs({
   allowPositionals: true,
 });
 const folders = values.only ?? pytestFolders();
-if (interpreters.length === 0) refuse("name at least one Python, such as python3.10");
+if (interpreters.length === 0) refuse("name at least one Python, such as python3.15");
 for (const name of interpreters) if (Bun.which(name) === null) refuse(`${name} is not a program`);
 for (const name of folders)
   if (!pytestFolders().includes(name)) refuse(`--only ${name}: use one of ${pytestFolders().join(", ")}`);

@@ -31,7 +31,7 @@ class StandInModel(BaseLlm):
 
     async def generate_content_async(
         self, llm_request: LlmRequest, stream: bool = False
-    ) -> AsyncGenerator[LlmResponse, None]:
+    ) -> AsyncGenerator[LlmResponse]:
         newest = llm_request.contents[-1].parts[0]
         if newest.function_response:
             part = types.Part(text=newest.function_response.response["result"])
@@ -53,7 +53,7 @@ def is_unfinished(newest: Event) -> bool:
     return newest.author == "user" or not newest.is_final_response()
 
 
-async def show(events: AsyncGenerator[Event, None]) -> None:
+async def show(events: AsyncGenerator[Event]) -> None:
     async for event in events:
         if event.content and event.content.parts[0].text:
             print(event.content.parts[0].text, flush=True)

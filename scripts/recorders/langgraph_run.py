@@ -22,7 +22,7 @@ class StandIn(BaseChatModel):
     def _llm_type(self) -> str:
         return "stand-in"
 
-    def bind_tools(self, tools: Any, **options: Any) -> "StandIn":
+    def bind_tools(self, tools: Any, **options: Any) -> StandIn:
         return self
 
     def _generate(self, messages: Any, stop: Any = None, run_manager: Any = None, **options: Any) -> ChatResult:

@@ -11,7 +11,7 @@ import { exclusively } from "./exclusively.ts";
 import { lockFile, oldestPython, type PackageSet, pythonFolder } from "./python-project.ts";
 import { capture, outputOf } from "./run.ts";
 
-const uvRequirement = "uv==0.13.15";
+const uvRequirement = "uv==0.14.1";
 const environments = `${pythonFolder}/.venvs`;
 
 /** For the names of skipped tests and checks. */
@@ -27,8 +27,8 @@ export async function findPython(): Promise<string | undefined> {
 async function searchPath(): Promise<string | undefined> {
   const isNewEnough = `sys.version_info >= (${oldestPython.replace(".", ", ")})`;
   const probe = `import ensurepip, os, sys; ${isNewEnough} and print(os.path.realpath(sys.executable))`;
-  // macOS has an old python3, and newer ones under their versions.
-  const usual = ["python3", "python", ...[14, 13, 12, 11, 10].map((minor) => `python3.${minor}`)];
+  // macOS has an old python3, and a newer one under its version.
+  const usual = ["python3", "python", `python${oldestPython}`];
   const chosen = process.env["CONVERGE_LEDGER_TEST_PYTHON"];
   for (const name of chosen === undefined ? usual : [chosen]) {
     if (Bun.which(name) === null) continue;

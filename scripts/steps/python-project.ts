@@ -21,7 +21,7 @@ interface Pyproject {
 
 const { project, tool } = Bun.TOML.parse(readFileSync(`${pythonFolder}/pyproject.toml`, "utf8")) as Pyproject;
 
-/** Such as 3.10. */
+/** Such as 3.15. */
 export const oldestPython: string = project["requires-python"].replace(">=", "");
 
 /** The requirements of each extra whose packages are on PyPI. */

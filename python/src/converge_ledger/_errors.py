@@ -1,7 +1,5 @@
 """The error of every call."""
 
-from __future__ import annotations
-
 from dataclasses import KW_ONLY, dataclass
 
 

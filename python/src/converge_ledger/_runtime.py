@@ -3,8 +3,6 @@
 Under `run_blocking` every wait of this package blocks the thread, so a coroutine ends without being suspended.
 """
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import queue
@@ -12,9 +10,7 @@ import sys
 import time
 from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Generator
 from contextvars import ContextVar
-from typing import Any, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 # The task that called run_blocking, or None outside a loop. A callback may start other tasks, which must not block.
 _blocked_task: ContextVar[object] = ContextVar("converge_ledger_blocked_task", default=False)
@@ -25,7 +21,7 @@ def is_blocking() -> bool:
     return task is not False and task is _current_task()
 
 
-def run_blocking(coroutine: Coroutine[Any, Any, T]) -> T:
+def run_blocking[T](coroutine: Coroutine[Any, Any, T]) -> T:
     """Returns the result of a coroutine that awaits only this package. An event loop may be running."""
     token = _blocked_task.set(_current_task())
     # Through these a running loop would adopt our generators, and end them silently when it closes.
@@ -43,7 +39,7 @@ def run_blocking(coroutine: Coroutine[Any, Any, T]) -> T:
     raise RuntimeError("a blocking call has awaited an event loop: use AsyncLedger, or the async method")
 
 
-def iterate_blocking(items: AsyncGenerator[T, None]) -> Generator[T, None, None]:
+def iterate_blocking[T](items: AsyncGenerator[T]) -> Generator[T]:
     """Yields the items of an async generator that awaits only this package, and closes it at the end."""
     try:
         while True:
@@ -63,7 +59,7 @@ async def sleep(seconds: float) -> None:
         await asyncio.sleep(seconds)
 
 
-async def gather(*coroutines: Coroutine[Any, Any, T]) -> list[T]:
+async def gather[T](*coroutines: Coroutine[Any, Any, T]) -> list[T]:
     """Runs the coroutines at once under asyncio, and in order when blocking. The first failure ends the others."""
     if is_blocking() or len(coroutines) < 2:
         try:
@@ -105,7 +101,7 @@ class Event:
             await self._future
 
 
-async def resolved(result: T | Awaitable[T]) -> T:
+async def resolved[T](result: T | Awaitable[T]) -> T:
     """Returns the result of a callback that may be async."""
     if not inspect.isawaitable(result):
         return result
@@ -117,7 +113,7 @@ async def resolved(result: T | Awaitable[T]) -> T:
     return awaited
 
 
-async def _awaited(step: Callable[[], Awaitable[T]]) -> T:
+async def _awaited[T](step: Callable[[], Awaitable[T]]) -> T:
     """A generator meets the loop's hooks as soon as its method is called, so that must happen in `run_blocking`."""
     return await step()
 

@@ -24,7 +24,7 @@ class StandInModel(BaseLlm):
 
     async def generate_content_async(
         self, llm_request: LlmRequest, stream: bool = False
-    ) -> AsyncGenerator[LlmResponse, None]:
+    ) -> AsyncGenerator[LlmResponse]:
         self.requests.append(llm_request)
         newest = llm_request.contents[-1].parts[0]
         if "note" in llm_request.tools_dict and not newest.function_response:

@@ -75,7 +75,6 @@ async def test_a_memory_reaches_the_model_in_another_session(sessions, memory):
     assert "tortoise" in prompt_of(agent)
 
 
-@pytest.mark.skipif(not hasattr(adk_sessions, "BufferedSessionService"), reason="needs an ADK that buffers events")
 async def test_behind_adks_buffer(sessions):
     async with adk_sessions.BufferedSessionService(sessions) as buffered:
         runner = runner_of(buffered, noting_agent())

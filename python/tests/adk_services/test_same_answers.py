@@ -109,7 +109,7 @@ class Client:
         state, last_events = dict(session.state), session.events[-1:]
         try:
             return await self.append(session)
-        except (SessionNotFoundError, StaleSessionError):
+        except SessionNotFoundError, StaleSessionError:
             if isinstance(self.service, DatabaseSessionService) and session.events[-1:] == last_events:
                 # This service leaves the temporary values of a refused event in the caller's object.
                 session.state = state
@@ -118,7 +118,7 @@ class Client:
     async def append(self, session):
         earlier = session.model_copy(update={"events": [], "state": {}})
         events = [self.event() for _ in range(self.random.choice([1, 1, 1, 2]))]
-        if len(events) > 1 and hasattr(InMemorySessionService, "append_events"):
+        if len(events) > 1:
             await self.service.append_events(session, events)
         else:
             await self.service.append_event(session, events[0])
@@ -142,7 +142,6 @@ async def test_sessions(sessions, reference, recorded, clock, seed):
     assert errors[None] > STEPS / 2
 
 
-@pytest.mark.skipif(not hasattr(InMemoryMemoryService, "delete_memory"), reason="needs an ADK with delete_memory")
 @pytest.mark.parametrize("seed", SEEDS)
 async def test_memory(memory, seed):
     rng = random.Random(seed)

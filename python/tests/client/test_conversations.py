@@ -2,29 +2,21 @@
 
 import asyncio
 import json
-import os
-import subprocess
+from compression import zstd
 from pathlib import Path
 
 import pytest
 
 from converge_ledger import Ledger, LedgerError, NewEntry, Transcript
-from support.server import EXECUTABLE
 
 RECORDINGS = Path(__file__).parents[3] / "test/recordings"
-
-
-def decompressed(file: Path) -> bytes:
-    """Python has zstd only from 3.14 on, so the executable's runtime does the work."""
-    command = [str(EXECUTABLE), "-e", "await Bun.stdout.write(Bun.zstdDecompressSync(await Bun.stdin.bytes()))"]
-    return subprocess.check_output(command, input=file.read_bytes(), env={**os.environ, "BUN_BE_BUN": "1"})
 
 
 @pytest.fixture
 def filled(ledger: Ledger, prefix: str) -> Ledger:
     for name in "langgraph-python", "adk":
         [file] = RECORDINGS.glob(f"*/history.{name}.jsonl.zst")
-        _, *lines = map(json.loads, decompressed(file).splitlines())
+        _, *lines = map(json.loads, zstd.decompress(file.read_bytes()).splitlines())
         ledger.append_batch(prefix + name, [NewEntry(line["key"], line["text"], line["metadata"]) for line in lines])
     return ledger
 

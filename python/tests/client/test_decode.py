@@ -2,7 +2,7 @@
 
 import re
 from dataclasses import fields, is_dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any, get_args, get_type_hints
 
 import pytest
@@ -66,4 +66,4 @@ def test_missing_fields_are_none_or_empty_and_unknown_ones_are_ignored() -> None
 def test_values_get_the_types_of_their_fields() -> None:
     message = decode(TranscriptMessage, {"sequence": str(2**60), "timeNs": "1000000000", "durationMs": 0})
     assert (message.sequence, repr(message.duration_ms)) == (2**60, "0.0")
-    assert message.time == datetime(1970, 1, 1, 0, 0, 1, tzinfo=timezone.utc)
+    assert message.time == datetime(1970, 1, 1, 0, 0, 1, tzinfo=UTC)

@@ -4,7 +4,7 @@ import inspect
 import json
 import math
 import pickle
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import pytest
 
@@ -32,7 +32,7 @@ def test_the_command_line_reads_what_was_appended(ledger: Ledger, server: Server
     assert (entry.key, entry.payload, entry.metadata) == ("ключ", '{"city":"Tromsø"}'.encode(), {"run": "7"})
     assert (entry.id, entry.content_hash, entry.time) == (receipt.id, receipt.content_hash, receipt.time)
     assert (entry.lamport, receipt.copies) == (41, 1)
-    assert abs(entry.time - datetime.now(timezone.utc)) < timedelta(minutes=5)
+    assert abs(entry.time - datetime.now(UTC)) < timedelta(minutes=5)
     assert "Tromsø" in server.run("get", prefix)
 
 

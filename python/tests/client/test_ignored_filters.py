@@ -1,7 +1,5 @@
 """A list is refused if its server is too old for one of its filters."""
 
-from __future__ import annotations
-
 import asyncio
 from unittest.mock import AsyncMock
 

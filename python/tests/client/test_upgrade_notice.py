@@ -1,7 +1,5 @@
 """While a server replaces the rows of an earlier version, lists and counts say so, and do not fail."""
 
-from __future__ import annotations
-
 import asyncio
 from unittest.mock import AsyncMock
 

@@ -1,6 +1,6 @@
 """What arrives, from what the real stores wrote."""
 
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -20,7 +20,7 @@ _VALUES = [
 
 def _time_of(stored):
     time = datetime.fromisoformat(stored) if isinstance(stored, str) else stored
-    return time.replace(tzinfo=time.tzinfo or timezone.utc)
+    return time.replace(tzinfo=time.tzinfo or UTC)
 
 
 def _deadline(sides, key):

@@ -2,13 +2,13 @@
 
 import sys
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from decimal import Decimal
 from enum import Enum
 from fractions import Fraction
 from pathlib import Path
 from types import ModuleType
-from typing import Any
+from typing import Any, TypedDict
 from uuid import UUID
 
 import ormsgpack
@@ -19,7 +19,6 @@ from langgraph.checkpoint.serde.types import TASKS
 from langgraph.graph import START, StateGraph
 from langgraph.types import Send, interrupt
 from pydantic import BaseModel
-from typing_extensions import TypedDict
 
 from converge_ledger.langgraph import LedgerSerializer
 from converge_ledger.langgraph._move.serializers import StrictSerializer
@@ -62,7 +61,7 @@ def held(side):
 
 def test_objects_keep_their_classes(sides, move):
     source, target = sides
-    standard = [datetime(2026, 1, 2, tzinfo=timezone.utc), Decimal("1.50"), UUID(int=7), {1, 2}, b"\0", Path("a/b")]
+    standard = [datetime(2026, 1, 2, tzinfo=UTC), Decimal("1.50"), UUID(int=7), {1, 2}, b"\0", Path("a/b")]
     value = [Box(Order(lines=[Line(size=Size.SMALL)])), {1: 1e300, "lc": 2}, *standard]
     holding(source).invoke({"value": value}, on("t"))
     assert move(source, target) == COPIED

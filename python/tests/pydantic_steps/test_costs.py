@@ -1,6 +1,6 @@
 """The server's estimates equal Pydantic AI's own costs of the same calls."""
 
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 import httpx
 import pytest
@@ -14,7 +14,7 @@ from pydantic_ai.models.instrumented import InstrumentationSettings, Instrumente
 from converge_ledger.pydantic_ai import LedgerConversationStore
 
 # Pydantic AI may have a newer price list than the server. Both know the prices of this day.
-CALLED_AT = datetime(2026, 10, 1, tzinfo=timezone.utc)
+CALLED_AT = datetime(2026, 10, 1, tzinfo=UTC)
 CALLED_AT_NS = int(CALLED_AT.timestamp()) * 10**9
 CACHE = {"cache_read_tokens": 4000, "cache_write_tokens": 3000}
 HOUR = {"cache_write_1h_tokens": 2000, "details": {"ephemeral_1h_input_tokens": 2000}}

@@ -34,7 +34,6 @@ async def test_search_shows_the_error_of_a_run(ledger, prefix):
 
 
 async def test_search_shows_the_messages_and_the_title_of_a_conversation(ledger, prefix):
-    pytest.importorskip("pydantic_ai.conversation_store")
     store = stores.LedgerConversationStore(ledger, prefix=prefix)
     await store.save(await gardener().run("Is this ivy?", conversation_id="garden", instructions="Be brief"))
     for _ in range(2):
@@ -53,7 +52,6 @@ async def test_steps_have_the_user_of_the_deps_or_option(ledger, prefix):
 
 
 async def test_a_conversation_and_its_fork_have_the_user(ledger, prefix):
-    pytest.importorskip("pydantic_ai.conversation_store")
     store = stores.LedgerConversationStore(ledger, prefix=prefix)
     await store.save(await gardener().run("Is this ivy?", conversation_id="a", metadata={"user_id": 7}))
     await store.update("a", title="Ivy")

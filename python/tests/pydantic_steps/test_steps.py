@@ -61,7 +61,9 @@ async def test_a_result_comes_back_as_from_the_json_of_the_framework(store, asyn
 async def test_of_two_processes_that_register_one_run_id_one_succeeds(url, prefix):
     records = [RunRecord(run_id="run", conversation_id=name, parent_run_id="parent") for name in "ab"]
     stores = [LedgerStepStore(url, prefix=prefix) for _ in records]
-    outcomes = await asyncio.gather(*map(LedgerStepStore.register_run, stores, records), return_exceptions=True)
+    outcomes = await asyncio.gather(
+        *map(LedgerStepStore.register_run, stores, records, strict=True), return_exceptions=True
+    )
     won, store = outcomes.index(None), stores[0]
     assert isinstance(outcomes[1 - won], ValueError)
     await store.register_run(records[won])

@@ -1,7 +1,7 @@
 """The store answers random operations as the framework's own stores do."""
 
 import random
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import pytest
 from pydantic_ai_harness.step_persistence import (
@@ -19,7 +19,7 @@ from pydantic_steps.random_operations import IDS, SEEDS, real_messages
 
 def step_operation(choose, number, messages, registered):
     run_id, conversation_id, parent = choose(IDS), choose([None, *IDS[:3]]), choose([None, *IDS[5:]])
-    time = datetime(2026, 1, 1, tzinfo=timezone.utc) + timedelta(seconds=choose(range(1000)), microseconds=number)
+    time = datetime(2026, 1, 1, tzinfo=UTC) + timedelta(seconds=choose(range(1000)), microseconds=number)
     lineage = {"run_id": run_id, "conversation_id": conversation_id, "parent_run_id": parent}
     step = {**lineage, "step_index": number, "timestamp": time, "idempotency_key": choose([None, None, *IDS])}
     call = {"run_id": run_id, "tool_call_id": choose(IDS[1:4])}

@@ -42,7 +42,7 @@ class Plant(BaseModel):
     pot: Pot
 
 
-_NOON = datetime.datetime(2026, 1, 2, 12, tzinfo=datetime.timezone.utc)
+_NOON = datetime.datetime(2026, 1, 2, 12, tzinfo=datetime.UTC)
 _VALUES = {
     "bytes": b"\x00\xff[",
     "set": {"fern"},

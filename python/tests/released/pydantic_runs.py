@@ -3,7 +3,7 @@
 import dataclasses
 from collections.abc import Sequence
 from contextlib import suppress
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 from pydantic_ai.messages import ModelMessage, ModelRequest, UserPromptPart
@@ -13,7 +13,7 @@ from converge_ledger.pydantic_ai import LedgerStepStore
 from pydantic_steps.agents import gardener
 from released.scenario import AWKWARD_NAME, LONG_NAME, Scenario
 
-_NOON = datetime(2026, 1, 2, 12, tzinfo=timezone.utc)
+_NOON = datetime(2026, 1, 2, 12, tzinfo=UTC)
 _DELEGATE = RunRecord(run_id=LONG_NAME, parent_run_id="first", started_at=_NOON)
 _EVENT = StepEvent(run_id=LONG_NAME, kind="run_started", step_index=0, timestamp=_NOON, idempotency_key=LONG_NAME)
 

@@ -1,7 +1,5 @@
 """If test/adapters/released/scenarios.ts has the same name, each language also continues the other's data."""
 
-from importlib.util import find_spec
-
 from released.adk_sessions import AdkMemories, AdkSessions
 from released.claude_transcripts import ClaudeTranscripts
 from released.labelled_turns import LabelledTurns
@@ -9,6 +7,7 @@ from released.langgraph_store import StoreItems
 from released.langgraph_threads import PrunedThreads, SharedLists, Threads, UnfinishedSteps
 from released.langgraph_values import CheckpointValues, UnlistedClasses
 from released.openai_sessions import OpenAiSessions
+from released.pydantic_conversations import PydanticConversations
 from released.pydantic_runs import PydanticSteps
 from released.scenario import Scenario
 from released.split_values import SplitValues
@@ -28,10 +27,5 @@ SCENARIOS: dict[str, type[Scenario]] = {
     "Pydantic steps": PydanticSteps,
     "LangGraph threads with shared lists": SharedLists,
     "labelled turns": LabelledTurns,
+    "Pydantic conversations": PydanticConversations,
 }
-# The last Pydantic AI for Python 3.10 has no ConversationStore.
-HAS_ALL_SCENARIOS = find_spec("pydantic_ai.conversation_store") is not None
-if HAS_ALL_SCENARIOS:
-    from released.pydantic_conversations import PydanticConversations
-
-    SCENARIOS["Pydantic conversations"] = PydanticConversations

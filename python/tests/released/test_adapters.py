@@ -9,7 +9,7 @@ import pytest
 
 from converge_ledger import AsyncLedger
 from released.observe import latest_sequences, observe_read, observe_resume
-from released.scenarios import HAS_ALL_SCENARIOS, SCENARIOS
+from released.scenarios import SCENARIOS
 from support.server import REPOSITORY, Server
 
 DATA = REPOSITORY / "test/released/data"
@@ -45,7 +45,6 @@ def url_of() -> Iterator[Callable[[str], str]]:
         each.remove()
 
 
-@pytest.mark.skipif(not HAS_ALL_SCENARIOS, reason="needs a Pydantic AI with ConversationStore")
 @pytest.mark.parametrize("version", EXPECTED)
 def test_a_release_has_the_scenarios_that_it_can_run(version: str) -> None:
     runnable = {name for name, scenario in SCENARIOS.items() if scenario.runs_on(version)}

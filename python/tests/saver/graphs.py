@@ -1,10 +1,8 @@
 """Graphs with stand-in models. other_language.mjs has the same ones."""
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Sequence
-from typing import Annotated, Any
+from typing import Annotated, Any, TypedDict
 
 from langchain_core.messages import AIMessage, BaseMessage, ToolMessage
 from langchain_core.runnables import RunnableConfig
@@ -12,7 +10,6 @@ from langgraph.channels import DeltaChannel
 from langgraph.checkpoint.base import BaseCheckpointSaver, Checkpoint, empty_checkpoint
 from langgraph.graph import END, START, MessagesState, StateGraph
 from langgraph.types import Send, interrupt
-from typing_extensions import TypedDict
 
 from converge_ledger.langgraph import with_text_versions
 

@@ -1,7 +1,5 @@
 """Steps that the tests of `prune` share. The thread is always `t`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,14 +1,11 @@
 """Graphs whose subgraphs get all messages of their thread."""
 
-from __future__ import annotations
-
 import operator
-from typing import Annotated, Any
+from typing import Annotated, Any, TypedDict
 
 from langgraph.checkpoint.base import BaseCheckpointSaver
 from langgraph.graph import START, MessagesState, StateGraph
 from langgraph.types import Send
-from typing_extensions import TypedDict
 
 
 class PlainChat(TypedDict):

@@ -1,7 +1,5 @@
 """Every kind of channel has the history that it has with LangGraph's in-memory checkpointer."""
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable
 from typing import Any

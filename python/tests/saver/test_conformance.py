@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator
 
 from langgraph.checkpoint.conformance import checkpointer_test, validate
@@ -11,7 +9,7 @@ CLAIMED = {"put", "put_writes", "get_tuple", "list", "delete_thread", "copy_thre
 
 async def test_the_conformance_suite_passes(url: str, prefix: str) -> None:
     @checkpointer_test(name="LedgerSaver")
-    async def saver() -> AsyncGenerator[LedgerSaver, None]:
+    async def saver() -> AsyncGenerator[LedgerSaver]:
         yield LedgerSaver(url, prefix=prefix)
 
     report = await validate(saver)

@@ -1,7 +1,5 @@
 """The history of a `DeltaChannel` is read once, and is still what a saver without a cache reads."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """What the evidence of a real thread gives away: the config, the state, and redacted words."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

@@ -1,7 +1,5 @@
 """LangGraph changes the set of a join while earlier checkpoints wait to be stored."""
 
-from __future__ import annotations
-
 from threading import Event
 from typing import Any
 

@@ -1,7 +1,5 @@
 """An object of an unlisted class that stands where the saver expects a plain value has none of its methods called."""
 
-from __future__ import annotations
-
 import base64
 import dataclasses
 import enum
@@ -132,7 +130,7 @@ def test_no_place_in_a_checkpoint_makes_the_saver_call_it(ledger: Ledger, url: s
     assert read[0].checkpoint["channel_values"][TASKS] == [Send("a", 1)]
 
 
-class Node(str, enum.Enum):
+class Node(str, enum.Enum):  # noqa: UP042
     LEFT = "left"
     RIGHT = "right"
     BOTH = "both"

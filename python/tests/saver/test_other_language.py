@@ -1,7 +1,5 @@
 """Threads that Python and JavaScript continue in turns."""
 
-from __future__ import annotations
-
 import datetime
 import json
 import os

@@ -1,7 +1,5 @@
 """A prune that breaks off, or meets other calls on its thread."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor

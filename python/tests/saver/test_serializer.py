@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import base64
 import dataclasses
 import datetime as dt
@@ -26,7 +24,7 @@ from typing_extensions import TypedDict
 from converge_ledger.langgraph import LedgerSerializer
 
 
-class Colour(str, enum.Enum):
+class Colour(str, enum.Enum):  # noqa: UP042
     RED = "red"
 
 
@@ -118,7 +116,7 @@ def test_json_gives_these_back(value: Any) -> None:
     [
         *(float("inf"), {1: "a"}, [b"a"], {(1, 2), (3, 4)}, frozenset("a"), {(1, 2): 3}, {Colour.RED: 1}),
         *(Colour.RED, Point(1, 2), Decimal("1.10"), uuid.UUID(int=1), pathlib.Path("/a")),
-        *(dt.datetime(2026, 1, 2, tzinfo=dt.timezone.utc), {dt.date.min: dt.timedelta(1)}, dt.time(1, 2)),
+        *(dt.datetime(2026, 1, 2, tzinfo=dt.UTC), {dt.date.min: dt.timedelta(1)}, dt.time(1, 2)),
         *(Send("a", Point(1, 2), timeout=3), Interrupt("a", "1"), Command(goto="a"), Overwrite([1]), Note("a")),
         Order(Title="a", lines=[Line((Point(0, 0), Point(1, 1)))], anything=[HumanMessage("a"), Names(["b"])]),
         {"lc": 1, "type": "constructor", "id": ["langchain_core", "messages", "AIMessage"], "kwargs": {"content": ""}},

@@ -1,7 +1,5 @@
 """Shared lists after restores, failures and erasures, and the limits of a read."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Lists that name the pieces of other lists in their thread."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from contextlib import suppress

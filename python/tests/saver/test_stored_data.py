@@ -1,7 +1,5 @@
 """Stored data that no saver has written costs its reader an error, and no more."""
 
-from __future__ import annotations
-
 import dataclasses
 import logging
 import pathlib

@@ -1,7 +1,5 @@
 """Lists across threads."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Any
 

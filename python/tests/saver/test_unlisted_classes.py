@@ -1,7 +1,5 @@
 """What LangGraph's own serializer stores needs no `types`, and reading it runs no code of its classes."""
 
-from __future__ import annotations
-
 import dataclasses
 import datetime as dt
 import enum
@@ -12,7 +10,7 @@ import threading
 import types
 from collections import deque
 from decimal import Decimal
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 import ormsgpack
 import pydantic.v1
@@ -29,8 +27,7 @@ from pydantic import BaseModel, Field, PrivateAttr, RootModel, Secret, SecretStr
 from converge_ledger.langgraph import LedgerSaver, LedgerSerializer
 from saver.graphs import on, said
 
-T = TypeVar("T")
-DAY = dt.datetime(2026, 1, 2, tzinfo=dt.timezone.utc)
+DAY = dt.datetime(2026, 1, 2, tzinfo=dt.UTC)
 calls: list[str] = []
 
 
@@ -42,7 +39,7 @@ class Product(BaseModel, extra="allow"):
         SMALL = 1
 
 
-class Page(BaseModel, Generic[T]):
+class Page[T](BaseModel):
     items: list[T]
 
 

@@ -1,7 +1,5 @@
 """LangGraph's prebuilt agent, its functional API and its streams."""
 
-from __future__ import annotations
-
 import asyncio
 import uuid
 from typing import Any

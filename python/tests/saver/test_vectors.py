@@ -1,7 +1,5 @@
 """test/adapters/langgraph/vectors.test.ts and shared-values.test.ts run the same vectors."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,12 +1,10 @@
 """Threads move between the ledger and LangGraph's PostgreSQL checkpointer."""
 
-from __future__ import annotations
-
 import json
 import operator
 import uuid
 from collections.abc import Iterator
-from typing import Annotated, Any
+from typing import Annotated, Any, TypedDict
 
 import pytest
 from hypothesis import given
@@ -15,7 +13,6 @@ from langgraph.channels import DeltaChannel
 from langgraph.checkpoint.postgres import PostgresSaver
 from langgraph.graph import START, StateGraph
 from langgraph.types import Command
-from typing_extensions import TypedDict
 
 from converge_ledger import Ledger
 from converge_ledger.langgraph import LedgerSaver

@@ -1,7 +1,5 @@
 """A program on loopback that answers as a test tells it to, or passes requests on to a ledger."""
 
-from __future__ import annotations
-
 import contextlib
 import http.client
 import json

@@ -1,7 +1,5 @@
 """What a search shows."""
 
-from __future__ import annotations
-
 from converge_ledger import Ledger
 
 

@@ -1,7 +1,5 @@
 """Ports that stay free while their server restarts. The claims are those of test/support/free-port.ts."""
 
-from __future__ import annotations
-
 import errno
 import secrets
 import socket

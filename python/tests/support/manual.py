@@ -1,7 +1,5 @@
 """The examples of the manual."""
 
-from __future__ import annotations
-
 import re
 
 from support.server import REPOSITORY

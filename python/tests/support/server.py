@@ -1,7 +1,5 @@
 """The built executable in a process of its own."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Waits for conditions. Any statement of a test can be delayed by seconds."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable

@@ -1,6 +1,6 @@
 import re
 from collections.abc import Callable
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 from unittest.mock import AsyncMock
 
@@ -27,7 +27,7 @@ PERIODS = read_vectors("periods")
 @pytest.mark.parametrize("case", PERIODS["cases"])
 def test_period(case: Case) -> None:
     def minute_of(ns: int | None) -> str:
-        return "" if ns is None else datetime.fromtimestamp(ns // 10**9, timezone.utc).isoformat()[:16]
+        return "" if ns is None else datetime.fromtimestamp(ns // 10**9, UTC).isoformat()[:16]
 
     since_ns, until_ns = parse_period(case["text"], PERIODS["now_ms"], case["zone"])
     assert (minute_of(since_ns), minute_of(until_ns)) == (case["since"], case["until"])

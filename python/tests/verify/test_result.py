@@ -1,4 +1,4 @@
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 import pytest
 
@@ -26,7 +26,7 @@ def test_missing_payload_is_not_claimed() -> None:
 def test_text_is_not_json() -> None:
     entry = verify_case(CASES["entry 1 of entry-v1.json"]).entry
     assert entry is not None
-    assert (entry.text(), entry.time) == ("hello", datetime(2026, 1, 1, tzinfo=timezone.utc))
+    assert (entry.text(), entry.time) == ("hello", datetime(2026, 1, 1, tzinfo=UTC))
     with pytest.raises(ValueError, match="entry 1 is not JSON"):
         entry.json()
 

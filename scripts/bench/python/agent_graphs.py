@@ -42,7 +42,7 @@ class ScriptedModel(BaseChatModel):
     def _llm_type(self) -> str:
         return "scripted"
 
-    def bind_tools(self, tools: object, **options: Any) -> "ScriptedModel":
+    def bind_tools(self, tools: object, **options: Any) -> ScriptedModel:
         return self
 
     def _generate(self, messages: list[BaseMessage], *unused: Any, **options: Any) -> ChatResult:

@@ -1,7 +1,5 @@
 """Reads a context from its end, for a reader that may need only a few entries."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator
 from contextlib import aclosing
 
@@ -19,7 +17,7 @@ async def read_backwards(
     after: int = 0,
     before: int | None = None,
     expected: int | None = 64,
-) -> AsyncGenerator[Entry, None]:
+) -> AsyncGenerator[Entry]:
     """Yields entries, the newest first. Asks for `expected` (None: all) at first, then for twice as many each time."""
     while True:
         limit = expected if expected is not None and expected <= _WINDOW_ENTRIES_MAX else None

@@ -1,18 +1,17 @@
 """Calls of the ledger side by side, with a bound."""
 
 from collections.abc import Awaitable, Callable, Sequence
-from typing import TypeVar
 
 from .._runtime import gather
 
-_Input = TypeVar("_Input")
-_Result = TypeVar("_Result")
 _LANES_MAX = 16
 
 
-async def concurrently(inputs: Sequence[_Input], call: Callable[[_Input], Awaitable[_Result]]) -> list[_Result]:
+async def concurrently[Input, Result](
+    inputs: Sequence[Input], call: Callable[[Input], Awaitable[Result]]
+) -> list[Result]:
     """Maps with at most 16 calls under way."""
-    results: dict[int, _Result] = {}
+    results: dict[int, Result] = {}
     waiting = enumerate(inputs)
 
     async def lane() -> None:

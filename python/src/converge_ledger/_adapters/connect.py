@@ -1,13 +1,10 @@
 """The ledger that an adapter stores in."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
-from typing import TypeAlias
 
 from .. import AsyncLedger, Ledger, Token
 
-Target: TypeAlias = str | Sequence[str] | Ledger | AsyncLedger | None
+type Target = str | Sequence[str] | Ledger | AsyncLedger | None
 """An address, several, a client that the program has already, or None for the client's default."""
 
 

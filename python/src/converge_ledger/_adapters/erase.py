@@ -1,7 +1,5 @@
 """Erasure, as adapters need it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from .. import AsyncLedger, Entry, Erasure, LedgerError

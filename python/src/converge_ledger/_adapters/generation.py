@@ -1,7 +1,5 @@
 """Idempotency keys stay used after an erasure, so a context that is stored again needs other ones."""
 
-from __future__ import annotations
-
 from converge_ledger import AsyncLedger, LedgerError
 
 

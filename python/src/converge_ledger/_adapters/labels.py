@@ -1,7 +1,5 @@
 """The labels of a turn, which adapters record in the metadata of entries: a list of `name=value` as JSON."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Mapping, Sequence

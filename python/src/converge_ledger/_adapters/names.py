@@ -1,7 +1,5 @@
 """Ids of users as parts of context ids and keys. A name is ASCII without `/`, `:`, `@` or `*`."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from functools import lru_cache

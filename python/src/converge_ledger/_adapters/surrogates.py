@@ -3,8 +3,6 @@
 They have no UTF-8, so Pydantic refuses or garbles them. JSON can have them as escapes.
 """
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 import json
@@ -15,11 +13,10 @@ from collections import OrderedDict, deque
 from collections.abc import Iterator
 from enum import Enum
 from pathlib import PurePath
-from typing import Any, TypeVar
+from typing import Any
 
 from pydantic import BaseModel, TypeAdapter, ValidationError
 
-_T = TypeVar("_T")
 _SURROGATE = re.compile("[\ud800-\udfff]")
 # Stands for the `\u` of an escape while Pydantic has the text. The "z" keeps a range in a pattern valid.
 _MASK = f"z{secrets.token_hex(16)}"
@@ -40,14 +37,14 @@ def model_json(model: BaseModel, **options: Any) -> str:
     return text.replace(_MASK, "\\u")
 
 
-def json_value(adapter: TypeAdapter[_T], value: _T, **options: Any) -> Any:
+def json_value[T](adapter: TypeAdapter[T], value: T, **options: Any) -> Any:
     """Like `dump_python` in the mode "json"."""
     masked = _masked(value, set())
     dumped = adapter.dump_python(masked, mode="json", **options)
     return dumped if masked is value else json.loads(json.dumps(dumped).replace(_MASK, "\\u"))
 
 
-def parse_json(adapter: TypeAdapter[_T], payload: bytes) -> _T:
+def parse_json[T](adapter: TypeAdapter[T], payload: bytes) -> T:
     """Like `validate_json`."""
     try:
         return adapter.validate_json(payload)
@@ -71,7 +68,7 @@ def _masked(value: Any, ancestors: set[int]) -> Any:
     ancestors.add(id(value))
     masked = [_masked(part, ancestors) for part in parts]
     ancestors.remove(id(value))
-    return value if all(map(operator.is_, masked, parts)) else _copy_with(value, masked)
+    return value if all(map(operator.is_, masked, parts, strict=True)) else _copy_with(value, masked)
 
 
 def _parts_of(value: Any) -> list[Any]:

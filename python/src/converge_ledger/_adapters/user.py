@@ -1,11 +1,9 @@
 """The id of a conversation's user, which adapters record in the metadata of entries, where no serializer hides it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from numbers import Integral
-from typing import Generic, TypeVar, cast
+from typing import cast
 from uuid import UUID
 
 USER = "user"
@@ -16,7 +14,6 @@ UserId = str | int | UUID | None
 _ID_LENGTH_MAX = 1024
 _NUMBER_END = 10**_ID_LENGTH_MAX
 _UNSTORABLE = re.compile(r"[\x00\ud800-\udfff]")
-_Subject = TypeVar("_Subject")
 
 
 def user_metadata(user: str | None) -> dict[str, str]:
@@ -50,13 +47,13 @@ def given_user(value: UserId) -> str | None:
     return text
 
 
-class UserOption(Generic[_Subject]):
+class UserOption[Subject]:
     """One user, who is checked at once, or a function that returns the user of each write."""
 
-    def __init__(self, option: UserId | Callable[[_Subject], UserId]) -> None:
+    def __init__(self, option: UserId | Callable[[Subject], UserId]) -> None:
         self._option = option if callable(option) else given_user(option)
 
-    def of(self, subject: _Subject) -> str | None:
+    def of(self, subject: Subject) -> str | None:
         return given_user(self._option(subject)) if callable(self._option) else self._option
 
 

@@ -1,7 +1,5 @@
 """The last acknowledged sequence of each context, so that reads see the client's own appends on any node."""
 
-from __future__ import annotations
-
 import os
 import threading
 from collections import OrderedDict

@@ -1,7 +1,5 @@
 """Appends of single entries and of batches."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from operator import attrgetter
 

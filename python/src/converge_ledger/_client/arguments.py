@@ -1,7 +1,5 @@
 """Checks of arguments that the server could refuse only with a message about JSON."""
 
-from __future__ import annotations
-
 import operator
 from typing import SupportsIndex
 

@@ -1,16 +1,15 @@
 """The client for asyncio. `Ledger` runs the same coroutines without an event loop."""
 
-from __future__ import annotations
-
 import asyncio
 import builtins
 import os
 import ssl
 from collections.abc import AsyncGenerator, Callable, Iterable, Mapping, Sequence
 from datetime import date
-from typing import TYPE_CHECKING, Any, Literal
+from typing import Any, Literal, Self, Unpack
 from uuid import UUID
 
+from .._errors import LedgerError
 from .._wire.addresses import Rotation
 from .._wire.credentials import Token, checked_headers, checked_token, environment_token
 from .._wire.retry import AbsenceWarning, RetryPolicy
@@ -79,11 +78,6 @@ from .vector import Embedding, vector_bytes
 from .watch import ContextPosition, watch
 from .watch_all import PrefixPosition, watch_all
 from .why import why
-
-if TYPE_CHECKING:
-    from typing_extensions import Self, Unpack
-
-    from .._errors import LedgerError
 
 
 class AsyncLedger:
@@ -216,7 +210,7 @@ class AsyncLedger:
         newest_first: bool = False,
         min_sequence: int | None = None,
         any_replica: bool = False,
-    ) -> AsyncGenerator[Entry, None]:
+    ) -> AsyncGenerator[Entry]:
         """Yields entries, read in pages of a few megabytes. `after` and `before` are sequences, both exclusive."""
         return self._reader.entries(Range(context, key, after, before, limit, newest_first, min_sequence, any_replica))
 
@@ -234,7 +228,7 @@ class AsyncLedger:
             return entry.payload
         return b"".join([piece async for piece in self.read_stream(context, entry)])
 
-    def read_stream(self, context: str, entry: Entry | Receipt | int) -> AsyncGenerator[bytes, None]:
+    def read_stream(self, context: str, entry: Entry | Receipt | int) -> AsyncGenerator[bytes]:
         """Like `read`, but holds only a few megabytes at a time."""
         return values.read_pieces(self._reader, context, entry)
 
@@ -250,13 +244,13 @@ class AsyncLedger:
         limit: int | None = None,
         with_erased: bool = False,
         on_unanswered: contexts.OnUnanswered | None = None,
-    ) -> AsyncGenerator[contexts.ContextInfo, None]:
+    ) -> AsyncGenerator[contexts.ContextInfo]:
         """Yields contexts in the byte order of their ids. A node that does not answer is logged, or passed on."""
         return contexts.list_contexts(self._transport, prefix, start_after, limit, with_erased, on_unanswered)
 
     def list_recent(
         self, prefix: str = "", *, limit: int | None = 100, on_unanswered: contexts.OnUnanswered | None = None
-    ) -> AsyncGenerator[contexts.ContextInfo, None]:
+    ) -> AsyncGenerator[contexts.ContextInfo]:
         """Yields contexts by their last change, the newest first."""
         return contexts.list_recent(self._transport, prefix, limit, on_unanswered)
 
@@ -321,7 +315,7 @@ class AsyncLedger:
         keep_parts: bool = False,
         on_gap: Callable[[str], object] | None = None,
         **selection: Unpack[Selection],
-    ) -> AsyncGenerator[Entry, None]:
+    ) -> AsyncGenerator[Entry]:
         """Yields all selected entries that exist now, oldest first across contexts, each once.
 
         A damaged entry or a node that does not answer raises, unless `on_gap` is given.
@@ -412,7 +406,7 @@ class AsyncLedger:
         by_id: bool = False,
         limit: int | None = 20,
         on_gap: Callable[[str], object] | None = None,
-    ) -> AsyncGenerator[ConversationSummary, None]:
+    ) -> AsyncGenerator[ConversationSummary]:
         """Yields the conversations that adapters, traces and imports have stored, the newest first.
 
         Args:
@@ -652,7 +646,7 @@ class AsyncLedger:
         key: str | None = None,
         after: int | Entry | Receipt | Literal["now"] = 0,
         on_notice: OnNotice | None = None,
-    ) -> AsyncGenerator[Entry, None]:
+    ) -> AsyncGenerator[Entry]:
         """Yields the entries that exist and then new ones: each once and in order, also after a restart."""
         position = ContextPosition(context, key, after)
         return watch(self._transport, self._transport.lifetime, self._acknowledged, position, on_notice)
@@ -665,7 +659,7 @@ class AsyncLedger:
         after: str | None = None,
         on_notice: OnNotice | None = None,
         on_erased: OnNotice | None = None,
-    ) -> AsyncGenerator[FollowedEntry, None]:
+    ) -> AsyncGenerator[FollowedEntry]:
         """Follows every context below a prefix, also later ones. `after` is the `cursor` of an entry, or "now"."""
         position = PrefixPosition(prefix, key, after, len(self._transport.settings.servers))
         return watch_all(
@@ -696,7 +690,7 @@ class AsyncLedger:
         worker = Worker(name, handler, prefix, key, until_caught_up, seconds, entries, on_notice, on_erased)
         await consume(self._transport, worker)
 
-    def list_consumers(self) -> AsyncGenerator[consumers.Consumer, None]:
+    def list_consumers(self) -> AsyncGenerator[consumers.Consumer]:
         """Yields consumers and their lags in the byte order of their names."""
         return consumers.list_consumers(self._transport)
 

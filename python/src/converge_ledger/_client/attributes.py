@@ -1,7 +1,5 @@
 """Lists, sets and removes the operator's own names for the attributes of spans."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Links to entries, and their stored form: one pair of metadata with a line `HASH CONTEXT@SEQUENCE` for each."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 

@@ -1,16 +1,14 @@
 """The answer of `why`, and its form as a tree of text."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from .cause import Cause
 from .entry import Erased
 
-LinkState: TypeAlias = Literal["stored", "erased", "forbidden", "missing", "differs", "unavailable"]
+type LinkState = Literal["stored", "erased", "forbidden", "missing", "differs", "unavailable"]
 
 STATE_NOTES: dict[LinkState, str] = {
     "stored": "",

@@ -1,12 +1,10 @@
 """Reads the entries of a chain in runs of adjacent ones, and derives their inclusion proofs."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from hashlib import sha256
-from typing import TypeVar
+from itertools import batched
 
 from .._runtime import gather
 from .._tlog.chain_file import check_bound
@@ -16,8 +14,6 @@ from .._wire.transport import Transport
 from .entry import Entry
 from .reads import Range, Reader
 
-_Item = TypeVar("_Item")
-_Result = TypeVar("_Result")
 Place = tuple[str, int]
 #: The level above the leaves, and the index in that level.
 _Node = tuple[int, int]
@@ -118,13 +114,13 @@ def _hash_of(node: _Node, size: int, nodes: dict[_Node, bytes]) -> bytes:
     return nodes[node]
 
 
-async def in_batches(items: Sequence[_Item], work: Callable[[_Item], Awaitable[_Result]]) -> list[_Result]:
+async def in_batches[Item, Result](items: Sequence[Item], work: Callable[[Item], Awaitable[Result]]) -> list[Result]:
     """Runs `work` on a few items at a time, and returns the results in order."""
 
-    async def run(item: _Item) -> _Result:
+    async def run(item: Item) -> Result:
         return await work(item)
 
-    results: list[_Result] = []
-    for at in range(0, len(items), _CALLS_MAX):
-        results += await gather(*map(run, items[at : at + _CALLS_MAX]))
+    results: list[Result] = []
+    for batch in batched(items, _CALLS_MAX, strict=False):
+        results += await gather(*map(run, batch))
     return results

@@ -1,7 +1,5 @@
 """A worker that goes on after a crash: a watch of many contexts whose position the ledger keeps."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import time

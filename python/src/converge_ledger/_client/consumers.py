@@ -1,7 +1,5 @@
 """The named positions that the ledger keeps for workers."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator
 from dataclasses import dataclass
 from datetime import datetime
@@ -53,7 +51,7 @@ async def delete_consumer(transport: Transport, name: str) -> bool:
     return bool(answer.get("deleted"))
 
 
-async def list_consumers(transport: Transport) -> AsyncGenerator[Consumer, None]:
+async def list_consumers(transport: Transport) -> AsyncGenerator[Consumer]:
     start_after = ""
     while True:
         page = await transport.call(_SERVICE + "ListConsumers", {"startAfter": start_after})

@@ -1,11 +1,8 @@
 """Lists and describes contexts."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, Callable
 from dataclasses import dataclass
 from datetime import datetime
-from typing import TypeAlias
 
 from .._runtime import resolved
 from .._wire.protobuf import Message
@@ -17,7 +14,7 @@ from .decode import decode
 
 _PAGE_MAX = 1000
 
-OnUnanswered: TypeAlias = Callable[[list[str]], object]
+type OnUnanswered = Callable[[list[str]], object]
 """Takes the names of nodes that did not answer. Contexts stored only there are not listed."""
 
 
@@ -47,7 +44,7 @@ async def list_contexts(
     limit: int | None,
     with_erased: bool,
     on_unanswered: OnUnanswered | None,
-) -> AsyncGenerator[ContextInfo, None]:
+) -> AsyncGenerator[ContextInfo]:
     request = {"startAfter": checked_text("start_after", start_after), "withErased": bool(with_erased)}
     left = _checked_limit(limit)
     while left > 0:
@@ -63,7 +60,7 @@ async def list_contexts(
 
 async def list_recent(
     transport: Transport, prefix: str, limit: int | None, on_unanswered: OnUnanswered | None
-) -> AsyncGenerator[ContextInfo, None]:
+) -> AsyncGenerator[ContextInfo]:
     request = {"pageToken": ""}
     left = _checked_limit(limit)
     while left > 0:

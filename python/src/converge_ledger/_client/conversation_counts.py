@@ -1,7 +1,5 @@
 """Counts the conversations of a list."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from .._wire.protobuf import Message

@@ -1,7 +1,5 @@
 """Lists and reads conversations. A text that the source does not have is empty."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncGenerator, Callable
 from contextlib import aclosing
@@ -202,7 +200,7 @@ def texts_of(**filters: str | None) -> Message:
 
 async def list_conversations(
     transport: Transport, filters: Message, limit: int | None, on_gap: Callable[[str], object] | None
-) -> AsyncGenerator[ConversationSummary, None]:
+) -> AsyncGenerator[ConversationSummary]:
     gaps = GapTeller(on_gap or _log_gap)
     left = 2**63 if limit is None else checked_number("limit", limit)
     token = notice = ""

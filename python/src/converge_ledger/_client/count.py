@@ -1,7 +1,5 @@
 """Counts and sums. The server cuts long work into parts, which are added up here."""
 
-from __future__ import annotations
-
 import decimal
 from collections.abc import Sequence
 from dataclasses import dataclass, field

@@ -1,19 +1,16 @@
 """Makes a dataclass of a message in JSON, by the names and annotations of its fields."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 from dataclasses import fields, is_dataclass
 from datetime import date, datetime
 from functools import cache
 from types import NoneType
-from typing import Any, TypeAlias, TypeVar, cast, get_args, get_origin, get_type_hints
+from typing import Any, cast, get_args, get_origin, get_type_hints
 
 from .._wire.protobuf import Message
 from .entry import time_of
 
-_T = TypeVar("_T")
-_Convert: TypeAlias = Callable[[Any], Any]
+type _Convert = Callable[[Any], Any]
 
 _RENAMED = {
     "context": "contextId",
@@ -34,9 +31,9 @@ _SCALARS: dict[type, tuple[_Convert, object]] = {
 }
 
 
-def decode(kind: type[_T], message: Message) -> _T:
+def decode[T](kind: type[T], message: Message) -> T:
     """A field that the message lacks is None if it may be, and otherwise zero or empty, as in protobuf."""
-    decoded: _T = _decoder_of(cast(Hashable, kind))(message)
+    decoded: T = _decoder_of(cast(Hashable, kind))(message)
     return decoded
 
 

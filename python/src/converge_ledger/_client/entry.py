@@ -1,18 +1,16 @@
 """Entries as they are read, and receipts of appends."""
 
-from __future__ import annotations
-
 import json
 from binascii import a2b_base64
 from dataclasses import dataclass, field
-from datetime import datetime, timedelta, timezone
-from typing import Any, TypeVar
+from datetime import UTC, datetime, timedelta
+from typing import Any
 
 from .._wire.protobuf import Message
 from .._wire.schemas import CAUSES_NAME
 from .cause import Cause, parse_causes
 
-_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 def time_of(nanoseconds: int | str) -> datetime:
@@ -94,10 +92,7 @@ class FollowedEntry(Entry):
     """Pass it as `after` to continue behind this entry."""
 
 
-AnyEntry = TypeVar("AnyEntry", bound=Entry)
-
-
-def read_entry(context: str, message: Message, kind: type[AnyEntry]) -> AnyEntry:
+def read_entry[AnyEntry: Entry](context: str, message: Message, kind: type[AnyEntry]) -> AnyEntry:
     erased = message.get("erased")
     return kind(
         *_stamp(context, message),

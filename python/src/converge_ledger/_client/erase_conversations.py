@@ -1,7 +1,5 @@
 """Erases a conversation, or those of a user. An argument that is None by mistake must not erase more."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from contextlib import aclosing

@@ -1,16 +1,14 @@
 """Erases entries."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
-from typing import Literal, NamedTuple, TypeAlias
+from typing import Literal, NamedTuple
 
 from .._wire.protobuf import Message
 from .._wire.transport import Transport
 from .arguments import checked_number, checked_text
 from .new_entry import random_key
 
-ErasedEntries: TypeAlias = int | range | Literal["all"]
+type ErasedEntries = int | range | Literal["all"]
 
 
 class PendingNode(NamedTuple):

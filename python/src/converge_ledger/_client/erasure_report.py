@@ -1,7 +1,5 @@
 """The report of an erasure of conversations."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 

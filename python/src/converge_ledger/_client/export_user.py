@@ -1,7 +1,5 @@
 """Gets the files of a person's copy."""
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Callable

@@ -1,20 +1,16 @@
 """Adds and lists thumbs, scores and notes, and sets titles, which are stored with them."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass
 from datetime import datetime
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from .._wire.protobuf import Message
 from .._wire.transport import Transport
 from .arguments import checked_number, checked_text, optional_text
 from .decode import decode
 from .new_entry import random_key
-
-if TYPE_CHECKING:
-    from .conversations import TranscriptMessage
+lazy from .conversations import TranscriptMessage
 
 Thumb = Literal["up", "down", "none"]
 

@@ -1,7 +1,5 @@
 """The feedback of a conversation, as a list has it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

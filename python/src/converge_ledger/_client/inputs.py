@@ -1,7 +1,5 @@
 """Reads what a model was given for an answer."""
 
-from __future__ import annotations
-
 from contextlib import aclosing
 from dataclasses import dataclass
 

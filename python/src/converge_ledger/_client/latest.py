@@ -1,7 +1,5 @@
 """The newest entry of each key."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass
 

@@ -1,11 +1,9 @@
 """The blocking client."""
 
-from __future__ import annotations
-
 import functools
 import ssl
 from collections.abc import AsyncGenerator, Callable, Coroutine, Generator, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate, Self
 
 from .._errors import LedgerError
 from .._runtime import iterate_blocking, run_blocking
@@ -13,14 +11,8 @@ from .._wire.credentials import Token
 from .async_ledger import AsyncLedger
 from .local_memory import LocalMemory
 
-if TYPE_CHECKING:
-    from typing_extensions import Self
 
-P = ParamSpec("P")
-T = TypeVar("T")
-
-
-def _call(
+def _call[**P, T](
     method: Callable[Concatenate[AsyncLedger, P], Coroutine[Any, Any, T]],
 ) -> Callable[Concatenate[Ledger, P], T]:
     @functools.wraps(method)
@@ -30,11 +22,11 @@ def _call(
     return call
 
 
-def _iterator(
-    method: Callable[Concatenate[AsyncLedger, P], AsyncGenerator[T, None]],
-) -> Callable[Concatenate[Ledger, P], Generator[T, None, None]]:
+def _iterator[**P, T](
+    method: Callable[Concatenate[AsyncLedger, P], AsyncGenerator[T]],
+) -> Callable[Concatenate[Ledger, P], Generator[T]]:
     @functools.wraps(method)
-    def iterate(self: Ledger, /, *arguments: P.args, **options: P.kwargs) -> Generator[T, None, None]:
+    def iterate(self: Ledger, /, *arguments: P.args, **options: P.kwargs) -> Generator[T]:
         return iterate_blocking(method(self.aio, *arguments, **options))
 
     return iterate

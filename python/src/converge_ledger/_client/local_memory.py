@@ -3,8 +3,6 @@
 The first process that needs it runs its server, and the others call that. When it ends, the next one takes over.
 """
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import math

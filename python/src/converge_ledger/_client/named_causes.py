@@ -1,9 +1,6 @@
 """The argument `causes`: the objects that stand for an entry, and the limits of one entry's causes."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from typing import TypeAlias
 
 from .._errors import LedgerError
 from .arguments import checked_number, checked_text
@@ -11,10 +8,10 @@ from .cause import Cause, parse_reference, stored_size
 from .entry import Entry, Receipt, Stamp
 from .search import FoundEntry, SearchResult
 
-EntryLike: TypeAlias = Entry | Receipt | FoundEntry | Cause | str
+type EntryLike = Entry | Receipt | FoundEntry | Cause | str
 """An entry, a receipt, a hit or its neighbour, an element of `Entry.causes` or of `why`, or `"context@sequence"`."""
 
-Causes: TypeAlias = EntryLike | Collection[EntryLike] | SearchResult
+type Causes = EntryLike | Collection[EntryLike] | SearchResult
 
 _CAUSES_MAX, _CAUSES_BYTES_MAX = 64, 32 * 1024
 _REMEDY = 'give an entry, a receipt, a search hit, or text such as "orders@5"'

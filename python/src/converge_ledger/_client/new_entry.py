@@ -1,7 +1,5 @@
 """Entries before they are appended."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

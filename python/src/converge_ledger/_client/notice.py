@@ -1,11 +1,9 @@
 """The events of a watch that are no entries."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from .._errors import LedgerError, client_error
 from .._runtime import resolved
@@ -28,7 +26,7 @@ class Notice:
     """Only for `on_erased`: the sequences of erased entries, which may have had the key."""
 
 
-OnNotice: TypeAlias = Callable[[Notice], object]
+type OnNotice = Callable[[Notice], object]
 
 CAUGHT_UP = "every entry that existed at the beginning was delivered"
 

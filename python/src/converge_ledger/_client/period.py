@@ -1,10 +1,8 @@
 """Reads the periods of `during` as the server does."""
 
-from __future__ import annotations
-
 import calendar
 import re
-from datetime import datetime, timedelta, timezone, tzinfo
+from datetime import UTC, datetime, timedelta, timezone, tzinfo
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
@@ -13,7 +11,7 @@ from .time_text import DAY_MS, NS_PER_MS, parse_duration, parse_time
 _FORMS = "7d, 1w, today, yesterday, 2026-03, 2026-03-14, or A..B, which ends before B and may lack one end"
 # `7d` ends this long after now, because the clock of a sender may be ahead.
 _CLOCK_LEAD_MS = 3_600_000
-_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 # The ledger's times end in the year 2262, well within the range of datetime.
 _TIME_MS_MAX = 2**63 // NS_PER_MS
 
@@ -42,13 +40,13 @@ def parse_period(text: str, now_ms: int, time_zone: str = "") -> Period:
 
 def _zone_of(name: str) -> tzinfo:
     if name.upper() in ("", "UTC"):
-        return timezone.utc
+        return UTC
     if offset := _OFFSET.fullmatch(name):
         sign, hours, minutes = offset.groups("0")
         return timezone((-1 if sign == "-" else 1) * timedelta(hours=int(hours), minutes=int(minutes)))
     try:
         return ZoneInfo(name)
-    except (KeyError, ValueError, OSError):
+    except KeyError, ValueError, OSError:
         raise ValueError(
             f"there is no time zone {name[:64]!r}: give a name such as Europe/Berlin, or an offset such as +05:30; "
             "on a system without time zones, names need the package tzdata"

@@ -1,7 +1,5 @@
 """Lists, sets and removes the operator's own prices, and loads the price list."""
 
-from __future__ import annotations
-
 import base64
 import math
 from dataclasses import dataclass

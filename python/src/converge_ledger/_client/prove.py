@@ -1,7 +1,5 @@
 """Makes evidence files, and fetches the keys that verify them."""
 
-from __future__ import annotations
-
 import time
 from base64 import b64decode
 from collections.abc import Sequence

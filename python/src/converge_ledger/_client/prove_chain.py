@@ -1,7 +1,5 @@
 """Makes evidence of an entry and of all entries that led to it."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass, field
 from hashlib import sha256

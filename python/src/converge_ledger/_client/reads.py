@@ -1,7 +1,5 @@
 """Reads the entries of a context, one page at a time."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import AsyncGenerator
 from dataclasses import dataclass
@@ -46,7 +44,7 @@ class Reader:
         self._transport = transport
         self._acknowledged = acknowledged
 
-    async def entries(self, wanted: Range) -> AsyncGenerator[Entry, None]:
+    async def entries(self, wanted: Range) -> AsyncGenerator[Entry]:
         """Raises HISTORY_REPLACED if a restore replaces the entries between two pages."""
         if self._acknowledged.is_doubted(checked_text("context", wanted.context)):
             await self._settle_doubt(wanted.context)

@@ -1,7 +1,5 @@
 """Keeps a watch open across broken connections."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncGenerator
 from contextlib import aclosing
@@ -31,7 +29,7 @@ class Position(Protocol):
 
 async def reconnecting(
     transport: Transport, lifetime: Lifetime, method: str, position: Position, heartbeat: float
-) -> AsyncGenerator[Message, None]:
+) -> AsyncGenerator[Message]:
     """Yields messages until the server refuses or the client is closed. Once connected, it never gives up."""
     began = time.monotonic()
     nodes = len(transport.settings.servers)

@@ -1,7 +1,5 @@
 """The stored rows that an answer has used although they are not up to date."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

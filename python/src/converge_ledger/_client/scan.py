@@ -1,7 +1,5 @@
 """Reads all entries of a selection, across broken connections."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncGenerator, Callable
 from contextlib import aclosing
@@ -36,9 +34,7 @@ class GapTeller:
                 await resolved(self._on_gap(gap))
 
 
-async def scan(
-    transport: Transport, selection: Message, keep_parts: bool, gaps: GapTeller
-) -> AsyncGenerator[Entry, None]:
+async def scan(transport: Transport, selection: Message, keep_parts: bool, gaps: GapTeller) -> AsyncGenerator[Entry]:
     request = {"selection": selection, "keepParts": bool(keep_parts), "allowGaps": gaps.allows_gaps}
     async with aclosing(_answers(transport, request)) as answers:
         async for answer in answers:
@@ -47,7 +43,7 @@ async def scan(
                 yield read_entry(each["contextId"], each["entry"], Entry)
 
 
-async def _answers(transport: Transport, request: Message) -> AsyncGenerator[Message, None]:
+async def _answers(transport: Transport, request: Message) -> AsyncGenerator[Message]:
     """Gives up by the time since the scan last got further."""
     token = ""
     failures, failing_since = 0, time.monotonic()

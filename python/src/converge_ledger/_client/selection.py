@@ -1,14 +1,12 @@
 """The arguments with which `search`, `scan` and `count` select entries."""
 
-from __future__ import annotations
-
 import json
 import math
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from datetime import date, datetime, timedelta, timezone
+from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
-from typing import TYPE_CHECKING, TypeAlias, TypedDict
+from typing import TypedDict
 
 from .._wire.protobuf import Message
 from .arguments import checked_number, checked_text, optional_text
@@ -17,13 +15,12 @@ from .named_causes import EntryLike, cause_of
 from .period import parse_period
 from .time_text import TIME_ADVICE, parse_time
 
-if TYPE_CHECKING:
-    FieldValue: TypeAlias = str | int | float | bool | date | EntryLike | None
-    FieldValues: TypeAlias = FieldValue | Sequence[FieldValue]
+type FieldValue = str | int | float | bool | date | EntryLike | None
+type FieldValues = FieldValue | Sequence[FieldValue]
 
 _OPERATORS = ("=", "<", "<=", ">", ">=", "!=", "!<", "!<=", "!>", "!>=")
 
-PointInTime: TypeAlias = datetime | timedelta | int | str
+type PointInTime = datetime | timedelta | int | str
 """A time with a zone, how long ago, nanoseconds since 1970, or a text such as `30m` or `2026-12-24T18:30`."""
 
 
@@ -132,7 +129,7 @@ def _field_text(name: str, value: object) -> str:
     if isinstance(value, datetime):
         if value.utcoffset() is None:
             raise ValueError(f"the value of {name!r} is {value}, without a zone: give tzinfo, or its isoformat()")
-        return value.astimezone(timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+        return value.astimezone(UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
     if isinstance(value, date):
         return value.isoformat()
     if isinstance(value, float) and (value == 0 or 1e-6 <= abs(value) < 1e21):

@@ -1,7 +1,5 @@
 """Lists the sources of data, with what their conversations lack."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import datetime
 

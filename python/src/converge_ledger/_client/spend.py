@@ -1,7 +1,5 @@
 """The cost of model calls."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 

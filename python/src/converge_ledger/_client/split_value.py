@@ -1,14 +1,12 @@
 """Splits a value that is too large for one entry: its parts under a key of their own, then an entry that lists them."""
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import io
 import os
 import re
 from collections.abc import AsyncGenerator, AsyncIterable, Awaitable, Callable, Iterator, Sequence
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 from urllib.parse import quote
 
 from .._runtime import is_blocking
@@ -24,7 +22,7 @@ _PART_BYTES = 2**20
 _IDEMPOTENCY_KEY_BYTES_MAX = 120
 _KEY_BYTES_MAX, _METADATA_BYTES_MAX, _METADATA_PAIRS_MAX = 1024, 16 * 1024, 64
 
-ConfirmCauses: TypeAlias = Callable[[Sequence[Cause]], Awaitable[None]]
+type ConfirmCauses = Callable[[Sequence[Cause]], Awaitable[None]]
 
 
 class PartList(NamedTuple):
@@ -48,9 +46,7 @@ def part_list_of(entry: Entry) -> PartList | None:
     raise ValueError(f"entry {entry.sequence} has the type {PART_LIST_TYPE}, but names no parts")
 
 
-def entries_of_value(
-    value: NewEntry, confirm_causes: ConfirmCauses
-) -> EncodedEntry | AsyncGenerator[EncodedEntry, None]:
+def entries_of_value(value: NewEntry, confirm_causes: ConfirmCauses) -> EncodedEntry | AsyncGenerator[EncodedEntry]:
     """Returns the entry of a value that is in memory and fits, and otherwise the entries to append in order.
 
     The same bytes are cut at the same places however they arrive, so a second attempt with the same idempotency key
@@ -73,7 +69,7 @@ def _is_stream(value: object) -> bool:
 
 async def _split(
     entry: EncodedEntry, source: object, has_key: bool, confirm_causes: ConfirmCauses
-) -> AsyncGenerator[EncodedEntry, None]:
+) -> AsyncGenerator[EncodedEntry]:
     name = quote(entry.idempotency_key, safe="!*'()") if has_key else os.urandom(16).hex()
     parts_key = _PARTS_KEY_PREFIX + name
     listing = entry._replace(payload=b"", metadata={**entry.metadata, TYPE_NAME: PART_LIST_TYPE})
@@ -117,7 +113,7 @@ def _check_before_parts(listing: EncodedEntry) -> None:
         raise ValueError(f"the metadata of a value that is split cannot be stored: {remedy}")
 
 
-async def _in_parts(source: object) -> AsyncGenerator[bytes, None]:
+async def _in_parts(source: object) -> AsyncGenerator[bytes]:
     """Cuts between the characters of UTF-8, so that each part of a text is readable."""
     buffer = bytearray()
     async with contextlib.aclosing(_chunks(source)) as chunks:
@@ -135,7 +131,7 @@ async def _in_parts(source: object) -> AsyncGenerator[bytes, None]:
         yield bytes(buffer)
 
 
-async def _chunks(source: object) -> AsyncGenerator[object, None]:
+async def _chunks(source: object) -> AsyncGenerator[object]:
     if callable(read := getattr(source, "read", None)) and not isinstance(source, AsyncIterable):
         while chunk := read(_PART_BYTES):
             yield chunk

@@ -1,7 +1,5 @@
 """Reads times as the command line does. A time without a zone is in UTC."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 

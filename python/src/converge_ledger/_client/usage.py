@@ -1,7 +1,5 @@
 """Gets the report on the failures, cost and durations of a period. None stands for an unknown figure."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import datetime
 

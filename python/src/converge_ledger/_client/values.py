@@ -1,7 +1,5 @@
 """Values of any size: stores them in parts, joins the parts, and erases them together."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, Iterable
 from contextlib import aclosing
 
@@ -51,7 +49,7 @@ async def put_batch(appender: Appender, context: str, values: Iterable[NewEntry]
     return receipts
 
 
-async def read_pieces(reader: Reader, context: str, given: Entry | Receipt | int) -> AsyncGenerator[bytes, None]:
+async def read_pieces(reader: Reader, context: str, given: Entry | Receipt | int) -> AsyncGenerator[bytes]:
     entry = await entry_of(reader, context, given)
     name = f"entry {entry.sequence} of {context!r}"
     if entry.erased is not None:

@@ -1,15 +1,13 @@
 """Embeddings as the ledger keeps them: one signed byte for each dimension. Only the direction counts."""
 
-from __future__ import annotations
-
 import math
 from base64 import b64encode
 from collections.abc import Iterable
-from typing import SupportsFloat, TypeAlias
+from typing import SupportsFloat
 
 from .arguments import optional_text
 
-Embedding: TypeAlias = Iterable[SupportsFloat]
+type Embedding = Iterable[SupportsFloat]
 """A list of numbers, or an array such as NumPy's."""
 
 _DIMENSIONS_MAX = 4096
@@ -24,7 +22,7 @@ def vector_bytes(embedding: Embedding, model: str | None) -> bytes:
     """Scales the numbers so that the largest magnitude is 127."""
     try:
         floats = [math.nan if isinstance(each, str) else float(each) for each in embedding]
-    except (TypeError, OverflowError):
+    except TypeError, OverflowError:
         floats = [math.nan]
     if not all(map(math.isfinite, floats)):
         raise ValueError("the vector is no list of finite numbers; give one embedding")

@@ -1,7 +1,5 @@
 """Follows one context: every entry once and in order, across broken connections."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import AsyncGenerator
 from typing import Literal
@@ -89,7 +87,7 @@ async def watch(
     acknowledged: AcknowledgedSequences,
     position: ContextPosition,
     on_notice: OnNotice | None,
-) -> AsyncGenerator[Entry, None]:
+) -> AsyncGenerator[Entry]:
     was_caught_up = False
     events = reconnecting(transport, lifetime, CONTEXT_SERVICE + "Watch", position, HEARTBEAT_SECONDS)
     async with contextlib.aclosing(events):

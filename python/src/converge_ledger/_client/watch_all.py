@@ -1,7 +1,5 @@
 """Follows all contexts below a prefix, across broken connections."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator
 from contextlib import aclosing
 
@@ -35,7 +33,7 @@ class PrefixPosition:
 
 async def follow(
     transport: Transport, lifetime: Lifetime, position: PrefixPosition, heartbeat: float
-) -> AsyncGenerator[FollowedEntry | Notice | None, None]:
+) -> AsyncGenerator[FollowedEntry | Notice | None]:
     """Yields None for an event that only moves the position."""
     was_caught_up = False
     async with aclosing(
@@ -57,7 +55,7 @@ async def watch_all(
     position: PrefixPosition,
     on_notice: OnNotice | None,
     on_erased: OnNotice,
-) -> AsyncGenerator[FollowedEntry, None]:
+) -> AsyncGenerator[FollowedEntry]:
     async with aclosing(follow(transport, lifetime, position, HEARTBEAT_SECONDS)) as items:
         async for item in items:
             if isinstance(item, Notice):

@@ -1,7 +1,5 @@
 """Walks along the causes or the effects of an entry."""
 
-from __future__ import annotations
-
 from binascii import a2b_base64
 from collections.abc import Sequence
 

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import Literal, TypeVar, get_args
+from typing import Literal, get_args
 from urllib.parse import quote as escape
 from urllib.parse import unquote
 
@@ -13,7 +13,6 @@ from .refusal import VerificationError, quote, refused
 from .text import as_written, change_in, parse_base64, parse_decimal, to_base64
 
 Claim = Literal["forbidden", "missing", "differs", "unavailable", "beyond-bound"]
-_Value = TypeVar("_Value")
 
 _HEADER = "converge-ledger/chain/v1"
 _EMPTY_FIELD = "-"
@@ -125,7 +124,7 @@ class _Fields:
         self.kind, *self._rest = line.split(" ", 5)
         self._number = number
 
-    def take(self, expected: str, parse: Callable[[str], _Value | None]) -> _Value:
+    def take[Value](self, expected: str, parse: Callable[[str], Value | None]) -> Value:
         word = self._rest.pop(0) if self._rest else ""
         value = parse(word) if word else None
         if value is None:

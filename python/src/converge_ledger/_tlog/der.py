@@ -51,10 +51,10 @@ class DerReader:
         self.end()
         return content
 
-    def enter(self, tag: int = SEQUENCE) -> "DerReader":
+    def enter(self, tag: int = SEQUENCE) -> DerReader:
         return DerReader(self.take(tag))
 
-    def enter_last(self, tag: int = SEQUENCE) -> "DerReader":
+    def enter_last(self, tag: int = SEQUENCE) -> DerReader:
         return DerReader(self.take_last(tag))
 
     def end(self) -> None:

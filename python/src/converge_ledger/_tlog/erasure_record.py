@@ -28,7 +28,7 @@ def recorded_erasure(sequence: int, key: str, metadata: Mapping[str, str], paylo
         first, last, by, reason = (fields[name] for name in ("from", "to", "by", "reason"))
         # Fails for lone surrogates, and for values that are no text.
         (by + reason).encode()
-    except (ValueError, TypeError, KeyError, AttributeError, RecursionError):
+    except ValueError, TypeError, KeyError, AttributeError, RecursionError:
         return None
     if type(first) is not int or type(last) is not int or not 1 <= first <= last < sequence:
         return None

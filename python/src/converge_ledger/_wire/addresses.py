@@ -1,7 +1,5 @@
 """The addresses of one ledger."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import NamedTuple, Protocol

@@ -1,7 +1,5 @@
 """Sends the appends of one turn of the event loop as one AppendMany. Each keeps its own answer and retries."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import time
@@ -114,7 +112,7 @@ class AppendQueue:
                     _settle(waiting, error)
             elif not error.transient and error.code != "UNAUTHENTICATED":
                 self._singly_until = time.monotonic() + _SINGLY_SECONDS
-        except (ValueError, LookupError):
+        except ValueError, LookupError:
             pass  # Sent by itself, each append raises this to its caller.
         finally:
             for waiting in appends:

@@ -1,7 +1,5 @@
 """One HTTP/1.1 connection."""
 
-from __future__ import annotations
-
 import ssl
 import time
 from typing import NamedTuple

@@ -1,18 +1,15 @@
 """Tokens and headers, from arguments or the command line's environment variables."""
 
-from __future__ import annotations
-
 import functools
 import os
 import re
 from collections.abc import Awaitable, Callable, Mapping
 from pathlib import Path
-from typing import TypeAlias
 
 from .._errors import client_error
 from .._runtime import resolved
 
-Token: TypeAlias = str | Callable[[], str | Awaitable[str | None] | None]
+type Token = str | Callable[[], str | Awaitable[str | None] | None]
 """A token, or a function that returns the current one."""
 
 _TOKEN_LENGTH_MAX = 12 * 1024

@@ -1,7 +1,5 @@
 """The framing of Connect's streams: a byte of flags, four bytes of length, and the message."""
 
-from __future__ import annotations
-
 import struct
 
 _HEADER = struct.Struct(">BI")

@@ -1,7 +1,5 @@
 """Decides when a call moves on to another node."""
 
-from __future__ import annotations
-
 from .._errors import LedgerError
 
 AWAY_STATUSES = (502, 503, 504)

@@ -1,7 +1,5 @@
 """Makes a LedgerError of each way in which a request can fail."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil
@@ -79,7 +77,7 @@ def response_error(head: Head, body: bytes) -> LedgerError:
             if error.reason == "UNREACHABLE":
                 error.retry_after = _retry_after(head)
             return error
-    except (ValueError, LookupError, TypeError, AttributeError, RecursionError):
+    except ValueError, LookupError, TypeError, AttributeError, RecursionError:
         pass
     return _foreign_answer(head, body)
 
@@ -159,7 +157,7 @@ def _http_time(text: str) -> float | None:
     try:
         parts = parsedate_tz(text)
         return None if parts is None else mktime_tz(parts)
-    except (ValueError, OverflowError, IndexError):
+    except ValueError, OverflowError, IndexError:
         return None
 
 

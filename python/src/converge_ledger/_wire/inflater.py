@@ -1,7 +1,5 @@
 """Decodes a compressed body in pieces of bounded size."""
 
-from __future__ import annotations
-
 import zlib
 
 ENCODINGS = ("gzip", "x-gzip", "deflate")

@@ -1,7 +1,5 @@
 """Idle connections."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import os

@@ -1,7 +1,5 @@
 """Short connections that find out why a server does not answer. They carry no token."""
 
-from __future__ import annotations
-
 import contextlib
 import math
 import ssl
@@ -24,7 +22,7 @@ async def is_alive(
             await second.post(_HEALTH_CHECK, [("content-type", "application/json"), *headers], b"{}", patience)
     except TimeoutError:
         return False
-    except (OSError, ValueError):
+    except OSError, ValueError:
         pass  # A server that is stopping takes no connections, but finishes its calls.
     return True
 

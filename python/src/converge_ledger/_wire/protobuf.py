@@ -1,13 +1,11 @@
 """The binary form of protobuf, for messages that are dicts with the names of its JSON form."""
 
-from __future__ import annotations
+from typing import Any, Literal
 
-from typing import Any, Literal, TypeAlias
-
-Message: TypeAlias = dict[str, Any]
+type Message = dict[str, Any]
 """Defaults may be left out. From JSON, 64-bit numbers are strings and bytes are base64."""
 
-Kind: TypeAlias = "Literal['number', 'bool', 'text', 'bytes', 'map'] | Schema | list[Schema]"
+type Kind = Literal["number", "bool", "text", "bytes", "map"] | Schema | list[Schema]
 """A map has texts. A list with one schema stands for a repeated message."""
 
 _VARINT, _FIXED64, _LENGTH, _FIXED32 = 0, 1, 2, 5

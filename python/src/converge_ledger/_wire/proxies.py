@@ -1,7 +1,5 @@
 """The proxy that the environment chooses for an address."""
 
-from __future__ import annotations
-
 import base64
 import functools
 import ipaddress

@@ -1,7 +1,5 @@
 """The responses of one HTTP/1.1 connection, parsed by llhttp."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import httptools

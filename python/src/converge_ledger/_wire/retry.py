@@ -1,7 +1,5 @@
 """Repeats calls while the server is away."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import math
@@ -9,15 +7,12 @@ import random
 import time
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
-from typing import TypeVar
 
 from .._errors import LedgerError
 from .._runtime import is_blocking, resolved, sleep
 from .connection import Patience
 from .failover import Failover
 from .failures import deadline_error
-
-T = TypeVar("T")
 
 logger = logging.getLogger("converge_ledger")
 
@@ -39,7 +34,7 @@ class RetryPolicy:
     wait_for_rate_limits: bool
     on_retry: Callable[[LedgerError, float], object]
 
-    async def run(self, attempt: Callable[[Patience], Awaitable[T]], nodes: int) -> T:
+    async def run[T](self, attempt: Callable[[Patience], Awaitable[T]], nodes: int) -> T:
         """Repeats `attempt`, which is given its time limits, until it succeeds or is to be given up."""
         first = time.monotonic()
         failures = 0
@@ -73,16 +68,15 @@ class RetryPolicy:
         is_too_long = error.reason in ("RATE_LIMITED", "UNREACHABLE") and error.retry_after > self.retry_for
         return is_too_long or time.monotonic() - since >= self.retry_for
 
-    async def _before(self, deadline: float, attempt: Awaitable[T]) -> T:
+    async def _before[T](self, deadline: float, attempt: Awaitable[T]) -> T:
         """Under asyncio the deadline also ends the waits for a token, an address, a turn and a shared request."""
-        task = asyncio.ensure_future(attempt)
         try:
-            await asyncio.wait([task], timeout=deadline - time.monotonic())
-            if not task.done():
-                raise deadline_error(self.timeout)
-            return task.result()
-        finally:
-            task.cancel()
+            async with asyncio.timeout(deadline - time.monotonic()) as limit:
+                return await attempt
+        except TimeoutError:
+            if limit.expired():
+                raise deadline_error(self.timeout) from None
+            raise
 
     async def wait(self, error: LedgerError, delay: float) -> None:
         await resolved(self.on_retry(error, delay))

@@ -3,8 +3,6 @@
 The server answers appends and reads several times faster in binary. All other calls are JSON, which needs no schema.
 """
 
-from __future__ import annotations
-
 from .protobuf import Schema
 
 CONTEXT_SERVICE = "/converge.context.v1.ContextService/"

@@ -1,7 +1,5 @@
 """Byte streams with time limits. They belong to no event loop, so they can be closed after the loop has ended."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import functools
@@ -11,11 +9,9 @@ import socket
 import ssl
 import time
 from collections.abc import Awaitable, Callable
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from .._runtime import is_blocking
-
-T = TypeVar("T")
 
 _READ_BYTES = 64 * 1024
 
@@ -102,8 +98,7 @@ class Socket:
                 break
         raise TimeoutError("timed out")
 
-    async def _within(self, operation: Awaitable[T], timeout: float) -> T:
-        # asyncio.wait_for costs a task, and before Python 3.12 it can swallow a cancellation.
+    async def _within[T](self, operation: Awaitable[T], timeout: float) -> T:
         loop = asyncio.get_running_loop()
         timers: list[asyncio.TimerHandle | asyncio.Task[None]] = [loop.call_later(timeout, self._expire)]
         if (watchdog := self.watchdog) is not None:
@@ -151,10 +146,10 @@ class TlsStream:
     async def receive(self, timeout: float) -> bytes:
         try:
             return await self._pump(lambda: self._tls.read(_READ_BYTES), timeout)
-        except (ssl.SSLEOFError, ssl.SSLZeroReturnError):
+        except ssl.SSLEOFError, ssl.SSLZeroReturnError:
             return b""
 
-    async def _pump(self, step: Callable[[], T], timeout: float) -> T:
+    async def _pump[T](self, step: Callable[[], T], timeout: float) -> T:
         while True:
             try:
                 result = step()

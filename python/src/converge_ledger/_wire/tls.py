@@ -1,7 +1,5 @@
 """The TLS settings of the environment. A process loads them once, and again when one of their files has changed."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import os

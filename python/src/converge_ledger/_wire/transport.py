@@ -1,7 +1,5 @@
 """Calls and streams of the Connect protocol."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import functools
@@ -103,7 +101,7 @@ class Transport:
 
     async def stream(
         self, method: str, body: bytes, patience: Patience, *, is_watch: bool = False, token: str | None = None
-    ) -> AsyncGenerator[Message, None]:
+    ) -> AsyncGenerator[Message]:
         """Yields the messages of one connection."""
         pool, connection, head = await self._request(method, _STREAM, envelope(body), patience, token)
         envelopes = EnvelopeReader()
@@ -254,7 +252,7 @@ def _decode(head: Head, data: bytes, method: str = "") -> Message:
     schemas = BINARY_METHODS.get(method)
     try:
         message = json.loads(data) if schemas is None else schemas[1].decode(data)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         message = None
     if not isinstance(message, dict):
         raise response_error(head, b"")

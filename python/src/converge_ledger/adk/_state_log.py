@@ -29,7 +29,7 @@ class Extent:
     size: int = 0
 
     @classmethod
-    def of(cls, info: ContextInfo) -> "Extent":
+    def of(cls, info: ContextInfo) -> Extent:
         return cls(info.whole_erasure_sequence or 0, info.latest_sequence, info.bytes)
 
 

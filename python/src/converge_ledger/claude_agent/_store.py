@@ -1,7 +1,5 @@
 """The `SessionStore` of the Claude Agent SDK."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Callable

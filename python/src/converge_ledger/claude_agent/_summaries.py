@@ -1,7 +1,5 @@
 """A summary near the end of each transcript, so that a list of sessions reads only the lines after it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import aclosing
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """One transcript in one context: an entry for each line, with the keys of the JavaScript store."""
 
-from __future__ import annotations
-
 import json
 import threading
 import uuid
@@ -28,7 +26,7 @@ async def read_object(ledger: AsyncLedger, entry: Entry) -> dict[str, Any] | Non
     """Returns None if the value is not a JSON object, or if one of its parts is erased."""
     try:
         value = json.loads(await ledger.read(entry.context, entry))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     except LedgerError as error:
         if error.reason != "DATA_LOSS":

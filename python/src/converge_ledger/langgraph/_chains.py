@@ -1,7 +1,5 @@
 """Finds the stored pieces with which a list begins, in any namespace and channel of its thread."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """LangGraph's own channels, in the form that its JavaScript version gives them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from langgraph.checkpoint.serde.types import INTERRUPT, TASKS, _DeltaSnapshot
@@ -17,10 +15,10 @@ def stored_form(channel: str, value: Any) -> Any:
         return value
     if isinstance(value, (list, tuple)):
         return [stored_form(channel, item) for item in value]
-    if type(value) is Send and getattr(value, "timeout", None) is None:
+    if type(value) is Send and value.timeout is None:
         return {"node": value.node, "args": value.arg}
     if type(value) is Interrupt:
-        schema = getattr(value, "response_schema", None)
+        schema = value.response_schema
         return {"id": value.id, "value": value.value, **({} if schema is None else {"response_schema": schema})}
     return value
 

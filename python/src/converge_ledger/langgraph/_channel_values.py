@@ -3,8 +3,6 @@ The values of a checkpoint's channels. Small ones are in its entry. Others have 
 names, and which later checkpoints name again for as long as the value begins with them.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Decides which entries a checkpoint needs, beside those that its thread has."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 

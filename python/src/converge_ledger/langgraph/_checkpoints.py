@@ -3,8 +3,6 @@ Finds the entries of checkpoints. LangGraph orders them by id, which is nearly t
 race, and a copied history may come in any order. So one that arrives after a greater id names that id as `newest`.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, Sequence
 from contextlib import aclosing
 
@@ -51,7 +49,7 @@ async def newest_checkpoint(namespace: Namespace) -> Entry | None:
     return await find_checkpoint(namespace, newest_id) or greatest
 
 
-async def checkpoints_of(namespace: Namespace) -> AsyncGenerator[Entry, None]:
+async def checkpoints_of(namespace: Namespace) -> AsyncGenerator[Entry]:
     """Yields the checkpoints of a namespace, the greatest id first, and reads little more than it has yielded."""
     seen = {""}
     waiting: list[Entry] = []

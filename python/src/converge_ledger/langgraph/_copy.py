@@ -1,7 +1,5 @@
 """Copies a thread entry by entry, so that the copy has the same pieces and takes the same space."""
 
-from __future__ import annotations
-
 from converge_ledger import Entry, NewEntry
 from converge_ledger._adapters.labels import LABELS
 from converge_ledger._adapters.user import USER

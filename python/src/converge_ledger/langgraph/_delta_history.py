@@ -1,7 +1,5 @@
 """A `DeltaChannel` is rebuilt from the writes of earlier checkpoints, back to one that has its value."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from contextlib import aclosing

@@ -3,8 +3,6 @@ Finds writes that were stored before the range that a history has read. A run re
 only the oldest run of a history can have any. Its checkpoints tell how many tasks each of its steps had.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 from typing import Literal

@@ -1,7 +1,5 @@
 """A history has the same messages in every turn. Copying them takes a fraction of the time of parsing them again."""
 
-from __future__ import annotations
-
 import marshal
 from typing import Any, NamedTuple
 

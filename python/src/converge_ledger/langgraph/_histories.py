@@ -3,8 +3,6 @@ Keeps the histories of `DeltaChannel`s from turn to turn. The saver's own entrie
 one read of what others have appended, which shows erasures too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from typing import Any, NamedTuple, cast
 

@@ -3,8 +3,6 @@ LangGraph adds to the set of a join in place, even while earlier checkpoints wai
 checkpoint would start the joining node too early. So a join whose version is unchanged keeps its parent's value.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

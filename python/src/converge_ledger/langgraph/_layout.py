@@ -1,7 +1,5 @@
 """The keys of a thread's context, and how a value becomes an entry. See docs/reference/adapter-layouts.md."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Any, Literal, TypedDict, TypeGuard

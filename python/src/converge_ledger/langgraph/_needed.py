@@ -3,8 +3,6 @@ The entries that reading some checkpoints needs: their own, their values and wri
 `DeltaChannel` is rebuilt.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from itertools import chain
 
@@ -38,7 +36,7 @@ class NeededEntries:
         """Returns False if the checkpoint has been erased since the outline was read, as by another prune."""
         try:
             await self._add_with_ancestors(checkpoint)
-        except (UnreadableThreadError, LedgerError):
+        except UnreadableThreadError, LedgerError:
             if await self._entry_of(checkpoint):
                 raise
             return False

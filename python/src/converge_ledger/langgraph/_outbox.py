@@ -3,8 +3,6 @@ Sends the writes of a step in one call with its checkpoint. LangGraph hands them
 only when the one before it is stored. A thread has one call under way, which one of the waiting callers makes.
 """
 
-from __future__ import annotations
-
 import os
 import threading
 from collections.abc import Hashable, Sequence

@@ -1,7 +1,5 @@
 """The entries of a thread without their payloads, from which `prune` decides what to erase."""
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from contextlib import suppress
 from datetime import datetime

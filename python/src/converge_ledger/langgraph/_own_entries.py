@@ -1,7 +1,5 @@
 """What a saver knows of a thread from the receipts of its own entries."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The pieces of values that a saver has read or planned lately."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 

@@ -3,8 +3,6 @@ A JSON list or object that grows at its end, as a few pieces that are lists or o
 all messages of a thread at every step; stored whole, they would take space by the square of their number.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Sequence
 from typing import NamedTuple
 

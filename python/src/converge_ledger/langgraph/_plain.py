@@ -3,8 +3,6 @@ Checks of stored values that the saver uses itself. They go by `type`, since `is
 methods of the object that stored data has put there.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict, defaultdict
 from typing import Any, TypeGuard
 

@@ -8,10 +8,8 @@ saver that appends after the record stores all values again (see `Writer.put`). 
 write that names the pieces of another checkpoint.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from itertools import groupby
 
 from converge_ledger._adapters.erase import Confirmations
@@ -116,4 +114,4 @@ def _is_obsolete(outline: Outline, needed: NeededEntries, entry: OutlineEntry) -
 
 
 def _is_abandoned(entry: OutlineEntry) -> bool:
-    return datetime.now(timezone.utc) - entry.time > ABANDONED_AFTER
+    return datetime.now(UTC) - entry.time > ABANDONED_AFTER

@@ -1,7 +1,5 @@
 """Reads checkpoints with their values and writes."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, Mapping
 from contextlib import aclosing
 from typing import Any
@@ -44,7 +42,7 @@ class Reader:
 
     async def matching(
         self, thread: Thread, checkpoint_ns: str | None, checkpoint_id: str, before: str, wanted: Mapping[str, Any]
-    ) -> AsyncGenerator[CheckpointTuple, None]:
+    ) -> AsyncGenerator[CheckpointTuple]:
         async with aclosing(_entries_of(thread, checkpoint_ns, checkpoint_id)) as entries:
             async for entry in entries:
                 if (before and id_of_entry(entry) >= before) or checkpoint_id not in ("", id_of_entry(entry)):
@@ -75,7 +73,7 @@ class Reader:
             if not matches_filter(stored["metadata"], wanted):
                 return None
             return await self._tuple_of(thread.namespace(stored["checkpoint_ns"]), entry, stored, writes, offers_lists)
-        except (UnreadableThreadError, LedgerError):
+        except UnreadableThreadError, LedgerError:
             if await is_erased(thread, entry):
                 return None
             raise
@@ -99,7 +97,7 @@ class Reader:
         return CheckpointTuple(config, live_checkpoint(stored), stored["metadata"], parent, writes)
 
 
-async def _entries_of(thread: Thread, checkpoint_ns: str | None, checkpoint_id: str) -> AsyncGenerator[Entry, None]:
+async def _entries_of(thread: Thread, checkpoint_ns: str | None, checkpoint_id: str) -> AsyncGenerator[Entry]:
     if checkpoint_ns is None:
         for each in await all_checkpoints_of(thread):
             yield each

@@ -1,18 +1,15 @@
-from __future__ import annotations
-
 import os
 import threading
 import weakref
 from collections import OrderedDict
 from collections.abc import Callable
-from typing import Any, Generic, TypeVar
+from typing import Any
 
-T = TypeVar("T")
 Key = tuple[str, ...]
 """Begins with the id of a context."""
 
 
-class Recent(Generic[T]):
+class Recent[T]:
     """A map that forgets what was used least recently once the sizes of its values pass a bound. Safe in threads."""
 
     def __init__(self, size_max: int, size_of: Callable[[T], int] | None = None) -> None:

@@ -1,7 +1,5 @@
 """Bounds the bytes to which many shared values expand together. A piece counts each time that it is named."""
 
-from __future__ import annotations
-
 from ._layout import Thread, unreadable
 from ._recent import Recent
 

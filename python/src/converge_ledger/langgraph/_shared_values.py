@@ -3,8 +3,6 @@ Reads shared values: JSON in which lists lack their beginning, and name the piec
 docs/reference/adapter-layouts.md.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Writes shared values. A subgraph has the messages of its thread again in its input, its writes and its result."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Collection, Sequence
@@ -89,7 +87,7 @@ def _partly_packed_json(thread: Thread, value: Any, paths: Sequence[Path]) -> by
     serde = thread.serde
     try:
         return text_of(tree_along(value, paths, serde.allowed)) if isinstance(serde, LedgerSerializer) else None
-    except (NotJsonError, TypeError, ValueError, RecursionError):
+    except NotJsonError, TypeError, ValueError, RecursionError:
         # Serializing the whole value names the fault, or uses a model's own serializer for the field.
         return None
 

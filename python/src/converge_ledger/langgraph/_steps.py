@@ -1,7 +1,5 @@
 """The checkpoints and writes of a namespace, as far as a history has needed them. What is lacking is fetched."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import AsyncGenerator, Sequence
 from contextlib import aclosing
@@ -104,7 +102,7 @@ class Steps:
         self._add(entry)
         return self._steps.get(id_of_entry(entry))
 
-    async def parents_of(self, step: Step) -> AsyncGenerator[Step, None]:
+    async def parents_of(self, step: Step) -> AsyncGenerator[Step]:
         """Ends at a parent that is missing. Most parents are shortly before their child, so they are read in pages."""
         seen = {id_of_entry(step.checkpoint)}
         while (parent_id := step.checkpoint.metadata.get("parent")) and parent_id not in seen:
@@ -175,7 +173,7 @@ class Steps:
         async with aclosing(self.erasures()) as records:
             return await anext(records, None) is not None
 
-    async def erasures(self) -> AsyncGenerator[Entry, None]:
+    async def erasures(self) -> AsyncGenerator[Entry]:
         """Yields the entries under the key of erasure records, the newest first."""
         ledger, context = self._namespace.ledger, self._namespace.context
         for record in self._erasures:

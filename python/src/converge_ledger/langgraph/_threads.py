@@ -1,7 +1,5 @@
 """Finds the threads that a list without a thread id reads."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncGenerator, Mapping
 from contextlib import aclosing, suppress
@@ -18,7 +16,7 @@ _UNREADABLE: dict[str, Any] = {
 _LISTED_FIRST = 16
 
 
-async def thread_contexts(ledger: AsyncLedger, prefix: str, wanted: Mapping[str, Any]) -> AsyncGenerator[str, None]:
+async def thread_contexts(ledger: AsyncLedger, prefix: str, wanted: Mapping[str, Any]) -> AsyncGenerator[str]:
     """Yields at least the contexts that have a checkpoint with this metadata, in the order of their ids."""
     count = 0
     async with aclosing(ledger.list(prefix=prefix)) as contexts:

@@ -1,7 +1,5 @@
 """The places in which applications tell LangGraph the user of a run. The JavaScript saver has the same order."""
 
-from __future__ import annotations
-
 from langchain_core.runnables import RunnableConfig
 from langgraph.checkpoint.base import Checkpoint, CheckpointMetadata
 

@@ -4,8 +4,6 @@ A new thread has text, as with LangGraph's own checkpointers. The saver stores i
 shorter, and which every saver in both languages can continue.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from functools import lru_cache
@@ -65,7 +63,7 @@ def with_stored_versions(whole: Stored) -> Stored:
         numbered = _converted(checkpoint, _number_of)
         if numbered["channel_versions"] or any(numbered["versions_seen"].values()):
             return {**whole, "checkpoint": numbered, "text_versions": True}
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         pass
     versions = list(_versions_in(checkpoint))
     if not any(type(each) is _First for each in versions):

@@ -1,7 +1,5 @@
 """Stores checkpoints, each as what differs from its parent."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Sequence
 from typing import Any, Literal
 

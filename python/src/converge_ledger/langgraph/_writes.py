@@ -3,8 +3,6 @@ What tasks have written since a checkpoint: one entry for each write. LangGraph 
 and a crash can come between the batches of a large call. So the metadata `call` names the call and its size.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from typing import Any, NamedTuple
 

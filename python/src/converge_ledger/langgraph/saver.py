@@ -1,7 +1,5 @@
 """The checkpointer for LangGraph."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import AsyncGenerator, Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import aclosing
@@ -108,7 +106,7 @@ class LedgerSaver(BaseCheckpointSaver[Any]):
         filter: dict[str, Any] | None = None,
         before: RunnableConfig | None = None,
         limit: int | None = None,
-    ) -> AsyncGenerator[CheckpointTuple, None]:
+    ) -> AsyncGenerator[CheckpointTuple]:
         if limit is not None and limit <= 0:
             return
         selection = _setting(config, "checkpoint_ns"), _checkpoint_id(config), _checkpoint_id(before), filter or {}
@@ -242,7 +240,7 @@ class LedgerSaver(BaseCheckpointSaver[Any]):
         context = self.context_of(_setting(config, "thread_id"))
         return Namespace(self._ledger, self.serde, context, name_of(_setting(config, "checkpoint_ns") or ""))
 
-    async def _threads(self, config: RunnableConfig | None, wanted: Mapping[str, Any]) -> AsyncGenerator[Thread, None]:
+    async def _threads(self, config: RunnableConfig | None, wanted: Mapping[str, Any]) -> AsyncGenerator[Thread]:
         if (thread_id := _setting(config, "thread_id")) is not None:
             yield self._thread(self.context_of(thread_id))
             return

@@ -1,7 +1,5 @@
 """The two addresses of the command, and how their passwords are kept out of its output."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """`python -m converge_ledger.move FRAMEWORK FROM TO`."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import importlib

@@ -1,14 +1,11 @@
 """What a framework provides for a move."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import AsyncGenerator
-from typing import Generic, Literal, TypeVar
+from typing import Literal
 
 from converge_ledger._errors import client_error
 
-Key = TypeVar("Key")
 Outcome = Literal["same", "ahead", "deleted"]
 """`ahead`: the target has all of the source, and has gone on. `deleted`: it was deleted in the target."""
 
@@ -21,7 +18,7 @@ class DifferenceError(Exception):
     """The two sides differ in one unit. The message says where."""
 
 
-class Job(ABC, Generic[Key]):
+class Job[Key](ABC):
     """Moves the units of one kind, such as threads. It keeps nothing in memory from one unit to the next."""
 
     noun: str
@@ -30,7 +27,7 @@ class Job(ABC, Generic[Key]):
     """How many units are under way at once."""
 
     @abstractmethod
-    def keys(self) -> AsyncGenerator[Key, None]:
+    def keys(self) -> AsyncGenerator[Key]:
         """Yields the source's units, read in pages. Is called for the copy, and again for the comparison."""
 
     @abstractmethod
@@ -42,7 +39,7 @@ class Job(ABC, Generic[Key]):
         """Reads both sides, and raises DifferenceError. Returns None if the source has no such unit after all."""
 
     @abstractmethod
-    def leftovers(self) -> AsyncGenerator[Key, None]:
+    def leftovers(self) -> AsyncGenerator[Key]:
         """Yields the units that were deleted in the source, and that the target still has unchanged."""
 
     @abstractmethod

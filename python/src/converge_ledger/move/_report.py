@@ -1,7 +1,5 @@
 """The counts of a move."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 

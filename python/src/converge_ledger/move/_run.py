@@ -1,16 +1,13 @@
 """Runs a job: the copy, and then the comparison."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, Awaitable, Callable
 from contextlib import aclosing
 from dataclasses import dataclass
-from typing import Generic
 
 from converge_ledger import LedgerError
 from converge_ledger._runtime import gather
 
-from ._job import DifferenceError, Job, Key, MoveError
+from ._job import DifferenceError, Job, MoveError
 from ._report import PROBLEMS_MAX, Problem, Report
 
 _PAGE_KEYS = 256
@@ -31,12 +28,12 @@ class Options:
     on_problem: Callable[[Problem], object] | None = None
 
 
-async def run_job(job: Job[Key], options: Options) -> Report:
+async def run_job[Key](job: Job[Key], options: Options) -> Report:
     """A unit that fails is counted and named. Raises if a whole side fails, such as a server that is away."""
     return await _Run(job, options).run()
 
 
-class _Run(Generic[Key]):
+class _Run[Key]:
     def __init__(self, job: Job[Key], options: Options) -> None:
         self._job = job
         self._options = options
@@ -68,7 +65,7 @@ class _Run(Generic[Key]):
         await self._job.delete(key)
         self._report.removed += 1
 
-    async def _each(self, keys: AsyncGenerator[Key, None], step: Callable[[Key], Awaitable[None]]) -> None:
+    async def _each(self, keys: AsyncGenerator[Key], step: Callable[[Key], Awaitable[None]]) -> None:
         page: list[Key] = []
 
         async def work() -> None:

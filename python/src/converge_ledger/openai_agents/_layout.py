@@ -57,7 +57,7 @@ def marker_of(entry: Entry) -> Marker | None:
     try:
         fields = json.loads(entry.payload)
         marker = Marker(fields["start"], fields["through"], fields["removes"], fields["adds"])
-    except (ValueError, TypeError, KeyError, RecursionError):
+    except ValueError, TypeError, KeyError, RecursionError:
         return None
 
     def are_earlier(values: object) -> bool:

@@ -117,7 +117,7 @@ class LedgerSession(SessionABC):
 
     async def _get_compaction_snapshot(
         self, limit: int, *, prune_prefix: Callable[[TResponseInputItem], bool] | None = None
-    ) -> "sdk_session._CompactionSnapshot | None":
+    ) -> sdk_session._CompactionSnapshot | None:
         """Called by the SDK for an automatic compaction.
 
         `prune_prefix` allows deleting the expired items of an EncryptedSession. They stay, and that session skips them.

@@ -1,7 +1,5 @@
 """Indexes of conversations: the order of their saves, and the context of each message. They hold only ids."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Coroutine, Iterable
 from contextlib import aclosing
 from typing import Any

@@ -4,8 +4,6 @@ The idempotency key of a version names the version that it replaces. The ledger 
 key, so of two writers that replace the same version exactly one succeeds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The `ConversationStore` of Pydantic AI."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Callable, Sequence
 from contextvars import ContextVar

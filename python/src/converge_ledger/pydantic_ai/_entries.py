@@ -1,7 +1,5 @@
 """Reads that both stores need."""
 
-from __future__ import annotations
-
 import json
 from contextlib import aclosing
 from typing import Any

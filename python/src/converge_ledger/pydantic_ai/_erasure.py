@@ -1,7 +1,5 @@
 """Erasure of parts of a context."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from converge_ledger import AsyncLedger, Entry, Erasure, part_list_of

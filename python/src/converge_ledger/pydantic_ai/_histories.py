@@ -3,8 +3,6 @@
 Histories that begin alike share those entries, so a growing conversation stores each message once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import aclosing
 from typing import Any, NamedTuple

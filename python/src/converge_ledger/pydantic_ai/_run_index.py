@@ -1,7 +1,5 @@
 """The runs of a conversation or of a parent: copies of their records, so that a list takes one read."""
 
-from __future__ import annotations
-
 from pydantic import TypeAdapter
 from pydantic_ai_harness.step_persistence import RunRecord
 

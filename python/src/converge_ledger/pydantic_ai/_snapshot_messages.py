@@ -4,8 +4,6 @@ The id of a message is a hash of the message and of the id before it, so it stan
 For each snapshot a `head` entry names the last message and the run.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable, Mapping, Sequence
 

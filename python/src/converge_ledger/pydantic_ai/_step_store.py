@@ -1,7 +1,5 @@
 """The `StepStore` of pydantic-ai-harness."""
 
-from __future__ import annotations
-
 import dataclasses
 import logging
 from collections.abc import Callable, Sequence

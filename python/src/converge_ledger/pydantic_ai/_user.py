@@ -1,7 +1,5 @@
 """The user in the `deps` of the run that calls a store."""
 
-from __future__ import annotations
-
 from pydantic_ai import _run_context
 
 from converge_ledger._adapters.user import member_of, user_id_in, user_of_run_context

@@ -185,8 +185,7 @@ def invoke(graph: Any, config: Json, operation: Json) -> Any:
         given = {"messages": [question(name) for name in operation["say"]]}
     elif operation.get("answer"):
         given = Command(resume=dict.fromkeys(operation["answer"], "yes"))
-    # Before Python 3.11, `interrupt` does not work in `ainvoke`.
-    can_await = isinstance(graph.checkpointer, LedgerSaver) and sys.version_info >= (3, 11)
+    can_await = isinstance(graph.checkpointer, LedgerSaver)
     calls.plan_kill(operation.get("kill"))
     order.plan(operation.get("putsAfterWriteTo"))
     try:

@@ -1,7 +1,5 @@
 """Finds what each side of a thread has that the other lacks, and so which side has gone on."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from dataclasses import dataclass, field
 

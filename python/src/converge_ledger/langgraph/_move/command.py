@@ -1,7 +1,5 @@
 """`python -m converge_ledger.move langgraph FROM TO`."""
 
-from __future__ import annotations
-
 import argparse
 import importlib
 from collections.abc import AsyncIterator, Sequence

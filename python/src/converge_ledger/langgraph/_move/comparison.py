@@ -1,7 +1,5 @@
 """Compares what the two sides return. Messages name places and classes, and never show a value."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections import deque
 from enum import Enum

@@ -1,7 +1,5 @@
 """The databases of LangGraph. PostgreSQL is reached through psycopg alone, which every user of `PostgresSaver` has."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, asynccontextmanager

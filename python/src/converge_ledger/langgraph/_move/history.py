@@ -1,7 +1,5 @@
 """A thread as both sides of a move show it."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Collection, Sequence
 from typing import Any, NamedTuple

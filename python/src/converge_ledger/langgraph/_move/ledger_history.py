@@ -1,7 +1,5 @@
 """A thread in the ledger, for a move. It is read in one pass and appended in few batches."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 from typing import cast

@@ -1,7 +1,5 @@
 """The serializers of the two sides of a move."""
 
-from __future__ import annotations
-
 import dataclasses
 import re
 import sys

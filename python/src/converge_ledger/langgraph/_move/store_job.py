@@ -99,7 +99,7 @@ class _StoreJob(Job[ItemKey]):
     def name(self, key: ItemKey) -> str:
         return f"item {key.key[:200]!r} of {key.namespace!r}"
 
-    async def keys(self) -> AsyncGenerator[ItemKey, None]:
+    async def keys(self) -> AsyncGenerator[ItemKey]:
         await self._keys.load("source", (self._log if self._is_back else self._tables).changes())
         for key in self._keys.oldest_first():
             yield key
@@ -147,7 +147,7 @@ class _StoreJob(Job[ItemKey]):
             self.notes.update(self._notes_on(source, sides.stored))
         return step
 
-    async def leftovers(self) -> AsyncGenerator[ItemKey, None]:
+    async def leftovers(self) -> AsyncGenerator[ItemKey]:
         await self._keys.load("target", (self._tables if self._is_back else self._log).changes())
         for key in self._keys.only_in_target():
             # An item without a mark was never copied, and the source may not even take its key.

@@ -8,7 +8,7 @@ import sqlite3
 from array import array
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, closing
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 from converge_ledger.move._address import Address
 from converge_ledger.move._job import MoveError
@@ -21,7 +21,7 @@ from .store_keys import Change
 from .store_vectors import Vectors, indexed_texts, vectors_by_field
 
 _PAGE_ROWS = 1000
-_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 _OF_ITEM = "prefix = :prefix AND key = :key"
 _UPSERT = """INSERT INTO store (prefix, key, value, created_at, updated_at, expires_at, ttl_minutes)
 VALUES (:prefix, :key, :value, :created, :updated, :expires, :ttl) ON CONFLICT (prefix, key) DO UPDATE
@@ -199,4 +199,4 @@ def _row_key_of(key: ItemKey) -> dict[str, object]:
 def _nanoseconds_of(stored: datetime | str | None) -> int:
     """SQLite's own times are in UTC, and name no zone."""
     time = datetime.fromisoformat(stored) if isinstance(stored, str) else stored or _EPOCH
-    return (time.replace(tzinfo=time.tzinfo or timezone.utc) - _EPOCH) // timedelta(microseconds=1) * 1000
+    return (time.replace(tzinfo=time.tzinfo or UTC) - _EPOCH) // timedelta(microseconds=1) * 1000

@@ -1,7 +1,5 @@
 """A thread in the tables of one of LangGraph's own checkpointers."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 

@@ -3,8 +3,6 @@ The tables of `PostgresSaver` and `SqliteSaver`. The savers' own methods would n
 leaves out the task path and the index by which writes are ordered.
 """
 
-from __future__ import annotations
-
 import json
 import math
 from abc import ABC, abstractmethod
@@ -57,7 +55,7 @@ class Tables(ABC):
             # As in tables of older versions, and of LangGraph for JavaScript.
             self._path_column = "''"
 
-    async def thread_ids(self) -> AsyncGenerator[str, None]:
+    async def thread_ids(self) -> AsyncGenerator[str]:
         last: Values = {}
         while self.exists:
             after = "WHERE thread_id > :thread" if last else ""

@@ -1,7 +1,5 @@
 """The move of threads. The copy and the comparison make the same decision from both sides."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, AsyncIterator, Iterator, Sequence
 from contextlib import aclosing, contextmanager
 from dataclasses import dataclass
@@ -60,7 +58,7 @@ class ThreadJob(Job[Key]):
     noun = "threads"
     concurrency = 8
 
-    async def keys(self) -> AsyncGenerator[Key, None]:
+    async def keys(self) -> AsyncGenerator[Key]:
         if self.only:
             for thread_id in dict.fromkeys(self.only):
                 yield thread_id
@@ -100,7 +98,7 @@ class ThreadJob(Job[Key]):
                 raise DifferenceError("the target lacks checkpoints or writes of the source: run the move again")
             return "ahead" if ahead else "deleted" if new.lost else "same"
 
-    async def leftovers(self) -> AsyncGenerator[Key, None]:
+    async def leftovers(self) -> AsyncGenerator[Key]:
         if self.only:
             return
         if self.is_back:

@@ -1,7 +1,5 @@
 """The classes whose constructors may get stored data. A name is looked up in a table, and is never imported."""
 
-from __future__ import annotations
-
 import dataclasses
 import datetime
 import ipaddress
@@ -19,10 +17,10 @@ from zoneinfo import ZoneInfo
 
 from langchain_core import agents, messages, outputs, prompt_values
 from langchain_core.documents import Document
-from langgraph import types as graph_types
 from langgraph.store.base import GetOp, Item, SearchItem
+from langgraph.types import Command, Interrupt, Overwrite, PregelTask, Send, StateSnapshot, TimeoutPolicy
 from pydantic import BaseModel, SecretBytes, SecretStr
-from typing_extensions import is_typeddict
+from typing_extensions import is_typeddict  # `typing` does not know a TypedDict of this package.
 
 from .data_classes import DataClasses
 from .messages import MESSAGE_CLASSES
@@ -32,13 +30,12 @@ PARSING_CLASSES: tuple[type, ...] = (
     *(datetime.date, datetime.datetime, datetime.time, datetime.timedelta, datetime.timezone),
     *(ipaddress.IPv4Address, ipaddress.IPv4Interface, ipaddress.IPv6Address, ipaddress.IPv6Interface),
     *(ipaddress.IPv4Network, ipaddress.IPv6Network),
-    *([graph_types.TimeoutPolicy] if hasattr(graph_types, "TimeoutPolicy") else []),
+    TimeoutPolicy,
 )
 """The built-in classes whose constructors convert their arguments."""
-_GRAPH_CLASS_NAMES = ("Command", "Interrupt", "Overwrite", "PregelTask", "Send", "StateSnapshot")
 _BUILT_IN: tuple[type, ...] = (
     *(dict, tuple, set, frozenset, deque, SecretBytes, SecretStr, *PARSING_CLASSES),
-    *(getattr(graph_types, name) for name in _GRAPH_CLASS_NAMES if hasattr(graph_types, name)),
+    *(Command, Interrupt, Overwrite, PregelTask, Send, StateSnapshot),
     *(GetOp, Item, SearchItem, Document, messages.BaseMessage, messages.BaseMessageChunk, *MESSAGE_CLASSES),
     *(agents.AgentAction, agents.AgentActionMessageLog, agents.AgentFinish, agents.AgentStep),
     *(outputs.ChatGeneration, outputs.ChatResult, outputs.Generation, outputs.LLMResult),
@@ -112,7 +109,7 @@ def loaded_classes(names: Iterable[tuple[str, ...]]) -> list[type]:
 
 
 def _name_of(module: str, name: str) -> tuple[str, str]:
-    # Only Python 3.13 has its paths in this submodule.
+    # Python 3.13 stored its paths under the name of this submodule.
     return ("pathlib" if module == "pathlib._local" else module, name)
 
 

@@ -3,14 +3,12 @@ Classes that hold data and are not listed in `types`. Stored data chooses them, 
 the process has already, and get their fields without a call of their constructors, validators, hooks or factories.
 """
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 import sys
 from collections import deque
 from collections.abc import Mapping
-from enum import Enum, Flag, IntFlag
+from enum import Enum, Flag
 from inspect import getattr_static, isdatadescriptor, isfunction, ismemberdescriptor
 from typing import Any
 from weakref import WeakValueDictionary
@@ -22,8 +20,6 @@ SECRETS = (Secret, SecretBytes, SecretStr)
 _DUMP_METHODS = ("model_dump", "dict", "_asdict")
 _PLAIN_FACTORIES = (list, dict, set, frozenset, tuple, deque, str, bytes, int, float, bool)
 _NO_DEFAULT = (dataclasses.MISSING, PydanticUndefined)
-# On Python 3.10, `IntFlag` has a method of its own.
-_FLAG_COMBINERS = (getattr_static(Flag, "_missing_"), getattr_static(IntFlag, "_missing_"))
 _Default = tuple[Any, Any]
 """A value and a factory, as a field declares them."""
 
@@ -153,7 +149,7 @@ def _member_of(cls: type[Enum], value: Any) -> Enum:
     for member in cls.__members__.values():
         if type(member._value_) is type(value) and member._value_ == value:
             return member
-    if type(value) is int and any(getattr_static(cls, "_missing_") is each for each in _FLAG_COMBINERS):
+    if type(value) is int and getattr_static(cls, "_missing_") is getattr_static(Flag, "_missing_"):
         return cls(value)
     raise ValueError(f"{cls.__name__} has no member with the stored value: add it, or pass the class in types")
 
@@ -202,7 +198,7 @@ def _plain_default(value: Any, factory: Any) -> list[Any]:
     if any(factory is each for each in _PLAIN_FACTORIES):
         return [factory()]
     has_factory = factory is not None and factory is not dataclasses.MISSING
-    # Importing `pydantic.v1` for its marker would warn on Python 3.14.
+    # The name spares the import of `pydantic.v1`.
     is_v1_marker = (type(value).__module__, type(value).__name__) == ("pydantic.v1.fields", "UndefinedType")
     return [] if has_factory or is_v1_marker or any(value is each for each in _NO_DEFAULT) else [copy.deepcopy(value)]
 

@@ -3,8 +3,6 @@ LangGraph hands over all messages of a thread at every step, and asks for all of
 message with a template, or copying it from one, takes a fraction of the time of serializing or parsing it.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -130,7 +128,7 @@ def are_equal(templates: Sequence[Template], items: Sequence[Any], allowed: Allo
             # A tuple in a message is a list in its template.
             if item.__dict__ != data and (item.id != data["id"] or tree_of(item.__dict__, allowed) != data):
                 return False
-    except (NotJsonError, TypeError, ValueError):
+    except NotJsonError, TypeError, ValueError:
         # Serializing names the fault of an item. Comparing a NumPy array raises ValueError.
         return False
     return True

@@ -1,7 +1,5 @@
 """LangChain's messages as the constructor arguments that its JavaScript version writes and reads."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from langchain_core import messages

@@ -3,8 +3,6 @@ Values as msgpack, with the extension types of LangGraph's serializer. That seri
 reader returns plain data for an object that it cannot rebuild. Here an object is rebuilt, or is an error.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import datetime
 import functools

@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from typing import Any
@@ -29,7 +27,7 @@ class LedgerSerializer:
                 text = text_of(obj)
                 if not _may_have_records(text):
                     return "json", text
-            except (TypeError, ValueError):
+            except TypeError, ValueError:
                 # The value has bytes, or numbers that are not finite.
                 pass
         try:

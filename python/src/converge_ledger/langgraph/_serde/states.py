@@ -1,7 +1,5 @@
 """A state that would be msgpack, as JSON along the paths to its shared lists. Its other fields stay msgpack."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections import defaultdict
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Values as JSON data. Objects are the `lc` records of LangChain and LangGraph for JavaScript."""
 
-from __future__ import annotations
-
 import base64
 import math
 from enum import Enum

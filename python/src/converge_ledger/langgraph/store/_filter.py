@@ -90,7 +90,11 @@ class Filter:
         if isinstance(condition, dict):
             return isinstance(value, dict) and self._has_fields(value, condition)
         if isinstance(condition, (list, tuple)):
-            return isinstance(value, list) and len(value) == len(condition) and all(map(self._meets, value, condition))
+            return (
+                isinstance(value, list)
+                and len(value) == len(condition)
+                and all(map(self._meets, value, condition, strict=True))
+            )
         return self._compares(value, "$eq", condition)
 
     def _compares(self, value: Any, name: str, operand: Any) -> bool:
@@ -115,7 +119,9 @@ def _is_equal(value: Any, operand: Any) -> bool:
         has_same_names = isinstance(value, dict) and value.keys() == operand.keys()
         return has_same_names and all(_is_equal(value[name], inner) for name, inner in operand.items())
     if isinstance(operand, (list, tuple)):
-        return isinstance(value, list) and len(value) == len(operand) and all(map(_is_equal, value, operand))
+        return (
+            isinstance(value, list) and len(value) == len(operand) and all(map(_is_equal, value, operand, strict=True))
+        )
     if isinstance(operand, Enum):
         return _is_equal(value, operand.value)
     if isinstance(operand, (date, time, UUID)):
@@ -130,6 +136,6 @@ def _number_of(value: Any) -> float | None:
             return int(value)
     try:
         number = float(value)
-    except (TypeError, ValueError, OverflowError):
+    except TypeError, ValueError, OverflowError:
         return None
     return None if isinstance(value, str) and not math.isfinite(number) else number

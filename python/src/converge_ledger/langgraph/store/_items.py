@@ -43,7 +43,7 @@ async def value_of(ledger: AsyncLedger, entry: Entry) -> dict[str, Any]:
     payload = await ledger.read(entry.context, entry)
     try:
         value = json.loads(payload)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         value = None
     if not isinstance(value, dict):
         raise TypeError(
@@ -64,7 +64,7 @@ async def item_of(ledger: AsyncLedger, namespace: tuple[str, ...], entry: Entry)
 
 async def _newest_first(
     ledger: AsyncLedger, context: str, key: str | None, kinds: Sequence[str]
-) -> AsyncGenerator[Entry, None]:
+) -> AsyncGenerator[Entry]:
     """The first entry mostly is enough, so pages begin small."""
     async with aclosing(read_backwards(ledger, context, key=key, expected=1)) as entries:
         async for entry in entries:

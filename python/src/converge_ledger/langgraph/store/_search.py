@@ -9,6 +9,7 @@ import re
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from itertools import batched
 from typing import NamedTuple
 
 from langgraph.store.base import SearchItem
@@ -185,8 +186,8 @@ class _Search:
     async def _scored(self, items: Sequence[Entry], wanted: int) -> list[_Match]:
         """Asks the index for exactly these versions. A filter changes no score, so all answers can be compared."""
         matches: list[_Match] = []
-        for at in range(0, len(items), _FILTER_VALUES_MAX):
-            matches += await self._scored_group(items[at : at + _FILTER_VALUES_MAX], wanted)
+        for group in batched(items, _FILTER_VALUES_MAX, strict=False):
+            matches += await self._scored_group(group, wanted)
         return matches
 
     async def _scored_group(self, items: Sequence[Entry], wanted: int) -> list[_Match]:

@@ -6,7 +6,7 @@ import threading
 from collections.abc import Callable, Generator
 from concurrent.futures import Future, InvalidStateError
 from contextlib import suppress
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from converge_ledger import AsyncLedger, Entry
 from converge_ledger._adapters.concurrently import concurrently
@@ -16,7 +16,6 @@ from ._deletion import erase_expired
 from ._expiry import is_expired, past_deadline
 from ._scan import ItemSelection
 
-_Int = TypeVar("_Int", bound=int)
 _logger = logging.getLogger("converge_ledger.langgraph")
 
 
@@ -37,7 +36,7 @@ async def sweep(ledger: AsyncLedger, prefix: str) -> int:
     return count
 
 
-def awaitable_in_loop(result: _Int) -> _Int:
+def awaitable_in_loop[Int: int](result: Int) -> Int:
     """Lets async code await a result, as it does with the methods of AsyncPostgresStore."""
     try:
         asyncio.get_running_loop()
@@ -45,13 +44,13 @@ def awaitable_in_loop(result: _Int) -> _Int:
         return result
 
     class AwaitableInt(int):
-        def __await__(self) -> Generator[Any, None, _Int]:
+        def __await__(self) -> Generator[Any, None, Int]:
             return asyncio.sleep(0, result).__await__()
 
         def __repr__(self) -> str:
             return repr(result)
 
-    return cast("_Int", AwaitableInt(result))
+    return cast("Int", AwaitableInt(result))
 
 
 class SweeperFuture(Future[None]):

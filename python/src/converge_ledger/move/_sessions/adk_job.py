@@ -49,7 +49,7 @@ class AdkSessionJob(SessionJob):
         async with self._database.writing() as transaction:
             await self._tables.delete(transaction, ids)
 
-    def _keys_in_database(self) -> AsyncGenerator[Ids, None]:
+    def _keys_in_database(self) -> AsyncGenerator[Ids]:
         return self._tables.keys("sessions")
 
     def _names_in(self, context: str) -> list[str] | None:

@@ -30,7 +30,7 @@ class Difference:
     """The names of the state whose values differ."""
 
     @classmethod
-    def between(cls, source: SessionCopy, target: SessionCopy) -> "Difference":
+    def between(cls, source: SessionCopy, target: SessionCopy) -> Difference:
         ours, theirs = ({event["id"]: event for event in side.events} for side in (source, target))
         return cls(
             [event for event in source.events if event["id"] not in theirs],

@@ -20,7 +20,7 @@ class AdkStateJob(SessionJob):
         super().__init__(sides)
         self._tables = tables
 
-    async def _keys_in_database(self) -> AsyncGenerator[Ids, None]:
+    async def _keys_in_database(self) -> AsyncGenerator[Ids]:
         for table in "app_states", "user_states":
             async for ids in self._tables.keys(table):
                 yield ids

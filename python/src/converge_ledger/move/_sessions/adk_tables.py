@@ -3,7 +3,7 @@
 import json
 import time
 from collections.abc import AsyncGenerator, Sequence
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any
 
 from google.adk.sessions import State
@@ -38,7 +38,7 @@ class AdkTables:
         if has_metadata:
             await self._check_version(is_written)
 
-    def keys(self, table: str) -> AsyncGenerator[Ids, None]:
+    def keys(self, table: str) -> AsyncGenerator[Ids]:
         return self._database.keys(table, *_KEY_COLUMNS[: _TABLES.index(table) + 1])
 
     async def summary(self, transaction: Transaction, ids: Ids) -> tuple[float, int] | None:
@@ -151,7 +151,7 @@ class AdkTables:
     def _time(self, seconds: float) -> object:
         if not self._is_database_service:
             return seconds
-        utc = datetime.fromtimestamp(seconds, timezone.utc).replace(tzinfo=None)
+        utc = datetime.fromtimestamp(seconds, UTC).replace(tzinfo=None)
         return utc if self._database.is_postgres else utc.isoformat(" ", "microseconds")
 
 
@@ -167,14 +167,14 @@ def _seconds(value: float | str | datetime) -> float:
     if isinstance(value, (int, float)):
         return value
     moment = datetime.fromisoformat(value) if isinstance(value, str) else value
-    return moment.replace(tzinfo=moment.tzinfo or timezone.utc).timestamp()
+    return moment.replace(tzinfo=moment.tzinfo or UTC).timestamp()
 
 
 def _object_in(text: str | None, name: str) -> dict[str, Any]:
     """NaN and infinity become None, as in LedgerSessionService."""
     try:
         value = json.loads(text or "", parse_constant=lambda _: None)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         value = None
     if not isinstance(value, dict):
         raise MoveError(f"{name} is not a JSON object: mend or delete its row")

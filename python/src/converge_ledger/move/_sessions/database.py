@@ -53,7 +53,7 @@ class Database(ABC):
     def transaction(self, writes: bool) -> AbstractAsyncContextManager[Transaction]:
         return self.writing() if writes else self.reading()
 
-    async def keys(self, table: str, *columns: str) -> AsyncGenerator[tuple[str, ...], None]:
+    async def keys(self, table: str, *columns: str) -> AsyncGenerator[tuple[str, ...]]:
         """Yields the primary keys of a table, read in pages."""
         names = ", ".join(columns)
         after_last = f"WHERE ({names}) > ({', '.join(':' + column for column in columns)})"

@@ -50,7 +50,7 @@ class OpenAiJob(SessionJob):
         async with self._database.writing() as transaction:
             await self._tables.replace_end(transaction, ids[0], await self._tables.read(transaction, ids[0]), 0, [])
 
-    def _keys_in_database(self) -> AsyncGenerator[Ids, None]:
+    def _keys_in_database(self) -> AsyncGenerator[Ids]:
         return self._database.keys(self._tables.sessions, "session_id")
 
     def _names_in(self, context: str) -> list[str] | None:

@@ -94,7 +94,7 @@ class OpenAiTables:
     def _item_in(self, row_id: int, text: str) -> Any:
         try:
             item = json.loads(text)
-        except (ValueError, TypeError, RecursionError):
+        except ValueError, TypeError, RecursionError:
             item = None
         if not isinstance(item, dict):
             raise MoveError(f"the row with id {row_id} of {self._messages} is not a JSON object: mend or delete it")

@@ -68,7 +68,7 @@ class SessionJob(Job[Key]):
         self._sides = sides
         self._ledger, self._database, self._marks = sides.ledger, sides.database, sides.marks
 
-    def keys(self) -> AsyncGenerator[Key, None]:
+    def keys(self) -> AsyncGenerator[Key]:
         return self._keys_in_ledger() if self._sides.is_back else self._keys_in_database()
 
     async def copy(self, key: Key) -> bool:
@@ -79,7 +79,7 @@ class SessionJob(Job[Key]):
         assert result != "copied"
         return result
 
-    async def leftovers(self) -> AsyncGenerator[Key, None]:
+    async def leftovers(self) -> AsyncGenerator[Key]:
         async for key in self._maybe_erased() if self._sides.is_back else self._keys_in_ledger():
             if not isinstance(key, str) and await self._is_leftover(key):
                 yield key
@@ -92,7 +92,7 @@ class SessionJob(Job[Key]):
         return repr(key[0] if isinstance(key, tuple) and len(key) == 1 else key)
 
     @abstractmethod
-    def _keys_in_database(self) -> AsyncGenerator[Ids, None]: ...
+    def _keys_in_database(self) -> AsyncGenerator[Ids]: ...
 
     @abstractmethod
     def _names_in(self, context: str) -> list[str] | None:
@@ -120,14 +120,14 @@ class SessionJob(Job[Key]):
             raise MoveError("the ledger has only a digest of this long id: copy it with a program that knows the id")
         return await (self._settle_back if self._sides.is_back else self._settle_in)(key, writes)
 
-    async def _keys_in_ledger(self) -> AsyncGenerator[Key, None]:
+    async def _keys_in_ledger(self) -> AsyncGenerator[Key]:
         async for info, names in self._contexts(with_erased=False):
             if ids := _ids_of(names):
                 yield ids
             elif any("~" in name for name in names):
                 yield await self._long_ids(info.context, names) or info.context
 
-    async def _maybe_erased(self) -> AsyncGenerator[Key, None]:
+    async def _maybe_erased(self) -> AsyncGenerator[Key]:
         async for info, names in self._contexts(with_erased=True):
             if info.whole_erasure_sequence == info.latest_sequence and (ids := _ids_of(names)):
                 yield ids
