@@ -3,7 +3,7 @@
 #   docker build -f deploy/Dockerfile -t converge-ledger .
 #   docker run -d --name ledger -v ledger-data:/data -p 127.0.0.1:8080:8080 -p 127.0.0.1:50051:50051 converge-ledger
 
-FROM oven/bun:1.4.5 AS build
+FROM oven/bun:1.5.0 AS build
 WORKDIR /src
 COPY . .
 RUN bun scripts/build.ts && mkdir /data

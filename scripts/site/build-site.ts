@@ -28,11 +28,12 @@ export async function buildSite(folder: string): Promise<string[]> {
   const pages = await sitePages([...assets, "llms.txt"]);
   await rm(folder, { recursive: true, force: true });
   await generate(pages, folder);
+  const llms = await llmsText(read);
   await Promise.all([
     ...pages.map(({ path, markdown }) => Bun.write(`${folder}/${path}`, markdown)),
     ...assets.map((path) => Bun.write(`${folder}/${path}`, Bun.file(`${projectRoot}/${path}`))),
     Bun.write(`${folder}/style.css`, Bun.file(`${siteFolder}/style.css`)),
-    Bun.write(`${folder}/llms.txt`, await llmsText(read)),
+    Bun.write(`${folder}/llms.txt`, llms),
   ]);
   return await deadLinksIn(folder);
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { refuseCaller } from "../../src/api/rpc/http/admission.ts";
 import { limits } from "../../src/core/limits.ts";
 import { anonymous } from "../../src/record/access/caller.ts";
@@ -122,8 +122,8 @@ test("without the setting, calls share the pass of their caller", () => {
 
 const awkward = fc.constantFrom(...'\n\r"\\ =\x1b\x7f\x85\x9b\u061c\u200f\u2028\u2029\u202e\u2066'.split(""));
 
-test.each(["text", "json"] as const)("an id stays one value of one line in %s", (format) => {
-  fc.assert(
+test.each(["text", "json"] as const)("an id stays one value of one line in %s", async (format) => {
+  await fc.assert(
     fc.property(fc.string({ unit: fc.oneof(awkward, anyCodePoint), minLength: 1 }), (user) => {
       const { lines, read } = world(format);
       read(user);

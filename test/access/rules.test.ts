@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anonymous, stranger } from "../../src/record/access/caller.ts";
 import { Gate } from "../../src/record/access/gate.ts";
 import { listReadable } from "../../src/record/access/readable-list.ts";
@@ -90,7 +90,7 @@ test("pages hold exactly what may be read, for one question a scope at most", as
   const name = (minLength: number) => fc.string({ unit: fc.constantFrom("a", "b"), minLength, maxLength: 3 });
   const patterns = fc.array(fc.tuple(name(1), fc.constantFrom("", "*")), { minLength: 1 });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.uniqueArray(name(1)),
       patterns,
       name(0),

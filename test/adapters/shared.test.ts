@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { eraseContexts } from "../../src/adapters/erase.ts";
 import { encodeName, idOf, nameOf } from "../../src/adapters/names.ts";
 import { EraseResponseSchema } from "../../src/gen/converge/ledger/v1/erasure_pb.ts";
 
-test("every id has a plain name that leads back to it", () => {
+test("every id has a plain name that leads back to it", async () => {
   const unit = fc.constantFrom(..."a.%u2F/:@*~ \né\uFEFF😀".split(""));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit }), (id) => {
       expect(encodeName(id)).toMatch(/^(?!\.\.?$)[\w.%-]*$/);
       expect(idOf(encodeName(id))).toBe(id);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   type AttributeNames,
   combinedId,
@@ -91,9 +91,9 @@ describe("a conversation", () => {
     expect(withChange(rows, { ...target, action: "regroup", conversation: "" }, 40n)).toEqual([]);
   });
 
-  test("has an id that tells its values", () => {
+  test("has an id that tells its values", async () => {
     const value = fc.string({ unit: fc.constantFrom("a", ":", "\\", "\n"), minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(value, { minLength: 1, maxLength: 4 }), (values) => {
         expect(valuesOfId(combinedId(values), values.length)).toEqual(values);
       }),
@@ -185,13 +185,13 @@ describe("messages and calls", () => {
     });
   });
 
-  test("any attributes can be read with any names", () => {
+  test("any attributes can be read with any names", async () => {
     const name = fc.constantFrom("a", "a.b", "a.0", "b", "__proto__", "user.id", "gen_ai.prompt");
     const anyNames = fc.record(
       { user: name, conversation: name, question: name, prompt: name, tokens: name, tool: name, cost: name },
       { requiredKeys: ["user"] },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(anyNames, fc.dictionary(name, fc.oneof(fc.jsonValue(), fc.json())), (given, attributes) => {
         const record = read(given, attributes);
         expect(factsOf(record, 0n).kind).toBeString();

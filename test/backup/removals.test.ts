@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { appendRecord } from "../../src/record/access/records.ts";
 import { fillStore } from "../../src/record/backup/fill-store.ts";
@@ -229,7 +229,7 @@ describe("a list", () => {
     listOf({ memberIds: [], knownUntilMs: 0, removals: streamOf(removals) });
 
   test("is read as it was written, and refused if it is cut anywhere", async () => {
-    const property = fc.asyncProperty(fc.array(removal), fc.nat(), async (removals, cut) => {
+    const property = fc.property(fc.array(removal), fc.nat(), async (removals, cut) => {
       const list = await write(removals);
       expect(await read(list)).toEqual(removals);
       expect(await failureText(read(list.slice(0, cut % (list.length - 1))))).toContain("no complete list");

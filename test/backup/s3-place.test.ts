@@ -1,5 +1,5 @@
 import { describe, expect, spyOn, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createHash } from "node:crypto";
 import type { Place } from "../../src/record/backup/places/place.ts";
 import { readFailure, readListPage } from "../../src/record/backup/places/s3-answers.ts";
@@ -255,13 +255,13 @@ describe("a list", () => {
     expect(await failureText(s3.place.list())).toContain(message);
   });
 
-  test("has any keys, and is none if it is cut", () => {
+  test("has any keys, and is none if it is cut", async () => {
     const property = fc.property(fc.array(fc.string({ minLength: 1 })), fc.nat(), (keys, cut) => {
       const body = encodeUtf8(listOf(keys));
       expect(readListPage(body)?.objects.map(({ name }) => name)).toEqual(keys);
       const part = body.subarray(0, cut % body.length);
       expect([readListPage(part), readFailure(502, part).code]).toEqual([undefined, "HTTP 502"]);
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 });

@@ -1,7 +1,7 @@
 /** After random appends, erasures and kills on two servers, the catalog equals a fresh reading, and has nothing that was erased. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { CatalogStore } from "../../src/record/store/catalog-store.ts";
 import { listedRowOf } from "../../src/indexes/catalog/stored-rows.ts";
 import { erasureKey } from "../../src/core/erasure.ts";
@@ -152,7 +152,7 @@ test(
   "the catalog equals a fresh reading",
   async () => {
     const rounds = fc.array(round, { minLength: 4, maxLength: 16 });
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.nat(),
       fc.nat(recordings.length - 1),
       rounds,

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { copyOfStep, PackedCursor } from "../../src/indexes/catalog/packed-steps.ts";
 import { copyOf, decodeBody, encodeBody, stepCursorOf } from "../../src/indexes/catalog/row-body.ts";
 import type { Row } from "../../src/readers/rows/row.ts";
@@ -79,10 +79,10 @@ const row = fc.record<Row>({
   gap: optional(fc.record({ cause: fc.constantFrom("damaged", "too-large", "undecodable"), text })),
 });
 
-test("a row is decoded as it was, whichever part is used first and whatever follows it", () => {
+test("a row is decoded as it was, whichever part is used first and whatever follows it", async () => {
   const packed = new PackedCursor();
   const parts = fc.shuffledSubarray<keyof Row>(["users", "members", "listed", "steps"]);
-  fc.assert(
+  await fc.assert(
     fc.property(row, parts, fc.uint8Array(), (written, used, following) => {
       const body = encodeBody(written);
       const decoded = decodeBody(written.id, Uint8Array.of(0, ...body, ...following).subarray(1));

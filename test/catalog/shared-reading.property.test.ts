@@ -1,7 +1,7 @@
 /** After random turns, late spans, erasures and broken-off calls, each caller gets from kept readers what a fresh reading gives it. */
 
 import { afterAll, afterEach, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { erasureKey } from "../../src/core/erasure.ts";
 import { ampleMemoryBytes, divideMemory, shares } from "../../src/core/memory-shares.ts";
 import { refused } from "../../src/core/reasons.ts";
@@ -120,7 +120,7 @@ test.each(cases)(
   "a kept reading of %s equals a fresh one",
   async (_, chat, threads) => {
     const rounds = fc.array(fc.array(action, { minLength: 1, maxLength: 5 }), { minLength: 3, maxLength: 8 });
-    const property = fc.asyncProperty(fc.boolean(), fc.boolean(), rounds, async (hears, isScarce, all) => {
+    const property = fc.property(fc.boolean(), fc.boolean(), rounds, async (hears, isScarce, all) => {
       Object.assign(shares, { smallReadBytes: isScarce ? 20_000 : 2 ** 23 });
       await play(chat, hears, all, threads);
     });

@@ -1,7 +1,7 @@
 /** Checks of causes that hold for one server, for servers on one database and for a cluster. */
 
 import { expect } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { LedgerClient, LedgerEntry, WhyResult } from "../../src/client/index.ts";
 import { isReleaseTier } from "../support/release-tier.ts";
 
@@ -24,7 +24,7 @@ const numRuns = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 50 : isReleas
 export async function expectWalksAgreeWithGraphs(clients: readonly LedgerClient[]): Promise<void> {
   let run = 0;
   const steps = fc.array(step, { minLength: 12, maxLength: 24 });
-  const property = fc.asyncProperty(steps, fc.nat(), async (given, erasedAt) => {
+  const property = fc.property(steps, fc.nat(), async (given, erasedAt) => {
     const causes = await appendGraph(clients, `graph/${(run += 1)}/`, given);
     const names = [...causes.keys()];
     await expectLamportOrder(pick(clients, run), causes);

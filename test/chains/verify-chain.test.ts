@@ -1,5 +1,5 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { addGeneration } from "../../src/cli/accept-generation.ts";
 import { runPaths } from "../../src/client/run-paths.ts";
 import { verifyChain, verifyEvidence } from "../../src/client/verified.ts";
@@ -83,7 +83,7 @@ test("any changed, added or removed byte is refused", async () => {
   const character = fc.constantFrom("", " ", "\n", "-", "@", "%", "=", "0", "1", "a", "A", "/", "é");
   const change = fc.tuple(fc.noBias(fc.nat(wholeText.length - 1)), fc.nat(1), character);
   await fc.assert(
-    fc.asyncProperty(change, async ([at, removed, added]) => {
+    fc.property(change, async ([at, removed, added]) => {
       const changed = wholeText.slice(0, at) + added + wholeText.slice(at + removed);
       fc.pre(changed !== wholeText);
       expect(await verdictOf(changed, { policy, accept_incomplete: true })).toHaveProperty("refused");
@@ -101,7 +101,7 @@ test("any removed or repeated line is refused", async () => {
       );
 });
 
-test("the parser reads what was written", () => {
+test("the parser reads what was written", async () => {
   const unit = fc.constantFrom("a", "1", "@", "%", " ", "\n", "-", "/", "é", "😀");
   const hash = fc.uint8Array({ minLength: 32, maxLength: 32 });
   const place = {
@@ -118,7 +118,7 @@ test("the parser reads what was written", () => {
       fc.record({ ...place, contentHash: hash, claim: fc.constantFrom("missing", "beyond-bound") }),
     ),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(file, (written) => expect(parseChain(formatChain(written))).toEqual(written)),
     { numRuns: 50 },
   );
@@ -168,7 +168,7 @@ test("the paths of a run follow from those of its ends", async () => {
   const all = Array.from({ length: 40 }, (_, n) => hasher.sha256(Uint8Array.of(n)));
   const bounds = fc.array(fc.integer({ min: 1, max: all.length }), { minLength: 3, maxLength: 3 });
   await fc.assert(
-    fc.asyncProperty(bounds, async ([first = 1, length = 1, beyond = 1]) => {
+    fc.property(bounds, async ([first = 1, length = 1, beyond = 1]) => {
       const tree = all.slice(0, first - 1 + beyond);
       const run = { first, leaves: all.slice(first - 1, first - 1 + length) };
       const pathOf = await runPaths(run, tree.length, hasher, async (sequence) => pathIn(tree, sequence - 1));

@@ -13,7 +13,7 @@ test.skipIf(!canMount)(
     const executable = await builtExecutable();
     using tmpfs = mountTmpfs(1024);
     const folder = tmpfs?.path ?? "";
-    const run = (...args: readonly string[]): { code: number; err: string } => {
+    const run = (...args: readonly string[]): { code: number | null; err: string } => {
       const { exitCode, stderr } = Bun.spawnSync([executable, ...args], { env: {} });
       return { code: exitCode, err: stderr.toString() };
     };

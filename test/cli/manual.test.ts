@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { contributorsPages } from "../../scripts/release/contributors-pages.ts";
 import { documents } from "../../scripts/steps/links.ts";
 import { projectRoot } from "../../scripts/steps/project.ts";
@@ -107,13 +107,13 @@ describe("help PAGE", () => {
     expect(io.written.err()).toBe("");
   });
 
-  test("finds a part of a page for any name, or refuses it", () => {
+  test("finds a part of a page for any name, or refuses it", async () => {
     const few = new Map([...pages].filter(([name]) => name.endsWith("/titles")));
     const piece = fc.oneof(
       fc.constantFrom("docs/", "guide/", "titles", ".md", "#", "../", ")."),
       fc.string(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 5 }), (pieces) => {
         try {
           const { name, text } = findPage(pieces.join(""), few, []);

@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { inspect } from "node:util";
 import { Code, ConnectError, type Interceptor } from "@connectrpc/connect";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readReference } from "../../src/client/causes.ts";
 import {
   createLedgerClient,
@@ -180,9 +180,9 @@ test("the option cause, which would link nothing, is a TypeError", async () => {
   await expect(ledger.put("wrong", "k", "", options)).rejects.toThrow("write causes: [entry]");
 });
 
-test("any context id can be written in a reference", () => {
+test("any context id can be written in a reference", async () => {
   const place = fc.record({ contextId: fc.string({ minLength: 1 }), sequence: fc.integer({ min: 1 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(place, (named) => {
       expect(readReference(`${named.contextId}@${named.sequence}`, "it")).toEqual(named);
     }),

@@ -4,7 +4,7 @@ import { afterAll, expect, test } from "bun:test";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createLedgerClient, type ExportUserOptions } from "../../src/client/index.ts";
 import { Attachments } from "../../src/answers/export/attachments.ts";
 import {
@@ -52,7 +52,11 @@ test.each<[string, Answer[]]>([
 
 test("the client accepts the path of any attachment", async () => {
   const attachments = new Attachments("files/0001");
-  const names = [...fc.sample(fc.string({ unit: "grapheme", size: "medium" }), 200), "nul", "a".repeat(500)];
+  const names = [
+    ...(await fc.sample(fc.string({ unit: "grapheme", size: "medium" }), { numRuns: 200 })),
+    "nul",
+    "a".repeat(500),
+  ];
   answers = [...names.map((name, at) => piece(attachments.pathOf(`data:;base64,${at}`, name))), complete];
   expect((await copyOf(client, "42")).files.size).toBe(names.length);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { hindranceOf } from "../../src/client/hindrance.ts";
 import type { ResponseHead } from "../../src/client/node-http.ts";
 import { ResponseParser } from "../../src/client/response-parser.ts";
@@ -60,8 +60,8 @@ const responses = fc
     return { text: `${interim}HTTP/1.1 ${status} Any\r\n${lines}\r\n${rest}`, parsed };
   });
 
-test("a response is read wherever its bytes are cut, and is complete only with its last byte", () => {
-  fc.assert(
+test("a response is read wherever its bytes are cut, and is complete only with its last byte", async () => {
+  await fc.assert(
     fc.property(
       responses,
       fc.integer({ min: 1, max: 200 }),
@@ -75,7 +75,7 @@ test("a response is read wherever its bytes are cut, and is complete only with i
   );
 });
 
-test("a damaged response has the same outcome wherever its bytes are cut", () => {
+test("a damaged response has the same outcome wherever its bytes are cut", async () => {
   const outcome = (text: string, pieceBytes?: number): unknown => {
     try {
       return parse(text, pieceBytes);
@@ -83,7 +83,7 @@ test("a damaged response has the same outcome wherever its bytes are cut", () =>
       return hindranceOf(error) === "other-protocol" ? "refused" : expect.unreachable(String(error));
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(
       responses,
       fc.nat(),

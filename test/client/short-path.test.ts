@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { networkInterfaces } from "node:os";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { EnvelopeReader } from "../../src/client/envelope-reader.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { randomId, randomKey } from "../../src/client/random-id.ts";
@@ -136,11 +136,11 @@ test("under Bun, calls beyond 256 wait for a connection, and may be cancelled me
   expect([ports.length, new Set(ports).size]).toEqual([299, 261]);
 });
 
-test("envelopes are found wherever their bytes are cut", () => {
+test("envelopes are found wherever their bytes are cut", async () => {
   const envelopes = fc.array(
     fc.record({ message: fc.uint8Array({ maxLength: 300 }), flags: fc.constantFrom(0, 0, 2) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(envelopes, fc.integer({ min: 1, max: 400 }), (sent, chunkBytes) => {
       const body = Buffer.concat(sent.map(({ message, flags }) => frame(message, flags)));
       const reader = new EnvelopeReader();

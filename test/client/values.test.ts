@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, test } from "bun:test";
 import { randomBytes } from "node:crypto";
 import { Readable } from "node:stream";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createLedgerClient, partListOf, readFailure } from "../../src/client/index.ts";
 import { partListType, splitValue } from "../../src/client/split-value.ts";
 import { startServerProcess } from "../support/server-process.ts";
@@ -111,7 +111,7 @@ describe("put and read", () => {
       fc.integer({ min: MiB - 3, max: MiB + 3 }),
     );
     await fc.assert(
-      fc.asyncProperty(sizes, async (size) => expect(await cuts(size)).toEqual(whole)),
+      fc.property(sizes, async (size) => expect(await cuts(size)).toEqual(whole)),
       { numRuns: sized(10, 25) },
     );
   });

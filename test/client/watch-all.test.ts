@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   ContextPositions,
   formatContextsCursor,
@@ -60,7 +60,7 @@ describe("watchAll()", () => {
     async () => {
       const appends = fc.array(fc.constantFrom(...names), { maxLength: 25 });
       await fc.assert(
-        fc.asyncProperty(
+        fc.property(
           appends,
           appends,
           fc.array(fc.integer({ min: 0, max: 900 }), { maxLength: 6 }),
@@ -174,13 +174,13 @@ describe("watchAll()", () => {
 });
 
 describe("cursors of many contexts", () => {
-  test("are read as they were written", () => {
+  test("are read as they were written", async () => {
     const position = fc.record({
       sequence: fc.bigInt({ min: 0n, max: 2n ** 53n - 1n }),
       hash: fc.option(fc.uint8Array({ minLength: 8, maxLength: 8 }), { nil: undefined }),
     });
     const id = fc.string({ unit: "grapheme", minLength: 1, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(id, position)), fc.boolean(), (given, onlyNew) => {
         const positions = new Map(
           given.map(([name, { sequence, hash }]) => {

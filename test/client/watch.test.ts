@@ -1,7 +1,7 @@
 import { create } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createLedgerClient, type LedgerClient } from "../../src/client/ledger-client.ts";
 import type { WatchItem, WatchOptions } from "../../src/client/watch.ts";
 import { ContextService, WatchEventSchema } from "../../src/gen/converge/context/v1/context_pb.ts";
@@ -19,7 +19,7 @@ describe("watch()", () => {
       fc.constant({ kind: "refused" as const }),
     );
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fault, { maxLength: 8 }),
         fc.integer({ min: 0, max: 12 }),
         fc.integer({ min: 0, max: 12 }),

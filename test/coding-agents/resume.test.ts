@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from "node:fs";
 import { dirname } from "node:path";
 import { afterAll, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { runCli } from "../../src/cli/cli.ts";
 import { chainedLines } from "../../src/cli/resume/claude-chain.ts";
 import { rolloutOf } from "../../src/cli/resume/codex-rollout.ts";
@@ -152,8 +152,8 @@ test("another source is refused", async () => {
   );
 });
 
-test("whichever lines of Claude Code are erased, the last one leads to all others", () => {
-  fc.assert(
+test("whichever lines of Claude Code are erased, the last one leads to all others", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.boolean()), (erased) => {
       const lines = [...erased, false].map((isErased, at) =>
         isErased ? lostLine : storedLine({ uuid: `u${at}`, parentUuid: at === 0 ? null : `u${at - 1}` }),

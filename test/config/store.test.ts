@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { resolveConfig } from "../../src/system/config.ts";
 import { parsePostgresUrl, withoutPassword } from "../../src/core/postgres-url.ts";
 import { durabilityOf } from "../../src/record/store/postgres/primary.ts";
@@ -78,7 +78,7 @@ describe("parsePostgresUrl()", () => {
     });
   });
 
-  test("reads back any name and password that are escaped", () => {
+  test("reads back any name and password that are escaped", async () => {
     const text = fc.string({ unit: "grapheme", minLength: 1 });
     const property = fc.property(text, text, text, (user, password, dbname) => {
       const [u, p, d] = [user, password, dbname].map(encodeURIComponent);
@@ -86,10 +86,10 @@ describe("parsePostgresUrl()", () => {
         value: { user, password, dbname, host: "h" },
       });
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
-  test("answers any text, and no password that it reads is shown", () => {
+  test("answers any text, and no password that it reads is shown", async () => {
     const unit = fc.constantFrom(...":@/?#%&=,[]a1 ".split(""), "secret", "password=", "%00", "port=");
     const property = fc.property(fc.string({ unit, maxLength: 14 }), (rest) => {
       const reading = parsePostgresUrl(`postgres://${rest}`);
@@ -97,7 +97,7 @@ describe("parsePostgresUrl()", () => {
         "value" in reading && reading.value.password?.includes("secret") && rest.split("secret").length === 2;
       return !isOnlyPassword || !withoutPassword(`postgres://${rest}`).includes("secret");
     });
-    expect(fc.check(property, runs).counterexample).toBeNull();
+    await fc.assert(property, runs);
   });
 });
 

@@ -1,7 +1,7 @@
 /** The parts of a conversation's page that need no browser. */
 
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { askedPlaceOf, inputLink } from "../../console/chat/input/answers.ts";
 import { passagesOf } from "../../console/chat/input/instruction-changes.ts";
 import { soughtRowOf } from "../../console/chat/sought-row.ts";
@@ -174,14 +174,14 @@ describe("the answer that a list's filters select", () => {
   });
 });
 
-test("the address of an input names any place, and keeps the rest of the page's", () => {
+test("the address of an input names any place, and keeps the rest of the page's", async () => {
   const places = fc.record({
     context: fc.string({ minLength: 1 }),
     sequence: fc.bigInt({ min: 1n, max: 10n ** 14n }),
     index: fc.option(fc.nat(9999), { nil: undefined }),
   });
   const page = new URL("http://localhost/console/c/a?view=conversation#3");
-  fc.assert(
+  await fc.assert(
     fc.property(places, (place) => {
       const link = new URL(inputLink(page, place));
       expect(askedPlaceOf(link.searchParams)).toEqual(place);

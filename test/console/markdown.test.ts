@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Node, treeOf } from "../../console/markdown/tree.ts";
 
 const flat = (nodes: readonly Node[]): Node[] =>
@@ -44,11 +44,11 @@ test("a text is formatted whole or not at all", () => {
   expect(treeOf(`${"|a".repeat(100)}\n${"|-".repeat(100)}\n${"b\n".repeat(100)}`)).toBeUndefined();
 });
 
-test("any mix of marks gives only links of the allowed kinds", () => {
+test("any mix of marks gives only links of the allowed kinds", async () => {
   const marks =
     "[a]( ) ![ ] < > * ** ` ``` \n | - # 1. \\ &#106; javascript: https://a.example mailto:a data:";
   const source = fc.string({ unit: fc.constantFrom(...marks.split(" "), " "), maxLength: 30, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(source, (text) => targetsOf(text).every((target) => /^(https?|mailto):/.test(target))),
     { seed: 1, numRuns: 500 },
   );

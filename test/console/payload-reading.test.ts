@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isJson } from "../../console/payload/is-json.ts";
 import { hasMembers, lineOf, membersOf } from "../../console/payload/json.ts";
 import { type Json, partOf, textOf } from "../../src/core/json-view.ts";
@@ -28,8 +28,8 @@ describe("JSON", () => {
     return `${text[0]}${inner.join()}${text.at(-1)}`;
   };
 
-  test("the members of any value, read one at a time, make up that value", () => {
-    fc.assert(
+  test("the members of any value, read one at a time, make up that value", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.nat(3), (value, indent) => {
         expect(rewritten(jsonOf(value, indent))).toBe(JSON.stringify(value));
       }),
@@ -37,12 +37,12 @@ describe("JSON", () => {
     );
   });
 
-  test("is recognised exactly when JSON.parse accepts it", () => {
+  test("is recognised exactly when JSON.parse accepts it", async () => {
     const edit = fc.string({
       unit: fc.constantFrom(...'[]{}:,"\\01-.eu \n\f\ufeff'.split("")),
       maxLength: 2,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.json(), fc.nat(), fc.nat(2), edit, (json, place, removed, added) => {
         const at = place % (json.length + 1);
         const text = json.slice(0, at) + added + json.slice(at + removed);
@@ -66,8 +66,8 @@ describe("JSON", () => {
       expect(lineOf(jsonOf(["x".repeat(shift) + '"\\\u0001😀\u2028'.repeat(200)]))).toMatch(/^.{200,201}…$/s);
   });
 
-  test("the parts of a text have whole characters, and make up the text", () => {
-    fc.assert(
+  test("the parts of a text have whole characters, and make up the text", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: anyCodePoint }), (text) => {
         const parts = Array.from({ length: Math.ceil(text.length / 3) }, (_, at) =>
           partOf(text, 3 * at, 3 * at + 3),
@@ -96,7 +96,7 @@ test.each([
   expect(`${ending} ${views[0]}`).toBe(expected);
 });
 
-test("known names with values of any kind give a short line", () => {
+test("known names with values of any kind give a short line", async () => {
   const names =
     "role content parts type text tool_calls function input output messages data lc id spans spanId startTimeUnixNano status __proto__";
   const { value } = fc.letrec((tie) => ({
@@ -107,7 +107,7 @@ test("known names with values of any kind give a short line", () => {
       fc.dictionary(fc.constantFrom(...names.split(" ")), tie("value")),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(value, (any) => read(jsonOf(any)).line.length < 500),
     { numRuns: 1000 },
   );
@@ -203,8 +203,8 @@ describe("spans", () => {
     ]);
   });
 
-  test("each is shown once, below its parent, whatever the ids are", () => {
-    fc.assert(
+  test("each is shown once, below its parent, whatever the ids are", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(6), fc.nat(6), fc.nat(6))), (all) => {
         const rows = rowsOf(spansOf(jsonOf(all.map((each) => span(...each)))));
         expect([rows.length, new Set(rows.map((row) => row.span)).size]).toEqual([all.length, all.length]);

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { checkWindow, isIntact, type LogSource, type WindowParts } from "../../console/proof/check-window.ts";
 import { pageHasher } from "../../console/proof/hasher.ts";
 import { keysFor } from "../../src/core/tlog/node-key.ts";
@@ -51,7 +51,7 @@ describe("a tree that is read from tiles", () => {
   test(
     "has every leaf and earlier root, and notices a changed byte in any tile",
     async () => {
-      const property = fc.asyncProperty(
+      const property = fc.property(
         fc.integer({ min: 1, max: 1100 }),
         fc.nat(),
         fc.nat(),

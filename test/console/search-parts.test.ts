@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { timeUnits } from "../../console/chart/periods.ts";
 import { markedPieces } from "../../console/search/marks.ts";
 import {
@@ -26,9 +26,9 @@ describe("marked words", () => {
     ["superuser", "user", ["superuser"]],
   ])("%s for %s", (text, words, pieces) => expect(marked(text, words)).toEqual(pieces));
 
-  test("the pieces together are the text", () => {
+  test("the pieces together are the text", async () => {
     const text = fc.string({ unit: fc.constantFrom(..."ab -_'北京é🔑".split(/(?:)/u)) });
-    fc.assert(fc.property(text, text, (shown, words) => marked(shown, words).join("") === shown));
+    await fc.assert(fc.property(text, text, (shown, words) => marked(shown, words).join("") === shown));
   });
 });
 
@@ -46,10 +46,10 @@ test.each(["agents/", "agents/*", "a**", "*"])(
 );
 
 describe("bars over time", () => {
-  test("follow each other, and each has the server's groups of its period", () => {
+  test("follow each other, and each has the server's groups of its period", async () => {
     const ageMs = fc.oneof(...[1e6, dayMs, 4000 * dayMs].map((max) => fc.nat({ max })));
     const units = fc.constantFrom("", ...timeUnits);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(ageMs, { minLength: 1 }), units, fc.boolean(), (ages, unit, hasSince) => {
         const question = ask({ group_by: unit, since: hasSince ? `${Math.max(...ages) + 1}ms` : "" });
         const [range, times] = [rangeOf(question, nowMs + 1), ages.map((age) => nowMs - age)];

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { findSequence } from "../../console/context/jump.ts";
 import {
   extended,
@@ -48,7 +48,7 @@ test("however a window is moved, it is bounded and has each entry of its range o
     { key: "", search: "B" },
   );
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       moves,
       filters,
       fc.constantFrom(1, 20, 1000),
@@ -87,7 +87,7 @@ test("however a window is moved, it is bounded and has each entry of its range o
 test("a time leads to the first readable entry since then, or to the newest", async () => {
   const entries = all(1000);
   await fc.assert(
-    fc.asyncProperty(fc.nat(1300), damage, async (second, damaged) => {
+    fc.property(fc.nat(1300), damage, async (second, damaged) => {
       const due = entries.find(({ sequence }) => 2n * sequence >= second && !damaged.includes(sequence));
       expect(await findSequence(getOf(entries, damaged), new Date(1000 * second).toISOString(), 600n)).toBe(
         due?.sequence ?? 600n,
@@ -101,10 +101,12 @@ test("a search ignores the normal form, and the case of escaped letters", () => 
   expect(matcher({ key: "", search: '"city": "münchen' })(entry)).toBe(true);
 });
 
-test("a search takes any text literally, and finds it in JSON too", () => {
+test("a search takes any text literally, and finds it in JSON too", async () => {
   const finds = (search: string, text: string): boolean =>
     matcher({ key: "", search })(create(EntrySchema, { payload: Buffer.from(text) }));
-  fc.assert(fc.property(fc.string(), (text) => finds(text, text) && finds(text, JSON.stringify({ text }))));
+  await fc.assert(
+    fc.property(fc.string(), (text) => finds(text, text) && finds(text, JSON.stringify({ text }))),
+  );
   expect([finds("tromsø", String.raw`"Troms\u00f8"`), finds("ø", "Ø"), finds("a.c", "abc")]).toEqual([
     true,
     true,

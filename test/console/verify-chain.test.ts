@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { generationsIn } from "../../console/verify/generations.ts";
 import { verdictOf } from "../../console/verify/verdict.ts";
 import { defined } from "../../src/core/defined.ts";
@@ -65,10 +65,10 @@ test.each([
   await expect(verdictOf({ evidence: wholeText, key }, choices)).rejects.toThrow(message);
 });
 
-test("generations are read as they were written", () => {
+test("generations are read as they were written", async () => {
   const id = fc.string({ unit: fc.constantFrom("a", "7", "@", " ", "/", "é"), minLength: 1 });
   const generation = fc.integer({ min: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(generation, fc.dictionary(id, generation, { minKeys: 1 })), (accepted) => {
       expect(generationsIn(linesOf(accepted))).toEqual(accepted);
     }),

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { cardHeight, type Edge, layOut, pathsOf } from "../../console/why/layout.ts";
 import type { LinkedEntry } from "../../src/client/why.ts";
 
@@ -27,8 +27,8 @@ const graphs = fc
     return parents.map((_, parent) => parents.flatMap((own, child) => (own.includes(parent) ? [child] : [])));
   });
 
-test("every link is an edge that leads down and passes no card, and no cards overlap", () => {
-  fc.assert(
+test("every link is an edge that leads down and passes no card, and no cards overlap", async () => {
+  await fc.assert(
     fc.property(graphs, graphs, fc.integer({ min: 18, max: 70 }), (causes, effects, room) => {
       const walks = { causes: walkOf("causes", causes), effects: walkOf("effects", effects) };
       const { cards, edges, cardWidth, width, height } = layOut(walks, room);

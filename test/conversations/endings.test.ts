@@ -387,11 +387,11 @@ describe("spans", () => {
   });
 });
 
-test("only the words of a library make an error a stop or an ending", () => {
+test("only the words of a library make an error a stop or an ending", async () => {
   const words = fc.array(
     fc.constantFrom("order", "was", "cancelled", "aborted", "filter", "limit", "Error:", "\n"),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(words, (all) => {
       const text = `The payment ${all.join(" ")}`;
       expect([isCancellation(text), finishOfFailure(text)]).toEqual([false, undefined]);

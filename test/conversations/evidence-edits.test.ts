@@ -1,7 +1,7 @@
 /** No edit of a file passes, whether the forger changes the page alone, or the reading and the page together. */
 
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { verdictOf } from "../../console/verify/verdict.ts";
 import { formatConversationFile, parseConversationFile } from "../../src/answers/evidence/file.ts";
 import { formatReading, parseReading } from "../../src/answers/evidence/reading-lines.ts";
@@ -132,7 +132,7 @@ describe.each([
     "does not pass with %s, whatever version it claims",
     async (name, edit) => {
       const draws = [fc.constantFrom(...ids), fc.nat(), fc.nat(), fc.constantFrom(1, 3)] as const;
-      const property = fc.asyncProperty(...draws, async (id, one, other, version) => {
+      const property = fc.property(...draws, async (id, one, other, version) => {
         const file = files[id] ?? "";
         const edited = await edit(file, one, other);
         fc.pre(edited !== file);
@@ -323,12 +323,12 @@ describe("an extract", () => {
   });
 });
 
-test("a reading is parsed as it was written, and a changed one is refused or parsed as another", () => {
+test("a reading is parsed as it was written, and a changed one is refused or parsed as another", async () => {
   const readings = ids
     .flatMap((id) => [complete[id], extracts[id]])
     .map((file) => citedReadingIn(file ?? ""));
   const pieces = fc.oneof(fc.constantFrom(...'"\\,:[]{}<\n0-'.split(""), "null", "true"), anyCodePoint);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...readings),
       fc.nat(),

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   fileLimits,
   formatConversationFile,
@@ -39,16 +39,16 @@ const file = fc.record({
   }),
 });
 
-test("a file is read as it was written, whatever text its page shows", () => {
-  fc.assert(
+test("a file is read as it was written, whatever text its page shows", async () => {
+  await fc.assert(
     fc.property(file, (written) => {
       expect(parseConversationFile(formatConversationFile(written))).toEqual(written);
     }),
   );
 });
 
-test("a changed file is refused, or nothing of it is passed over", () => {
-  fc.assert(
+test("a changed file is refused, or nothing of it is passed over", async () => {
+  await fc.assert(
     fc.property(file, fc.nat(), fc.nat(3), text, (written, place, removed, added) => {
       const whole = formatConversationFile(written);
       const at = place % whole.length;
@@ -65,8 +65,8 @@ test("a changed file is refused, or nothing of it is passed over", () => {
   );
 });
 
-test("stored text makes no element, no control and no line of its own", () => {
-  fc.assert(
+test("stored text makes no element, no control and no line of its own", async () => {
+  await fc.assert(
     fc.property(text, (stored) => {
       expect(htmlOf(element("p", stored))).toMatch(/^<p>(?:\t|[^<>"\p{Cc}\u202E])*<\/p>\n$/u);
       expect(plainTextOf(element("pre", stored))).toMatch(/^(?: {2}\| (?:\t|[^\p{Cc}\u202E])*\n)+$/u);
@@ -87,9 +87,9 @@ test.each([
   expect(htmlOf(element("p", stored))).toBe(`<p>${shown}</p>\n`);
 });
 
-test("an entry is covered exactly if a later erasure record names it", () => {
+test("an entry is covered exactly if a later erasure record names it", async () => {
   const slots = fc.array(fc.option(fc.tuple(fc.nat(), fc.nat()), { freq: 2 }), { maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(slots, (drawn) => {
       const ranges = drawn.map((ends, at) =>
         at > 0 ? ends?.map((end) => (end % at) + 1).toSorted((a, b) => a - b) : undefined,

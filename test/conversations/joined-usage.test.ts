@@ -1,7 +1,7 @@
 /** The transcript of a stored and traced chat has the tokens and costs that the sums of its rows count. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Conversation, PlacedMessage } from "../../src/readers/conversation.ts";
 import type { Message, Part } from "../../src/readers/message.ts";
 import { conversationSteps, type StepRow } from "../../src/readers/rows/step-rows.ts";
@@ -109,7 +109,7 @@ const anyCall = fc.record({
 test("the tokens and the cost of a joined transcript are the sums of its rows", async () => {
   const anyTurn = fc.record({ stored: optional(anyCall), traced: optional(anyCall) });
   await fc.assert(
-    fc.asyncProperty(fc.array(anyTurn, { maxLength: 6 }), async (turns) => {
+    fc.property(fc.array(anyTurn, { maxLength: 6 }), async (turns) => {
       const { transcript, rows } = await sumsOf(turns);
       expect(transcript).toEqual(rows);
     }),

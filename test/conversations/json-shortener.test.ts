@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { JsonShortener } from "../../src/readers/formats/json-shortener.ts";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";
@@ -18,8 +18,8 @@ const jsonOf = (json: unknown): Uint8Array => encodeUtf8(JSON.stringify(json, un
 const parsed = (shortener: JsonShortener): unknown =>
   JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(shortener.result()));
 
-test("a value within the budget stays as it is, however it is cut into pieces", () => {
-  fc.assert(
+test("a value within the budget stays as it is, however it is cut into pieces", async () => {
+  await fc.assert(
     fc.property(value, pieceBytes, (json, piece) => {
       const shortener = shortened(jsonOf(json), 2 ** 20, piece);
       expect([decodeUtf8(shortener.result()), shortener.loss]).toEqual([JSON.stringify(json), "none"]);
@@ -27,8 +27,8 @@ test("a value within the budget stays as it is, however it is cut into pieces", 
   );
 });
 
-test("each beginning of a value gives valid JSON, with any budget", () => {
-  fc.assert(
+test("each beginning of a value gives valid JSON, with any budget", async () => {
+  await fc.assert(
     fc.property(value, pieceBytes, fc.nat(), fc.nat(300), (json, piece, end, budget) => {
       const bytes = jsonOf(json);
       const shortener = shortened(bytes.subarray(0, 1 + (end % bytes.length)), budget, piece);
@@ -38,8 +38,8 @@ test("each beginning of a value gives valid JSON, with any budget", () => {
   );
 });
 
-test("a long text loses its end between two characters, and the members after it stay", () => {
-  fc.assert(
+test("a long text loses its end between two characters, and the members after it stay", async () => {
+  await fc.assert(
     fc.property(text, pieceBytes, (unit, piece) => {
       const long = `${unit}.`.repeat(1100);
       const shortener = shortened(jsonOf({ long, user: "7" }), 4096, piece);

@@ -1,7 +1,7 @@
 /** Which metadata becomes labels, and their limits. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { splitLabel, valuesOfLabel } from "../../src/core/labels.ts";
 import { limits } from "../../src/core/limits.ts";
 import { joinedLabels } from "../../src/core/label-list.ts";
@@ -90,7 +90,7 @@ test("a key with a value for each span displaces no other key", () => {
   expect(valuesOfLabel(joinedLabels([...ofSpans, ["zone=eu"]]), "zone")).toEqual(["eu"]);
 });
 
-test("any metadata gives sorted labels within the limits", () => {
+test("any metadata gives sorted labels within the limits", async () => {
   const text = fc.oneof(
     fc.string({ unit: anyCodePoint, maxLength: 140 }),
     fc.string(),
@@ -100,7 +100,7 @@ test("any metadata gives sorted labels within the limits", () => {
     maxKeys: 60,
     size: "max",
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(metadata, { maxLength: 3 }), (all) => {
       const labels = joinedLabels(all.map((each) => labelsOfMetadata(each))) ?? [];
       expect(labels).toEqual([...new Set(labels)].sort());

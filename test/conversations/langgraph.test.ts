@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Lists } from "../../src/readers/formats/langgraph/lists.ts";
 import { readerOf } from "../../src/readers/formats/recognise.ts";
 import { jsonOf, type Message } from "../../src/readers/message.ts";
@@ -111,7 +111,7 @@ describe("history", () => {
     expect(messagesOf(thread.entries).map(({ earlier }) => earlier)).toEqual([undefined, undefined]);
   });
 
-  test("a window without ids keeps every repeat, with and without a reducer", () => {
+  test("a window without ids keeps every repeat, with and without a reducer", async () => {
     const texts = fc.array(fc.constantFrom("Yes", "No"), { minLength: 1, maxLength: 8 });
     const property = fc.property(
       texts,
@@ -135,7 +135,7 @@ describe("history", () => {
         );
       },
     );
-    fc.assert(property, { numRuns: 50 });
+    await fc.assert(property, { numRuns: 50 });
   });
 });
 
@@ -324,7 +324,7 @@ describe("repeated history", () => {
     expect(reader.format.keptBytes).toBeWithin(80_000, 100_000);
   });
 
-  test("gives the list of its whole JSON, whichever lists came before", () => {
+  test("gives the list of its whole JSON, whichever lists came before", async () => {
     const long = ["a", "b"].map((end) => human("é".repeat(17_000) + end));
     const element = fc.constantFrom(...long, human("},{"), human("]"), human("]", "1"), human(""), {
       other: 1,
@@ -337,6 +337,6 @@ describe("repeated history", () => {
           expect(lists.ofJson("messages", jsonOf(value))).toBe(lists.ofValue("messages", value));
       },
     );
-    fc.assert(property, { numRuns: 10 });
+    await fc.assert(property, { numRuns: 10 });
   });
 });

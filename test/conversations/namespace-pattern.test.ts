@@ -1,7 +1,7 @@
 /** The patterns that declare a store's namespaces. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeName } from "../../src/adapters/names.ts";
 import { parsePattern, placeOf, startsOf } from "../../src/answers/erasure/namespace-pattern.ts";
 import { checkRequest } from "../../src/answers/erasure/request.ts";
@@ -18,8 +18,8 @@ function placeFor(pattern: string, user: string): ReturnType<typeof placeOf> {
   return placeOf(parsed, user);
 }
 
-test("any escaped label and any user stay text", () => {
-  fc.assert(
+test("any escaped label and any user stay text", async () => {
+  await fc.assert(
     fc.property(text, text, text, text, (label, affix, user, other) => {
       const place = placeFor(`${encodeName(label)}/*/${encodeName(affix)}{user}`, user);
       expect(startsOf(place, ["store", label, other, affix + user])).toEqual([1]);
@@ -32,8 +32,8 @@ test("any escaped label and any user stay text", () => {
   );
 });
 
-test("any text is refused, or depends on the user", () => {
-  fc.assert(
+test("any text is refused, or depends on the user", async () => {
+  await fc.assert(
     fc.property(text, (pattern) => {
       if (!("fault" in parsePattern(pattern)))
         expect(placeFor(pattern, "1")).not.toEqual(placeFor(pattern, "2"));

@@ -2,7 +2,7 @@
 
 import { create } from "@bufbuild/protobuf";
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseJson } from "../../src/readers/formats/values.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
 import { stepsOf } from "../../src/readers/steps.ts";
@@ -72,7 +72,7 @@ test("no reader throws when entries are changed, lost, reordered or of another f
       fc.constantFrom({ toString: 1 }, [null], -1, 1e300, "9".repeat(20), "__proto__", "\uD800", nested(490)),
     ),
   });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.nat(recordings.length - 1),
     fc.array(change, { minLength: 5, maxLength: 30 }),
     async (nth, changes) => {

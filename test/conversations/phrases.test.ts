@@ -1,12 +1,12 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isDistinctive, PhraseFinder, wordingOf } from "../../src/answers/erasure/shared-ids/phrases.ts";
 
 const wordings = (maxLength: number): fc.Arbitrary<string> =>
   fc.array(fc.constantFrom("pet", "pets", "ferret", "limps"), { maxLength }).map((words) => words.join(" "));
 
-test("the finder has the distinctive phrases that a plain search for whole words has", () => {
-  fc.assert(
+test("the finder has the distinctive phrases that a plain search for whole words has", async () => {
+  await fc.assert(
     fc.property(fc.array(wordings(5), { maxLength: 30 }), wordings(40), (phrases, text) => {
       const finder = new PhraseFinder();
       for (const phrase of phrases) finder.add(phrase);
@@ -18,13 +18,13 @@ test("the finder has the distinctive phrases that a plain search for whole words
   );
 });
 
-test("a text has one wording at any depth of JSON, also with only ASCII", () => {
+test("a text has one wording at any depth of JSON, also with only ASCII", async () => {
   const asAscii = (json: string): string =>
     json.replaceAll(/[^ -~]/g, (unit) => String.raw`\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
   const texts = fc.string({
     unit: fc.constantFrom("a", "n", "u", "0", "Ö", "貂", "𠀋", "🙂", " ", "\n", '"', "\\", "."),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       const once = JSON.stringify(text);
       for (const nested of [once, JSON.stringify(once), JSON.stringify(asAscii(once))])

@@ -1,14 +1,14 @@
 /** The quick ways of the readers give what their plain rules give. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Message, Part } from "../../src/readers/message.ts";
 import { pairsOf } from "../../src/readers/pairs.ts";
 import { looksRandom } from "../../src/readers/twins/step-marks.ts";
 
 const seeded = { seed: 1, numRuns: 2000 };
 
-test("an id looks random if its words change four times between digits, small letters and capitals", () => {
+test("an id looks random if its words change four times between digits, small letters and capitals", async () => {
   const unit = fc.constantFrom(..."azAZ09_-é".split(""));
   const property = fc.property(
     fc.string({ unit, maxLength: 14 }),
@@ -20,10 +20,10 @@ test("an id looks random if its words change four times between digits, small le
       expect(looksRandom(id)).toBe(id.length >= 8 && changes.length >= 4);
     },
   );
-  fc.assert(property, seeded);
+  await fc.assert(property, seeded);
 });
 
-test("calls with distinct ids are paired as they are beside a call without an id", () => {
+test("calls with distinct ids are paired as they are beside a call without an id", async () => {
   const value = new Uint8Array();
   const said = fc.record({
     isCall: fc.boolean(),
@@ -45,5 +45,5 @@ test("calls with distinct ids are paired as they are beside a call without an id
     });
     expect([...pairsOf(messages)]).toEqual([...pairsOf([...messages, withoutId])]);
   });
-  fc.assert(property, seeded);
+  await fc.assert(property, seeded);
 });

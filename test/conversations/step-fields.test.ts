@@ -1,7 +1,7 @@
 /** The fields of steps in counts, scans and searches, for what the frameworks and instrumentations have stored. */
 
 import { afterAll, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient, type ScanOptions } from "../../src/client/index.ts";
 import { stepValues } from "../../src/indexes/search/documents/step-fields.ts";
@@ -91,7 +91,7 @@ test("counts and scans equal a plain sum over the steps of all conversations", a
     fc.constantFrom(...names),
   ] as const;
   await fc.assert(
-    fc.asyncProperty(...question, async (sample, filtered, grouped) => {
+    fc.property(...question, async (sample, filtered, grouped) => {
       const filters = [...filtered.filter((name) => sample[name] !== undefined), "kind"];
       const where = Object.fromEntries(filters.map((name) => [`step.${name}`, sample[name] ?? ""]));
       const wanted = steps.filter((step) => filters.every((name) => step[name] === sample[name]));
@@ -298,7 +298,7 @@ test("a filter and its negation partition the steps of threads that are stored a
   const draw = fc.tuple(fc.constantFrom("=", "<", "<=", ">", ">="), fc.nat());
   for (const [seed, field] of [...stepFieldNames, "key", "span.name"].entries()) {
     const values = stepValues.get(field) ?? all.flatMap((step) => step[field] ?? []);
-    for (const [operator, at] of fc.sample(draw, { numRuns: sized(1, 20), seed })) {
+    for (const [operator, at] of await fc.sample(draw, { numRuns: sized(1, 20), seed })) {
       const value = values[at % values.length] ?? (field.startsWith("step.") ? "0" : "span");
       const parts = [
         ...(await selected({ [field]: { [operator]: value } })),

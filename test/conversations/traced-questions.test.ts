@@ -1,7 +1,7 @@
 /** Which words of a trace are the user's, in shapes that the recorded handlers do not have. */
 
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { memberTextsIn } from "../../src/readers/formats/otel/member-texts.ts";
 import { textOf } from "../../src/readers/formats/otel/turns/wording.ts";
 import { summaryOf } from "../../src/readers/summary.ts";
@@ -149,10 +149,10 @@ describe("messages that only a history has", () => {
 });
 
 describe("memberTextsIn", () => {
-  test("reads the printed fields of a Pydantic model", () => {
+  test("reads the printed fields of a Pydantic model", async () => {
     const printed = (text: string): string => `'${text.replaceAll(/['\\]/g, "\\$&")}'`;
     const words = fc.string().map((text) => `So, ${text}`);
-    fc.assert(
+    await fc.assert(
       fc.property(words, words, (one, other) => {
         const texts = memberTextsIn(`a=${printed(one)} k=3 b=Inner(c=${printed(other)})`, "input");
         expect(texts.map((text) => [text.path, textOf(text)])).toEqual([
@@ -163,9 +163,9 @@ describe("memberTextsIn", () => {
     );
   });
 
-  test("keeps a bounded number of texts of any value", () => {
+  test("keeps a bounded number of texts of any value", async () => {
     const wide = Object.fromEntries(Array.from({ length: 5000 }, (_, at) => [at, `text ${at}`]));
     expect(memberTextsIn(wide, "input")).toHaveLength(32);
-    fc.assert(fc.property(fc.jsonValue(), (value) => memberTextsIn(value, "input").length <= 32));
+    await fc.assert(fc.property(fc.jsonValue(), (value) => memberTextsIn(value, "input").length <= 32));
   });
 });

@@ -1,7 +1,7 @@
 /** Traces in arrangements that the recorded chats do not have. */
 
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { pointedTrace } from "../../src/readers/formats/otel/pointers.ts";
 import { conversationIdOf } from "../../src/readers/members.ts";
 import { stepsOf } from "../../src/readers/steps.ts";
@@ -82,7 +82,7 @@ describe("pointers", () => {
       fc.string({ unit: fc.constantFrom("a", "é", "😀", "/"), minLength: 1, maxLength: 200, size: "max" }),
     );
     await fc.assert(
-      fc.asyncProperty(name, name, async (service, conversation) => {
+      fc.property(name, name, async (service, conversation) => {
         const contexts = await storedSpans(
           [{ id: 1, service, attributes: { ...named(conversation), ...usage(1, 1) } }],
           "team/traces/",
@@ -319,7 +319,7 @@ describe("messages", () => {
       isReversed: fc.boolean(),
     });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(turn, { minLength: 1, maxLength: 5 }),
         options,
         async (turns, { window, ids, hasToolSpans, isReversed }) => {

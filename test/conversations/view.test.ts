@@ -1,6 +1,6 @@
 import { expect, spyOn, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ScanReader } from "../../src/answers/scan-reader.ts";
 import { digestOf, piecesOf, tokenOf } from "../../src/answers/transcript/list-changes.ts";
 import { readAlone } from "../../src/answers/transcript/read-alone.ts";
@@ -23,10 +23,10 @@ const digestsOf = (items: readonly number[]): Buffer =>
 const changesOf = (before: readonly number[], now: readonly number[]) =>
   piecesOf(digestsOf(now), tokenOf(digestsOf(before), [before.length]));
 
-test("the pieces of a list give that list, after any changes", () => {
+test("the pieces of a list give that list, after any changes", async () => {
   const list = fc.array(fc.nat(20), { maxLength: 150, size: "max" });
   const edits = fc.array(fc.tuple(fc.nat(150), fc.nat(5), fc.array(fc.nat(20))), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(list, edits, (before, changes) => {
       const now = changes.reduce((items, [at, count, added]) => items.toSpliced(at, count, ...added), before);
       const rebuilt = changesOf(before, now).flatMap((piece) =>
@@ -50,9 +50,9 @@ test("a change at the end costs its own items, and one elsewhere a run", () => {
   expect(tokenOf(digestsOf(before), [1000]).length).toBeLessThan(1000);
 });
 
-test("an item keeps any text, JSON and sequence", () => {
+test("an item keeps any text, JSON and sequence", async () => {
   const value = fc.oneof(fc.jsonValue(), fc.constant({ $int: "1" }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: "binary" }), value, fc.bigInt(), (text, json, sequence) => {
       const parts = [{ kind: "data", label: text, value: jsonOf(json) }] as const;
       const item = { message: { contextId: text, role: text, sequence, parts } };

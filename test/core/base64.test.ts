@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { base64, plainBase64, unbase64 } from "../../src/core/base64.ts";
 
 // https://www.rfc-editor.org/rfc/rfc4648#section-10
@@ -20,8 +20,8 @@ describe("base64() and unbase64()", () => {
     expect(unbase64(encoded)).toEqual(bytes);
   });
 
-  test("agree with Buffer on any bytes", () => {
-    fc.assert(
+  test("agree with Buffer on any bytes", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         const text = Buffer.from(bytes).toString("base64");
         expect(base64(bytes)).toBe(text);
@@ -32,9 +32,9 @@ describe("base64() and unbase64()", () => {
 });
 
 describe("unbase64()", () => {
-  test("takes no text but the one that base64() writes", () => {
+  test("takes no text but the one that base64() writes", async () => {
     const digit = fc.constantFrom(...Array.from("ABfgwxyz019+/=-_ \n\u0100é"));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: digit, maxLength: 12 }), (text) => {
         const bytes = unbase64(text);
         expect(bytes === undefined || base64(bytes) === text).toBe(true);
@@ -66,11 +66,11 @@ describe("plainBase64()", () => {
   const encoding = fc.constantFrom<"base64" | "base64url">("base64", "base64url");
   const lineBreak = fc.constantFrom("\n", "\r\n");
 
-  test("takes what programs write, and gives what atob() reads", () => {
+  test("takes what programs write, and gives what atob() reads", async () => {
     const wrapped = fc.option(
       fc.record({ width: fc.constantFrom(60, 64, 76), lineBreak, atEnd: fc.boolean() }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 300 }),
         encoding,
@@ -94,9 +94,9 @@ describe("plainBase64()", () => {
     );
   });
 
-  test("takes nothing that no program would write for some bytes", () => {
+  test("takes nothing that no program would write for some bytes", async () => {
     const character = fc.constantFrom(...Array.from("ABQgwxyz019+/=-_ \t\r\n.é"));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: character, maxLength: 9 }), (text) => {
         // A lenient decoder finds bytes in anything; only what they are written as stands for them.
         const bytes = Buffer.from(text, "base64");

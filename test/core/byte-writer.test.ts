@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { ByteWriter } from "../../src/core/byte-writer.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";
@@ -14,8 +14,8 @@ const step = fc.oneof(
 );
 
 describe("ByteWriter", () => {
-  test("writes what Buffer writes, from any capacity on", () => {
-    fc.assert(
+  test("writes what Buffer writes, from any capacity on", async () => {
+    await fc.assert(
       fc.property(fc.array(step), fc.nat(20), (steps, capacity) => {
         const writer = new ByteWriter(capacity);
         for (const each of steps) write(writer, each);

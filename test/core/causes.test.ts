@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { causesText, parseCauses, parseReference } from "../../src/core/causes.ts";
 import { causesBytes } from "../../src/core/check-causes.ts";
 import { causesMetadataName } from "../../src/core/entry.ts";
@@ -16,8 +16,8 @@ const cause = fc.record(
   { noNullPrototype: true },
 );
 
-test("causes are read as they were written, and have the size that is counted", () => {
-  fc.assert(
+test("causes are read as they were written, and have the size that is counted", async () => {
+  await fc.assert(
     fc.property(fc.array(cause, { minLength: 1 }), (causes) => {
       const text = causesText(causes);
       expect(parseCauses(text)).toEqual(causes);
@@ -26,8 +26,8 @@ test("causes are read as they were written, and have the size that is counted", 
   );
 });
 
-test("a changed text names only causes whose lines it has", () => {
-  fc.assert(
+test("a changed text names only causes whose lines it has", async () => {
+  await fc.assert(
     fc.property(fc.array(cause), fc.nat(), fc.nat(3), fc.string({ maxLength: 3 }), (causes, at, cut, put) => {
       const whole = causesText(causes);
       const from = at % (whole.length + 1);

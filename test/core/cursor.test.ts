@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import {
   type Cursor,
@@ -68,8 +68,8 @@ describe("event ids", () => {
     expect(formatEventId(42, contentHash)).toBe("42-f0f1f2f3f4f5f6f7");
   });
 
-  test("parseEventId() reads what formatEventId() wrote", () => {
-    fc.assert(
+  test("parseEventId() reads what formatEventId() wrote", async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), fc.uint8Array({ minLength: 32, maxLength: 32 }), (nat, hash) => {
         const sequence = Math.max(1, nat);
         const cursor = parseEventId(formatEventId(sequence, hash), "the_field");

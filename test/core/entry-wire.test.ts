@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { type Entry, sortMetadata } from "../../src/core/entry.ts";
 import {
@@ -44,8 +44,8 @@ function message(value: Entry, contentHash?: Uint8Array) {
 }
 
 describe("encodeEntry()", () => {
-  test("writes the bytes that protobuf-es writes", () => {
-    fc.assert(
+  test("writes the bytes that protobuf-es writes", async () => {
+    await fc.assert(
       fc.property(entry, (value) => {
         expect(Buffer.from(encodeEntry(value)).toString("hex")).toBe(
           Buffer.from(toBinary(EntrySchema, message(value))).toString("hex"),
@@ -55,8 +55,8 @@ describe("encodeEntry()", () => {
     );
   });
 
-  test("and writeContentHashField() together are read by protobuf-es", () => {
-    fc.assert(
+  test("and writeContentHashField() together are read by protobuf-es", async () => {
+    await fc.assert(
       fc.property(entry, fc.uint8Array({ minLength: 32, maxLength: 32 }), (value, contentHash) => {
         const wire = encodeEntry(value);
         const bytes = new Uint8Array(wire.length + contentHashFieldBytes);
@@ -105,13 +105,13 @@ describe("encodeEntry()", () => {
 });
 
 describe("decodeEntry()", () => {
-  test("reads what encodeEntry() wrote", () => {
-    fc.assert(fc.property(entry, (value) => expect(decodeEntry(encodeEntry(value))).toEqual(value)));
+  test("reads what encodeEntry() wrote", async () => {
+    await fc.assert(fc.property(entry, (value) => expect(decodeEntry(encodeEntry(value))).toEqual(value)));
   });
 
-  test("refuses or reads damaged bytes, but never fails in another way", () => {
+  test("refuses or reads damaged bytes, but never fails in another way", async () => {
     const damage = fc.tuple(entry, fc.nat(), fc.integer({ min: 1, max: 255 }), fc.boolean());
-    fc.assert(
+    await fc.assert(
       fc.property(damage, ([value, position, flip, isCut]) => {
         const wire = encodeEntry(value);
         const at = position % wire.length;
@@ -140,8 +140,8 @@ describe("decodeEntry()", () => {
   });
 });
 
-test("varintSize() is what writeVarint() writes", () => {
-  fc.assert(
+test("varintSize() is what writeVarint() writes", async () => {
+  await fc.assert(
     fc.property(fc.maxSafeNat(), (value) => {
       expect(varintSize(value)).toBe(writeVarint(new Uint8Array(10), 0, value));
     }),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { ByteWriter } from "../../src/core/byte-writer.ts";
 import {
@@ -84,8 +84,8 @@ describe("contentHash()", () => {
 // "binary" holds every code point, so also those whose order in UTF-16 is not that in UTF-8.
 const text = fc.string({ unit: anyCodePoint, maxLength: 6 });
 
-test("compareCodePoints() orders as the UTF-8 bytes do", () => {
-  fc.assert(
+test("compareCodePoints() orders as the UTF-8 bytes do", async () => {
+  await fc.assert(
     fc.property(text, text, text, (start, a, b) => {
       const bytewise = Buffer.compare(Buffer.from(start + a), Buffer.from(start + b));
       expect(Math.sign(compareCodePoints(start + a, start + b))).toBe(bytewise);
@@ -94,8 +94,8 @@ test("compareCodePoints() orders as the UTF-8 bytes do", () => {
   );
 });
 
-test("sortMetadata() orders names as the UTF-8 bytes do and leaves its argument alone", () => {
-  fc.assert(
+test("sortMetadata() orders names as the UTF-8 bytes do and leaves its argument alone", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(text, text)), (pairs) => {
       const names = pairs.map(([name]) => name);
       const sorted = sortMetadata(pairs).map(([name]) => name);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { LedgerError } from "../../src/core/errors.ts";
 import { receive, tick } from "../../src/core/lamport.ts";
@@ -49,8 +49,8 @@ describe("the first implementation's clock", () => {
 describe("receive()", () => {
   const time = fc.bigInt(0n, 2n ** 61n);
 
-  test("is later than both the clock and what was received", () => {
-    fc.assert(
+  test("is later than both the clock and what was received", async () => {
+    await fc.assert(
       fc.property(time, fc.bigInt(-(2n ** 61n), limits.lamportJumpMax), (clock, distance) => {
         const received = clock + distance < 0n ? 0n : clock + distance;
         const next = receive(clock, received);

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parsePeriod } from "../../src/core/period.ts";
 import periods from "../vectors/periods.json" with { type: "json" };
 
@@ -20,7 +20,7 @@ test.each(periods.refused)("%p is refused", (text) => {
   expect(() => parsePeriod(text, nowMs)).toThrow("during");
 });
 
-test("a day or month has exactly the times at which the zone's calendar shows it", () => {
+test("a day or month has exactly the times at which the zone's calendar shows it", async () => {
   const zones = fc.constantFrom(
     "UTC",
     "Europe/Berlin",
@@ -36,10 +36,10 @@ test("a day or month has exactly the times at which the zone's calendar shows it
     const edges = [msOf(sinceNs) - 1, msOf(sinceNs), msOf(untilNs) - 1, msOf(untilNs)];
     expect(edges.map((ms) => format.format(ms).startsWith(name))).toEqual([false, true, true, false]);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-test("any text is a period that is not empty, or is refused with its field", () => {
+test("any text is a period that is not empty, or is refused with its field", async () => {
   const piece = fc.constantFrom(
     "..",
     ".",
@@ -64,5 +64,5 @@ test("any text is a period that is not empty, or is refused with its field", () 
       expect(error).toHaveProperty("facts.field", "during");
     }
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });

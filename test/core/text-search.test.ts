@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { folded, SearchedText, spellingsOf } from "../../src/core/text-search.ts";
 
 const finds = (term: string, text: string): boolean => new SearchedText(text).includes(spellingsOf(term));
@@ -33,8 +33,8 @@ test("the letters of an escape are not text", () => {
   expect([finds("u00fc", text), finds("nice", text)]).toEqual([false, false]);
 });
 
-test("any text is found in JSON, also nested, escaped and decomposed", () => {
-  fc.assert(
+test("any text is found in JSON, also nested, escaped and decomposed", async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: "grapheme" }), (term) => {
       const json = asciiJson({ text: ` ${term.normalize("NFD")} ` });
       for (const text of [term, json, JSON.stringify({ arguments: json })])
@@ -43,9 +43,9 @@ test("any text is found in JSON, also nested, escaped and decomposed", () => {
   );
 });
 
-test("the place of a word is near it in the stored text", () => {
+test("the place of a word is near it in the stored text", async () => {
   const unit = fc.constantFrom("a", "ß", "田", "😀", "e\u0301", "ﬃ", "\n", "\\");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, minLength: 1 }), fc.nat(500), (filler, times) => {
       const text = asciiJson({ text: `${filler.repeat(times)} word ${filler.repeat(50)}` });
       const lead = text.indexOf("word") - new SearchedText(text).placeOf(spellingsOf("word"));

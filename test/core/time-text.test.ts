@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { wholeNumber } from "../../src/system/config/kinds.ts";
 import { parseRetention } from "../../src/core/retention.ts";
 import { parseDuration, parseTime } from "../../src/core/time-text.ts";
@@ -35,10 +35,10 @@ test.each([
   expect(parseTime(text, nowMs)).toBeUndefined();
 });
 
-test("a time is read to the nanosecond, with any offset", () => {
+test("a time is read to the nanosecond, with any offset", async () => {
   const digits = (value: number, length: number): string => String(value).padStart(length, "0");
   const offsets = fc.integer({ min: -1439, max: 1439 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(2 ** 31 - 1), fc.nat(999_999_999), offsets, (seconds, ns, minutes) => {
       const local = new Date(1000 * seconds + 60_000 * minutes).toISOString().slice(0, 19);
       const size = Math.abs(minutes);
@@ -50,8 +50,8 @@ test("a time is read to the nanosecond, with any offset", () => {
   );
 });
 
-test("a day is read if the calendar has it", () => {
-  fc.assert(
+test("a day is read if the calendar has it", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1970, max: 2400 }),
       fc.nat(13),
@@ -66,9 +66,9 @@ test("a day is read if the calendar has it", () => {
   );
 });
 
-test("a duration means the same as a time ago, an age and a setting", () => {
+test("a duration means the same as a time ago, an age and a setting", async () => {
   const units = fc.constantFrom(...Object.entries({ s: 1, m: 60, min: 60, h: 3600, d: 86_400 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 99_999 }), units, (count, [unit, seconds]) => {
       const ms = 1000 * count * seconds;
       expect(parseDuration(`${count}${unit}`)).toBe(ms);
@@ -83,9 +83,9 @@ test("a duration means the same as a time ago, an age and a setting", () => {
   );
 });
 
-test("a damaged time is read or refused, and nothing is thrown", () => {
+test("a damaged time is read or refused, and nothing is thrown", async () => {
   const whole = "2026-12-24T18:30:05.123+01:00";
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(whole.length),
       fc.nat(30),

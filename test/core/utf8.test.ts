@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { decodeUtf8, encodeUtf8, utf8Length, writeUtf8 } from "../../src/core/utf8.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";
@@ -9,8 +9,8 @@ const text = fc.oneof(
   fc.string({ unit: "binary-ascii", minLength: 60, maxLength: 70 }),
 );
 
-test("utf8Length(), encodeUtf8() and writeUtf8() agree with Buffer on any well-formed text", () => {
-  fc.assert(
+test("utf8Length(), encodeUtf8() and writeUtf8() agree with Buffer on any well-formed text", async () => {
+  await fc.assert(
     fc.property(text, fc.nat(9), (value, offset) => {
       const expected = Buffer.from(value);
       const target = new Uint8Array(offset + expected.length + 3).fill(0x55);
@@ -38,8 +38,8 @@ test("writeUtf8() fails instead of cutting text that does not fit", () => {
 });
 
 describe("decodeUtf8()", () => {
-  test("gives back any well-formed text, with its byte-order mark", () => {
-    fc.assert(
+  test("gives back any well-formed text, with its byte-order mark", async () => {
+    await fc.assert(
       fc.property(text, (value) => expect(decodeUtf8(encodeUtf8(`\ufeff${value}`))).toBe(`\ufeff${value}`)),
     );
   });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { limits } from "../../src/core/limits.ts";
 import { StoreError } from "../../src/record/ledger/store-port.ts";
 import { damageWorld, type DamageWorld, fill } from "./damage-world.ts";
@@ -34,7 +34,7 @@ test("DamageList.first() and the store tell the same as a plain set, whatever is
     intact: fc.uniqueArray(sequence, { maxLength: 4 }),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(change, { maxLength: 12 }), async (changes) => {
+    fc.property(fc.array(change, { maxLength: 12 }), async (changes) => {
       const { damage, intact: store } = await filledWorld();
       const model = new Set<string>();
       for (const each of changes) {

@@ -1,7 +1,7 @@
 /** Whatever happens to a ledger and its index, searches answer like a plain scan, and no row keeps an erased word. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LedgerError } from "../../src/core/errors.ts";
 import { StoreError } from "../../src/record/ledger/store-port.ts";
 import { searchIndexName } from "../../src/indexes/search/index/word-index.ts";
@@ -162,6 +162,6 @@ test.each(["file", "shared", "replica"] as const)(
       await trial.end();
     };
     const numRuns = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 60 : 4;
-    await fc.assert(fc.asyncProperty(fc.array(round, { minLength: 10, maxLength: 25 }), play), { numRuns });
+    await fc.assert(fc.property(fc.array(round, { minLength: 10, maxLength: 25 }), play), { numRuns });
   },
 );

@@ -1,5 +1,5 @@
 import { describe, expect, spyOn, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { accessContextId, progressContextId } from "../../src/core/own-contexts.ts";
 import {
   groupOf,
@@ -191,9 +191,9 @@ describe("rules", () => {
     (text) => expect(parseIdleRetention(text)).toBeUndefined(),
   );
 
-  test("a group has one part of the id for each star", () => {
+  test("a group has one part of the id for each star", async () => {
     const part = fc.string({ unit: "grapheme" }).filter((text) => !/[*/\p{Cc}]/u.test(text));
-    fc.assert(
+    await fc.assert(
       fc.property(part, fc.array(part, { minLength: 1 }), fc.array(part), (prefix, named, below) => {
         const rules = idle(`${prefix}/${named.map(() => "*").join("/")}/**=1d`);
         const root = [prefix, ...named].join("/");
@@ -269,7 +269,7 @@ describe.each([
       { maxLength: 12, size: "max" },
     );
     await fc.assert(
-      fc.asyncProperty(steps, async (all) => {
+      fc.property(steps, async (all) => {
         const world = ledgerWorld();
         const { ledger, clock } = world;
         const source = ledgerWorld();

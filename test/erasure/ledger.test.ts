@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { idempotentId, randomKeyPrefix } from "../../src/core/entry-id.ts";
 import { contentHash } from "../../src/core/entry.ts";
 import { erasureIn, erasureKey, erasureRecord, tombstone } from "../../src/core/erasure.ts";
@@ -81,7 +81,7 @@ describe("an erasure", () => {
 
   test("of any ranges keeps roots, verifies, and travels in snapshots", async () => {
     const range = fc.tuple(fc.integer({ min: 1, max: 600 }), fc.integer({ min: 1, max: 600 }));
-    const property = fc.asyncProperty(fc.array(range, { minLength: 1, maxLength: 4 }), async (pairs) => {
+    const property = fc.property(fc.array(range, { minLength: 1, maxLength: 4 }), async (pairs) => {
       const { ledger } = await worldOf(600);
       const root = await ledger.integrity.treeHead(log, 600n, "rfc6962");
       const expected = (await shape(ledger, "c")).split(" ");
@@ -485,9 +485,9 @@ describe("retention", () => {
     },
   );
 
-  test("a rule is read as it is written", () => {
+  test("a rule is read as it is written", async () => {
     const prefixes = fc.string({ unit: "grapheme" }).filter((text) => !/[*\p{Cc}]/u.test(text));
-    fc.assert(
+    await fc.assert(
       fc.property(prefixes, fc.integer({ min: 1, max: 999_999 }), (prefix, days) => {
         const read = [`${prefix}*=${days}d`, "*=1s"].flatMap((text) => parseRetention(text) ?? []);
         expect(retentionOf(read, `${prefix}x`)?.ageMs).toBe(days * 86_400_000);

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { loadSnapshot, snapshotOf } from "../support/ledger-snapshot.ts";
 import { append, ledgerWorld } from "../support/ledger-world.ts";
 import { sized } from "../support/sized.ts";
@@ -12,7 +12,7 @@ const night = fc.record({
 });
 
 test("a copy has the size of its source after any order of loads and erasures", async () => {
-  const property = fc.asyncProperty(fc.array(night, { minLength: 3, maxLength: 6 }), async (nights) => {
+  const property = fc.property(fc.array(night, { minLength: 3, maxLength: 6 }), async (nights) => {
     const [source, copy] = [ledgerWorld(), ledgerWorld()];
     for (const { appends, erasure, waitsForErasure } of nights) {
       for (let count = 0; count < appends; count += 1)

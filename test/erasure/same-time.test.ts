@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { fillStore } from "../../src/record/backup/fill-store.ts";
 import type { Entry } from "../../src/core/entry.ts";
 import { erasureRecord } from "../../src/core/erasure.ts";
@@ -70,10 +70,10 @@ describe("erasures with one time, author and reason", () => {
     expect(await damageOf(ledger, "d")).toEqual([]);
   });
 
-  test("account for exactly the tombstones in their ranges", () => {
+  test("account for exactly the tombstones in their ranges", async () => {
     const sequence = fc.integer({ min: 1, max: 8 });
     const range = fc.tuple(sequence, sequence).map((ends) => [Math.min(...ends), Math.max(...ends)] as const);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.subarray([1, 2, 3, 4, 5, 6, 7, 8]), fc.array(range), (tombstones, ranges) => {
         const records = ranges.map(([from, to], index) => record(9 + index, from, to));
         const uncovered = tombstones.find((at) => ranges.every(([from, to]) => at < from || at > to));

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { generateKeyPairSync } from "node:crypto";
 import { formatManifest, parseManifest } from "../../src/record/backup/manifest.ts";
 import { sealText } from "../../src/record/backup/seal.ts";
@@ -40,7 +40,7 @@ test("right hashes do not make up for the signature", () => {
 test("signed nonsense is refused, and so are names outside the place", async () => {
   const outside = fc.string().map((start) => naming(`${start}../000001-01234567-1.piece`));
   await fc.assert(
-    fc.asyncProperty(fc.oneof(fc.json(), outside), async (text) => {
+    fc.property(fc.oneof(fc.json(), outside), async (text) => {
       const bytes = formatManifest(text, await sealOf(text));
       expect(() => parseManifest(bytes, hasher)).toThrow();
     }),

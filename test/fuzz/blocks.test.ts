@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { seal } from "../../src/record/store/checksum.ts";
 import { type Block, checkFrame } from "../../src/record/store/entries/frame.ts";
 import { toBlocks } from "../../src/record/store/entries/packed-blocks.ts";
@@ -28,7 +28,7 @@ test("any one flipped bit of a frame is noticed, and costs no entry", () => {
   }
 });
 
-test("a block that is changed more is damage", () => {
+test("a block that is changed more is damage", async () => {
   const other = fc.oneof(fc.uint8Array(), fc.string(), fc.integer(), fc.constant(null));
   const changes = fc.oneof(
     fc.record({ frame: fc.uniqueArray(fc.nat(8 * block.frame.length - 1), { minLength: 2 }).map(flipped) }),
@@ -39,7 +39,7 @@ test("a block that is changed more is damage", () => {
       .filter((count) => count !== 6)
       .map((count) => ({ count, sequence: 7 - count })),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(changes, (change) => {
       expect(
         unlessDamaged(() => rowsOf({ ...block, frame: block.frame.slice(), ...change })),
@@ -49,8 +49,8 @@ test("a block that is changed more is damage", () => {
   );
 });
 
-test("any frame with a right checksum is read or is damage", () => {
-  fc.assert(
+test("any frame with a right checksum is read or is damage", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(8 * block.frame.length - 1), { minLength: 1 }).map(flipped), (frame) => {
       seal(frame, 6);
       expect(unlessDamaged(() => rowsOf({ ...block, frame })) ?? rows).toHaveLength(6);

@@ -1,7 +1,7 @@
 /** Any tree of ChatGPT's export, with cycles and odd contents, gives each message at most once, and can be read. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { conversationsShape } from "../../src/readers/formats/plain/import.ts";
 import { PlainReader } from "../../src/readers/formats/plain/reader.ts";
 
@@ -13,8 +13,8 @@ const author = fc.record({ role: fc.constantFrom("user", "assistant", "tool", 7)
 const message = fc.record({ author, content, recipient: id, create_time: odd, metadata: odd });
 const nodes = fc.array(fc.record({ parent: id, message }), { maxLength: 4 });
 
-test("a tree gives one branch", () => {
-  fc.assert(
+test("a tree gives one branch", async () => {
+  await fc.assert(
     fc.property(nodes, id, (list, current) => {
       const mapping = Object.fromEntries(
         list.map((node, at) => ["abcd".charAt(at), { ...node, message: { ...node.message, id: `m${at}` } }]),

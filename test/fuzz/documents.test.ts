@@ -1,7 +1,7 @@
 /** Any payload can be read for a search, and the index never leaves out an entry that matches. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { excerptOf } from "../../src/indexes/search/documents/excerpt.ts";
 import { fieldValues } from "../../src/indexes/search/documents/fields.ts";
 import { Matcher } from "../../src/indexes/search/documents/matcher.ts";
@@ -63,7 +63,7 @@ const key = fc.constantFrom(
 const metadata = { batch: "1", call: "a/1", channel: "messages", part: "1", producer: "1" };
 const entries = fc.tuple(payload, key).map(([given, name]) => entryWith(given, name, metadata));
 
-test("filters match the same entries with and without the index", () => {
+test("filters match the same entries with and without the index", async () => {
   const fields = [
     "json.a",
     "json.b",
@@ -73,7 +73,7 @@ test("filters match the same entries with and without the index", () => {
     "json.attributes.a",
     ...spanFieldNames,
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(entries, (entry) => {
       const document = documentOf(entry) ?? { passages: [], fields: [] };
       const { fieldTerms } = termsOf(document);
@@ -87,9 +87,9 @@ test("filters match the same entries with and without the index", () => {
   );
 });
 
-test("a match has the query's terms in the index, and a well-formed excerpt within its length", () => {
+test("a match has the query's terms in the index, and a well-formed excerpt within its length", async () => {
   const texts = fc.constantFrom("tea", '"green tea" 7', "😀 user");
-  fc.assert(
+  await fc.assert(
     fc.property(entries, texts, fc.nat(40), (entry, text, lengthMax) => {
       const matcher = new Matcher(selectionOf({ text }));
       const { query } = matcher;
@@ -109,8 +109,8 @@ test("a match has the query's terms in the index, and a well-formed excerpt with
   );
 });
 
-test("an excerpt never cuts a surrogate pair", () => {
-  fc.assert(
+test("an excerpt never cuts a surrogate pair", async () => {
+  await fc.assert(
     fc.property(fc.nat(30), fc.nat(30), (before, lengthMax) => {
       const entry = entryWith(`${"😀".repeat(before)}tea${"😀".repeat(30)}`);
       expect(excerptOf(entry, new Matcher(selectionOf({ text: "tea" })).query, lengthMax)).not.toContain(

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { fromBinary } from "@bufbuild/protobuf";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ByteWriter } from "../../src/core/byte-writer.ts";
 import { decodeEntry, encodeErased } from "../../src/core/entry-wire.ts";
 import { erasureRecord, recordedErasure } from "../../src/core/erasure.ts";
@@ -23,8 +23,8 @@ function changed(bytes: Uint8Array, edits: readonly (readonly [number, number])[
   return edits.reduce((before, [at, byte]) => before.with(at % bytes.length, byte), bytes);
 }
 
-test("an erased entry is read as it was written, by protobuf too", () => {
-  fc.assert(
+test("an erased entry is read as it was written, by protobuf too", async () => {
+  await fc.assert(
     fc.property(marks, (mark) => {
       const wire = encodeErased(kept, mark);
       expect(decodeEntry(wire)).toMatchObject({ ...kept, erased: mark });
@@ -33,8 +33,8 @@ test("an erased entry is read as it was written, by protobuf too", () => {
   );
 });
 
-test("a record is read as it was written, and a changed one names no later entry", () => {
-  fc.assert(
+test("a record is read as it was written, and a changed one names no later entry", async () => {
+  await fc.assert(
     fc.property(marks, time, changes, ({ erasedAtNs, by, reason }, lastAtNs, edits) => {
       const erasure = { sequence: 5, from: 2, to: 4, isWhole: false, erasedAtNs, lastAtNs, by, reason };
       const record = { ...erasureRecord(erasure), sequence: 5 };
@@ -47,8 +47,8 @@ test("a record is read as it was written, and a changed one names no later entry
   );
 });
 
-test("of changed erased entries with a right checksum, a snapshot lets in only what clients can read", () => {
-  fc.assert(
+test("of changed erased entries with a right checksum, a snapshot lets in only what clients can read", async () => {
+  await fc.assert(
     fc.property(marks, changes, (mark, edits) => {
       const covered = joined(new Uint8Array(32), changed(encodeErased(kept, mark), edits).subarray(0, -8));
       const record = joined(erasedHeader, covered, hasher.sha256(covered).subarray(0, 8));

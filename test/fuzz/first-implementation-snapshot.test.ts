@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import {
   atom,
@@ -51,8 +51,8 @@ const expected = outcome(valid);
 const isAllowed = (result: unknown): boolean =>
   typeof result === "string" ? /^SNAPSHOT_[A-Z_]+$/.test(result) : Bun.deepEquals(result, expected);
 
-test("a damaged snapshot of the first implementation is refused, or has the same keys and payloads", () => {
-  fc.assert(
+test("a damaged snapshot of the first implementation is refused, or has the same keys and payloads", async () => {
+  await fc.assert(
     fc.property(mutations, fc.boolean(), (changes, isPacked) => {
       const blob = mutated(valid, changes);
       expect(isAllowed(outcome(isPacked ? packed(blob.subarray(1)) : blob))).toBe(true);
@@ -75,7 +75,7 @@ const anyTerm = fc.letrec<{ term: Uint8Array }>((tie) => ({
   ),
 })).term;
 
-test("any term in the place of any field is refused, or changes nothing that version 2 covers", () => {
+test("any term in the place of any field is refused, or changes nothing that version 2 covers", async () => {
   const outer = ["version", "context_id", "entries", "sequence", "merkle_root"];
   const inner = [
     "id",
@@ -87,7 +87,7 @@ test("any term in the place of any field is refused, or changes nothing that ver
     "lamport_clock",
     "content_hash",
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...outer), fc.constantFrom(...inner), anyTerm, (field, part, term) => {
       const [first = {}, ...rest] = firstEntries(4);
       expect(isAllowed(outcome(firstSnapshot(firstEntries(4), { [field]: term })))).toBe(true);
@@ -97,8 +97,8 @@ test("any term in the place of any field is refused, or changes nothing that ver
   );
 });
 
-test("any bytes that begin like a term are refused", () => {
-  fc.assert(
+test("any bytes that begin like a term are refused", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), fc.boolean(), (bytes, isPacked) => {
       expect(outcome(isPacked ? packed(bytes) : plain(bytes))).toMatch(/^SNAPSHOT_[A-Z_]+$/);
     }),

@@ -1,7 +1,7 @@
 /** Digests, pointers and compressed wires, as a damaged file may have them. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { seal, sealed } from "../../src/record/store/checksum.ts";
 import { toBlocks } from "../../src/record/store/entries/packed-blocks.ts";
 import { DigestBuilder, parseDigest } from "../../src/record/store/heap/digest.ts";
@@ -51,10 +51,10 @@ function digestOf(counts: readonly number[], after: number, last: number): Uint8
 
 const digest = digestOf([2, 0, 1], 10, 5);
 
-test("a tail has the heads, pointers and hashes that went into a digest", () => {
+test("a tail has the heads, pointers and hashes that went into a digest", async () => {
   // Other numbers of these entries make several blocks.
   const counts = fc.array(fc.oneof(fc.nat(14), fc.constant(64)), { minLength: 1, maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       counts,
       large,
@@ -82,11 +82,11 @@ test("a tail has the heads, pointers and hashes that went into a digest", () => 
   );
 });
 
-test("one flipped bit of a digest is corrected; more, and any other value, are damage", () => {
+test("one flipped bit of a digest is corrected; more, and any other value, are damage", async () => {
   for (let bit = 0; bit < 8 * digest.length; bit += 1)
     expect(parseDigest(flipped(digest, [bit]), 13)).toEqual(parseDigest(digest.slice(), 13));
   const bits = fc.uniqueArray(fc.nat(8 * digest.length - 1), { minLength: 2 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(
         anyColumn,
@@ -101,8 +101,8 @@ test("one flipped bit of a digest is corrected; more, and any other value, are d
   expect(parseDigest(digest.slice(), 14)).toBeUndefined();
 });
 
-test("any digest with a right checksum is damage, or has whole records of its own positions", () => {
-  fc.assert(
+test("any digest with a right checksum is damage, or has whole records of its own positions", async () => {
+  await fc.assert(
     fc.property(edited(digest), (value) => {
       if (value.length >= 4) seal(value, 13);
       const parsed = parseDigest(value, 13);
@@ -124,20 +124,29 @@ test("any digest with a right checksum is damage, or has whole records of its ow
   );
 });
 
-test("a pointer has its position and hashes", () => {
+test("a pointer has its position and hashes", async () => {
   const position = fc.integer({ min: 0, max: 2 ** 47 - 1 });
-  fc.assert(
-    fc.property(position, fc.integer(), fc.option(fc.integer(), { nil: undefined }), (...values) => {
-      const bytes = new Uint8Array(3 + pointerBytes).fill(0xff);
-      putPointer(bytes, 3, ...values);
-      const stored = unsealPointers(sealPointers(bytes.subarray(3), 5, 64), 5, 64);
-      expect([positionAt(stored, 0), keyHashAt(stored, 0), idHashAt(stored, 0)]).toEqual(values);
-    }),
+  await fc.assert(
+    fc.property(
+      position,
+      fc.integer(),
+      fc.option(fc.integer(), { nil: undefined }),
+      (at, keyHash, idHash) => {
+        const bytes = new Uint8Array(3 + pointerBytes).fill(0xff);
+        putPointer(bytes, 3, at, keyHash, idHash);
+        const stored = unsealPointers(sealPointers(bytes.subarray(3), 5, 64), 5, 64);
+        expect([positionAt(stored, 0), keyHashAt(stored, 0), idHashAt(stored, 0)]).toEqual([
+          at,
+          keyHash,
+          idHash,
+        ]);
+      },
+    ),
     { numRuns: 1000 },
   );
 });
 
-test("stored pointers that are changed, cut, or of another place are damage", () => {
+test("stored pointers that are changed, cut, or of another place are damage", async () => {
   const { wire: pointers } = sampleRow(1, 1, { wireBytes: 64 * pointerBytes });
   const value = sealPointers(pointers, 5, 64);
   const bit = fc.nat(8 * value.length - 1);
@@ -148,7 +157,7 @@ test("stored pointers that are changed, cut, or of another place are damage", ()
     fc.integer({ min: 6, max: 10_000 }).map((log) => sealPointers(pointers, log, 64)),
     fc.integer({ min: 2, max: 10_000 }).map((stretches) => sealPointers(pointers, 5, 64 * stretches)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(damaged, bit, (other, oneBit) => {
       expect(unlessDamaged(() => unsealPointers(other, 5, 64))).toBeUndefined();
       expect(unsealPointers(flipped(value, [oneBit]), 5, 64)).toEqual(pointers);
@@ -161,9 +170,9 @@ function decompressed(wires: unknown, plainBytes: number): Uint8Array | undefine
   return unlessDamaged(() => plainWires({ last: 1, count: 1, plainBytes, wires } as HeapRow));
 }
 
-test("the size in a zstd frame is read in each of its widths, and must be that of the row", () => {
+test("the size in a zstd frame is read in each of its widths, and must be that of the row", async () => {
   const edges = fc.constantFrom(255, 256, 65_791, 65_792, 2 ** 19, 2 ** 19 + 1, 5 * 2 ** 20);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(edges, fc.integer({ min: 1, max: 100_000 })), (size) => {
       const wires = Bun.zstdCompressSync(new Uint8Array(size), { level: 1 });
       const lengths = [size - 1, size, size + 1].map((plainBytes) => decompressed(wires, plainBytes)?.length);
@@ -173,11 +182,11 @@ test("the size in a zstd frame is read in each of its widths, and must be that o
   );
 });
 
-test("any compressed wires are damage, or have the size of the row", () => {
+test("any compressed wires are damage, or have the size of the row", async () => {
   const plain = Buffer.from(sampleRow(1, 1, { wireBytes: 300 }).wire.toHex().repeat(2));
   const wires = new Uint8Array(Bun.zstdCompressSync(plain, { level: 1 }));
   const followed = edited(wires).map((more) => Buffer.concat([wires, more]));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(anyColumn, edited(wires), edited(wires, 12), followed), (value) => {
       expect(decompressed(value, plain.length) ?? plain).toHaveLength(plain.length);
     }),

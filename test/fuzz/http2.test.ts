@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { echo, MemoryClient } from "../http2/memory-client.ts";
 import {
   DATA,
@@ -38,7 +38,7 @@ test("whatever frames come, nothing throws, no answer goes on after its end, and
     size: "max",
   });
   await fc.assert(
-    fc.asyncProperty(steps, async (frames) => {
+    fc.property(steps, async (frames) => {
       let closed = 0;
       const client = new MemoryClient((stream) => {
         stream.onClose(() => (closed += 1));

@@ -1,7 +1,7 @@
 /** The scanner agrees with JSON.parse, and compact JSON means what its source meant. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { membersOf, scanJson } from "../../src/core/json-scan.ts";
 import { isJsonText } from "../../src/core/readable-payload.ts";
 import { compactJson } from "../../src/core/json-lines/compact-json.ts";
@@ -31,8 +31,8 @@ const damaged = fc
     ),
   );
 
-test("the scanner accepts what JSON.parse accepts", () => {
-  fc.assert(
+test("the scanner accepts what JSON.parse accepts", async () => {
+  await fc.assert(
     fc.property(damaged, (text) => {
       const isJson = succeeds(() => JSON.parse(text));
       expect(isJsonText(text)).toBe(isJson);
@@ -42,8 +42,8 @@ test("the scanner accepts what JSON.parse accepts", () => {
   );
 });
 
-test("values are counted, and compact JSON is that of JSON.stringify", () => {
-  fc.assert(
+test("values are counted, and compact JSON is that of JSON.stringify", async () => {
+  await fc.assert(
     fc.property(fc.json({ maxDepth: 3, stringUnit: anyCodePoint }), (json) => {
       const value: unknown = JSON.parse(json);
       const compact = JSON.stringify(value);
@@ -66,9 +66,9 @@ function scaled(number: string): bigint {
   return BigInt(whole + fraction) * 10n ** BigInt(500 + Number(exponent) - fraction.length);
 }
 
-test("every number keeps its exact value", () => {
+test("every number keeps its exact value", async () => {
   const numbers = fc.stringMatching(/^-?(0|[1-9]\d{0,20})(\.\d{1,20})?(e-?[0-3]?\d?\d)?$/);
-  fc.assert(
+  await fc.assert(
     fc.property(numbers, (number) => {
       expect(scaled(compactJson(number, 100) ?? "")).toBe(scaled(number));
     }),

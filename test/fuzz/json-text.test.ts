@@ -2,7 +2,7 @@
 
 import { expect, test } from "bun:test";
 import { ConnectError } from "@connectrpc/connect";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LedgerError } from "../../src/core/errors.ts";
 import { AppendBatchRequestSchema } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 import { jsonTrouble } from "../../src/api/rpc/incoming/json-message.ts";
@@ -43,8 +43,8 @@ const { tree } = fc.letrec<{ tree: Written }>((tie) => ({
   ),
 }));
 
-test("jsonTrouble() finds every name that an object has twice, and no other", () => {
-  fc.assert(
+test("jsonTrouble() finds every name that an object has twice, and no other", async () => {
+  await fc.assert(
     fc.property(tree, ({ text, repeats }) => {
       JSON.parse(text);
       expect([text, jsonTrouble(Buffer.from(text))?.kind === "repeated"]).toEqual([text, repeats]);
@@ -53,7 +53,7 @@ test("jsonTrouble() finds every name that an object has twice, and no other", ()
   );
 });
 
-test("checkJson() returns a message or refuses it, whatever comes", () => {
+test("checkJson() returns a message or refuses it, whatever comes", async () => {
   const piece = fc.constantFrom(
     ...Array.from('{}[]:,"\\\n'),
     "null",
@@ -64,7 +64,7 @@ test("checkJson() returns a message or refuses it, whatever comes", () => {
     '"Context-ID"',
     "\u00e9",
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {
       let message: object | undefined;
       try {

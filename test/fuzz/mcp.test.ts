@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { sentBytes } from "../../src/api/mcp/answer-size.ts";
 import { excerptOf } from "../../src/api/mcp/excerpt.ts";
 import { readMessage } from "../../src/api/mcp/messages.ts";
@@ -12,8 +12,8 @@ const piece = fc.oneof(
   fc.string({ unit: anyCodePoint, size: "medium" }).map((text) => Buffer.from(text)),
 );
 
-test("excerpts fit their room, and add up to the payload", () => {
-  fc.assert(
+test("excerpts fit their room, and add up to the payload", async () => {
+  await fc.assert(
     fc.property(fc.array(piece), fc.integer({ min: 100, max: 400 }), (pieces, room) => {
       const payload = Buffer.concat(pieces);
       const read: Buffer[] = [];
@@ -29,9 +29,9 @@ test("excerpts fit their room, and add up to the payload", () => {
   );
 });
 
-test("a damaged message is read, or refused in JSON-RPC", () => {
+test("a damaged message is read, or refused in JSON-RPC", async () => {
   const whole = Buffer.from(toolMessage("recall", { words: "tea" }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(whole.length), fc.nat(9), piece, (at, removed, added) => {
       const read = readMessage(Buffer.concat([whole.subarray(0, at), added, whole.subarray(at + removed)]));
       expect("refusal" in read ? JSON.parse(read.refusal) : read.message).toMatchObject({ jsonrpc: "2.0" });
@@ -41,7 +41,7 @@ test("a damaged message is read, or refused in JSON-RPC", () => {
 
 test("lines are the same however the input is cut", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.string({ unit: fc.constantFrom("a", "\r", "\n") })), async (chunks) => {
+    fc.property(fc.array(fc.string({ unit: fc.constantFrom("a", "\r", "\n") })), async (chunks) => {
       async function* input(): AsyncGenerator<Uint8Array> {
         for (const chunk of chunks) yield Buffer.from(chunk);
       }

@@ -2,7 +2,7 @@
 
 import { expect, test } from "bun:test";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LedgerError } from "../../src/core/errors.ts";
 import { isJsonText } from "../../src/core/readable-payload.ts";
 import { boundsOf } from "../../src/api/otel/bounds.ts";
@@ -71,8 +71,8 @@ function edited(bytes: Uint8Array, changes: readonly (readonly [number, number])
   return copy;
 }
 
-test("numbers of 64 bits keep their digits, and unknown fields are ignored", () => {
-  fc.assert(
+test("numbers of 64 bits keep their digits, and unknown fields are ignored", async () => {
+  await fc.assert(
     fc.property(fc.bigInt(1n, 2n ** 64n - 1n), fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n), (time, value) => {
       const written = Number.isSafeInteger(Number(value)) ? value : `"${value}"`;
       const expected = `{"body":"+w==","attributes":{"__proto__":${written}},"severityNumber":9,"timeUnixNano":"${time}","resource":{},"scope":{}}`;
@@ -85,12 +85,12 @@ test("numbers of 64 bits keep their digits, and unknown fields are ignored", () 
 test.each([
   ["JSON", fromJson, asJson],
   ["protobuf", fromProtobuf, asProtobuf],
-] as const)("damaged %s gives JSON or a refusal", (_, decode, encode) => {
+] as const)("damaged %s gives JSON or a refusal", async (_, decode, encode) => {
   const bodies = fc.oneof(
     fc.uint8Array(),
     edits.map((changes) => edited(encode(7n, -7n), changes)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(bodies, (body) => {
       expect(payloads(decode, body)?.filter((text) => !isJsonText(text)) ?? []).toEqual([]);
     }),
@@ -98,8 +98,8 @@ test.each([
   );
 });
 
-test("the reader accepts what JSON.parse accepts", () => {
-  fc.assert(
+test("the reader accepts what JSON.parse accepts", async () => {
+  await fc.assert(
     fc.property(fc.json({ maxDepth: 3 }), edits, (json, changes) => {
       const text = `{"unknown":${edited(Buffer.from(json), changes).toString()}}`;
       expect(payloads(fromJson, Buffer.from(text)) !== undefined).toBe(isJsonText(text));
@@ -108,8 +108,8 @@ test("the reader accepts what JSON.parse accepts", () => {
   );
 });
 
-test("a string ends at the first quote that no backslash escapes", () => {
-  fc.assert(
+test("a string ends at the first quote that no backslash escapes", async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom("\\", '"', "a"), minLength: 1 }), (eventName) => {
       const request = { resourceLogs: [{ scopeLogs: [{ logRecords: [{ eventName }] }] }] };
       const stored = JSON.stringify({ eventName, resource: {}, scope: {} });

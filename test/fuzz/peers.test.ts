@@ -6,7 +6,7 @@
  */
 
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { PeerCallKind } from "../../src/cluster/peers/messages.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
@@ -55,12 +55,12 @@ describe.each(kinds)("%s", (kind) => {
   const requests = sampleRequests[kind].map((one) => writeRequest(kind, one as never));
   const answers = sampleAnswers[kind].map((one) => writeAnswer(kind, one as never));
 
-  test("requests that are damaged, or garbage, are read or refused, and what is read can travel again", () => {
+  test("requests that are damaged, or garbage, are read or refused, and what is read can travel again", async () => {
     const message = fc.oneof(
       fc.uint8Array({ maxLength: 200 }),
       fc.tuple(fc.constantFrom(...requests), damage).map(([bytes, places]) => damaged(bytes, places)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(message, (bytes) => {
         const request = refusable(() => readRequest(kind, bytes));
         if (request === undefined) return;
@@ -70,12 +70,12 @@ describe.each(kinds)("%s", (kind) => {
     );
   });
 
-  test("answers that are damaged, or garbage, are read or refused, and what is read can travel again", () => {
+  test("answers that are damaged, or garbage, are read or refused, and what is read can travel again", async () => {
     const message = fc.oneof(
       fc.uint8Array({ maxLength: 200 }),
       fc.tuple(fc.constantFrom(...answers), damage).map(([bytes, places]) => damaged(bytes, places)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(message, (bytes) => {
         const answer = refusable(() => readAnswer(kind, bytes));
         if (answer === undefined) return;
@@ -86,8 +86,8 @@ describe.each(kinds)("%s", (kind) => {
   });
 });
 
-test("readError() makes an error of anything", () => {
-  fc.assert(
+test("readError() makes an error of anything", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
       expect(readError(bytes)).toBeInstanceOf(LedgerError);
     }),
@@ -95,14 +95,14 @@ test("readError() makes an error of anything", () => {
   );
 });
 
-test("RecordReader and readFrames() find in any bytes no more than there is", () => {
+test("RecordReader and readFrames() find in any bytes no more than there is", async () => {
   const pieces = fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 20 });
   const small = fc.array(
     fc
       .tuple(fc.nat(30), fc.uint8Array({ maxLength: 30 }))
       .map(([length, rest]) => Uint8Array.of(0, 0, 0, length, ...rest)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(pieces, small), (chunks) => {
       let bytes = 0;
       const reader = new RecordReader((record) => {
@@ -133,8 +133,8 @@ describe("Handshake", () => {
     damage.map((places) => damaged(hello, places)),
   );
 
-  test("readOpening() reads any bytes or says that they are none", () => {
-    fc.assert(
+  test("readOpening() reads any bytes or says that they are none", async () => {
+    await fc.assert(
       fc.property(opening, (bytes) => {
         const read = readOpening(bytes);
         if (read.kind !== "hello") return;
@@ -144,9 +144,9 @@ describe("Handshake", () => {
     );
   });
 
-  test("both sides fail at any bytes, or wait for more, and prove nothing to who proves nothing", () => {
+  test("both sides fail at any bytes, or wait for more, and prove nothing to who proves nothing", async () => {
     const self = { nodeId: ids[1], versions: { min: 1, max: 1 }, label: "label", ring: emptyKeyring };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(opening, { minLength: 1, maxLength: 4 }), fc.boolean(), (chunks, dials) => {
         const random = new Uint8Array(32).fill(1);
         const handshake = new Handshake(

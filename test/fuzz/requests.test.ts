@@ -9,7 +9,7 @@ import net from "node:net";
 import { describe, expect, test } from "bun:test";
 import { create, type DescMessage, fromBinary, type MessageShape, toBinary } from "@bufbuild/protobuf";
 import { ConnectError } from "@connectrpc/connect";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LedgerError } from "../../src/core/errors.ts";
 import { AppendRequestSchema, GetRequestSchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { AppendBatchRequestSchema } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
@@ -65,9 +65,9 @@ function comparable(given: ReturnType<typeof appendInput>): object {
 }
 
 describe("a message that is read by hand is what protobuf-es reads:", () => {
-  test("Append", () => {
+  test("Append", async () => {
     const message = fc.record({ contextId: text, proof: fc.boolean(), salt: fc.boolean(), entry });
-    fc.assert(
+    await fc.assert(
       fc.property(message, damage, ({ entry: given, ...terms }, places) => {
         const init = { ...terms, ...given };
         const whole = toBinary(AppendRequestSchema, create(AppendRequestSchema, init));
@@ -95,14 +95,14 @@ describe("a message that is read by hand is what protobuf-es reads:", () => {
     );
   });
 
-  test("AppendBatch and AppendStream", () => {
+  test("AppendBatch and AppendStream", async () => {
     const message = fc.record({
       contextId: text,
       entries: fc.array(entry, { maxLength: 4 }),
       minCopies: uint32,
       proof: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(message, damage, (given, places) => {
         const wire = damaged(
           toBinary(AppendBatchRequestSchema, create(AppendBatchRequestSchema, given)),
@@ -124,7 +124,7 @@ describe("a message that is read by hand is what protobuf-es reads:", () => {
     );
   });
 
-  test("Get", () => {
+  test("Get", async () => {
     const message = fc.record(
       {
         contextId: text,
@@ -139,7 +139,7 @@ describe("a message that is read by hand is what protobuf-es reads:", () => {
       },
       { requiredKeys: [] },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(message, damage, (given, places) => {
         const wire = damaged(toBinary(GetRequestSchema, create(GetRequestSchema, given)), places);
         const read = readGet(wire);
@@ -163,8 +163,8 @@ describe("a message that is read by hand is what protobuf-es reads:", () => {
     );
   });
 
-  test("noise is never more than left to the general path", () => {
-    fc.assert(
+  test("noise is never more than left to the general path", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (noise) => {
         for (const read of [readAppend, readBatch, readGet, readWatch]) read(noise);
       }),
@@ -174,9 +174,9 @@ describe("a message that is read by hand is what protobuf-es reads:", () => {
 });
 
 describe("FrameSplitter", () => {
-  test("gives the same messages however the stream is cut", () => {
+  test("gives the same messages however the stream is cut", async () => {
     const messages = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         messages,
         fc.array(fc.integer({ min: 1, max: 400 }), { minLength: 1, maxLength: 30 }),
@@ -199,8 +199,8 @@ describe("FrameSplitter", () => {
     );
   });
 
-  test("refuses noise with a ConnectError, and nothing else", () => {
-    fc.assert(
+  test("refuses noise with a ConnectError, and nothing else", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 6 }), (pieces) => {
         try {
           const splitter = new FrameSplitter(limits.requestBytesMax, () => new ConnectError("too long"));
@@ -215,7 +215,7 @@ describe("FrameSplitter", () => {
   });
 });
 
-test("a watch over server-sent events is understood or refused with INVALID_ARGUMENT, whatever is asked", () => {
+test("a watch over server-sent events is understood or refused with INVALID_ARGUMENT, whatever is asked", async () => {
   const part = fc.oneof(
     fc.string({ maxLength: 12 }),
     fc.constantFrom(
@@ -239,7 +239,7 @@ test("a watch over server-sent events is understood or refused with INVALID_ARGU
   const query = fc.array(part, { maxLength: 8 }).map((parts) => parts.join(""));
   const id = fc.array(part, { maxLength: 3 }).map((parts) => parts.join("").replaceAll(/[/?#]/g, ""));
   const lastEventId = fc.option(fc.string({ unit: "grapheme-ascii", maxLength: 20 }), { nil: undefined });
-  fc.assert(
+  await fc.assert(
     fc.property(id, query, lastEventId, (escapedId, search, last) => {
       const url = `http://localhost/v1/contexts/x/watch?${search}`;
       const headers = last === undefined ? {} : { "last-event-id": last };
@@ -290,7 +290,7 @@ describe("both listeners live on after", () => {
       "application/grpc-web",
     ];
     await fc.assert(
-      fc.asyncProperty(call, fc.constantFrom(...types), async ({ path, noise, framed, flags }, type) => {
+      fc.property(call, fc.constantFrom(...types), async ({ path, noise, framed, flags }, type) => {
         const body = framed ? frame(noise, flags) : noise;
         const timeout = { "connect-timeout-ms": "50", "grpc-timeout": "50m" };
         const grpc = await callHttp2(server.grpcPort, {
@@ -340,7 +340,7 @@ describe("both listeners live on after", () => {
     const preface = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
     const noise = fc.record({ http2: fc.boolean(), bytes: fc.uint8Array({ maxLength: 200 }) });
     await fc.assert(
-      fc.asyncProperty(fc.array(noise, { minLength: 1, maxLength: 8 }), async (connections) => {
+      fc.property(fc.array(noise, { minLength: 1, maxLength: 8 }), async (connections) => {
         const ports = [server.grpcPort, server.httpPort];
         const sent = connections.flatMap(({ http2, bytes: one }) =>
           ports.map((port) => sendRaw(port, http2 ? Buffer.concat([preface, one]) : one)),

@@ -1,7 +1,7 @@
 /** Whatever stands in a rule or a claim, it is read or refused. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { scopeText } from "../../src/record/access/scopes.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import { parseQuota, parseQuotaRule, quotaText } from "../../src/core/quota.ts";
@@ -39,7 +39,7 @@ test("limits are read with their units", () => {
     expect(() => parseQuotaRule(bad)).toThrow(LedgerError);
 });
 
-test("limits that were read are written so that they read the same", () => {
+test("limits that were read are written so that they read the same", async () => {
   const pair = fc.tuple(
     fc.constantFrom("entries", "bytes/s", "x"),
     fc.oneof(
@@ -47,7 +47,7 @@ test("limits that were read are written so that they read the same", () => {
       fc.nat().map((n) => `${n / 1000}`),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(words("a", "token:"), fc.array(pair, { maxLength: 2 }), (target, pairs) => {
       const rule = attempt(() => parseQuotaRule(`t${target} ${pairs.map((one) => one.join("=")).join(" ")}`));
       if (rule instanceof Error) expect(rule).toBeInstanceOf(LedgerError);
@@ -56,12 +56,12 @@ test("limits that were read are written so that they read the same", () => {
   );
 });
 
-test("no rule for subjects matches every certificate", () => {
+test("no rule for subjects matches every certificate", async () => {
   expect(parseSubjectRule('"O=Example, Inc.,cn=a b" read:*').attributes).toEqual([
     "O=Example, Inc.",
     "CN=a b",
   ]);
-  fc.assert(
+  await fc.assert(
     fc.property(words("CN=", "CN=a", ",O=b"), (subject) => {
       const rule = attempt(() => parseSubjectRule(`${subject} read:*`));
       if (rule instanceof Error) expect(rule).not.toBeInstanceOf(TypeError);
@@ -70,10 +70,10 @@ test("no rule for subjects matches every certificate", () => {
   );
 });
 
-test("no rule on sub matches a subject that continues a name", () => {
+test("no rule on sub matches a subject that continues a name", async () => {
   for (const bad of ["sub=* read:*", "sub=repo:a* read:*", "sub=repo:*/a read:*", "repo:a read:*", "sub=a"])
     expect(() => parseClaimRule(bad)).toThrow(/^"/);
-  fc.assert(
+  await fc.assert(
     fc.property(words("a", ":", "/", ":*"), (pattern) => {
       const rule = attempt(() => parseClaimRule(`sub=${pattern} read:*`));
       if (rule instanceof Error) expect(rule).not.toBeInstanceOf(TypeError);
@@ -82,8 +82,8 @@ test("no rule on sub matches a subject that continues a name", () => {
   );
 });
 
-test("a claim gives its scopes, whatever stands beside them", () => {
-  fc.assert(
+test("a claim gives its scopes, whatever stands beside them", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (other) => {
       expect(scopesIn({ a: other }, "a.constructor.name")).toEqual([]);
       for (const payload of [{ a: { b: [other, "read:x"] } }, { "a.b": "openid read:x", a: other }])

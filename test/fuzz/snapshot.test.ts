@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { LedgerError } from "../../src/core/errors.ts";
 import { hex } from "../../src/core/hex.ts";
@@ -66,8 +66,8 @@ function outcome(bytes: Uint8Array, chunkBytes: number): string {
 const validOutcome = outcome(valid, valid.length);
 const chunkBytes = fc.integer({ min: 1, max: 4000 });
 
-test("a damaged snapshot is refused with INVALID_ARGUMENT, whatever the damage", () => {
-  fc.assert(
+test("a damaged snapshot is refused with INVALID_ARGUMENT, whatever the damage", async () => {
+  await fc.assert(
     fc.property(mutations, chunkBytes, (changes, size) => {
       const bytes = mutated(valid, changes);
       fc.pre(Buffer.compare(bytes, valid) !== 0);
@@ -77,10 +77,10 @@ test("a damaged snapshot is refused with INVALID_ARGUMENT, whatever the damage",
   );
 });
 
-test("a snapshot of damaged parts with a right digest is refused, or has the same entries", () => {
+test("a snapshot of damaged parts with a right digest is refused, or has the same entries", async () => {
   // The time in the header is anyone's to choose, and one content has many compressed forms.
   const body = valid.subarray(0, -32);
-  fc.assert(
+  await fc.assert(
     fc.property(mutations, chunkBytes, (changes, size) => {
       expect(outcome(sealed(mutated(body, changes)), size)).toBeOneOf([
         validOutcome,
@@ -91,8 +91,8 @@ test("a snapshot of damaged parts with a right digest is refused, or has the sam
   );
 });
 
-test("damaged entries in a well-formed block are refused with INVALID_ARGUMENT", () => {
-  fc.assert(
+test("damaged entries in a well-formed block are refused with INVALID_ARGUMENT", async () => {
+  await fc.assert(
     fc.property(mutations, chunkBytes, (changes, size) => {
       const bytes = mutated(plain, changes);
       fc.pre(bytes.length > 0);
@@ -102,8 +102,8 @@ test("damaged entries in a well-formed block are refused with INVALID_ARGUMENT",
   );
 });
 
-test("any bytes are refused with INVALID_ARGUMENT", () => {
-  fc.assert(
+test("any bytes are refused with INVALID_ARGUMENT", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), fc.boolean(), chunkBytes, (bytes, hasHeader, size) => {
       expect(outcome(hasHeader ? joined(header, bytes) : bytes, size)).toBe("INVALID_ARGUMENT Snapshot");
     }),

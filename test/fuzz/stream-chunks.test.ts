@@ -1,14 +1,14 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Chunk, chunkOf, textOf } from "../../src/adapters/ai-sdk/chunks.ts";
 
-test("any piece of a stream comes back from its stored form unchanged", () => {
+test("any piece of a stream comes back from its stored form unchanged", async () => {
   const value = fc.oneof(
     fc.json(),
     fc.string(),
     fc.constantFrom("1.0", "-0", "1e999", '"\uD800"', '1,"0":2'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom("data: ", "data:", ""),
       value,

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LedgerError } from "../../src/core/errors.ts";
 import { hex } from "../../src/core/hex.ts";
 import { verifyTimestamp } from "../../src/record/proofs/timestamp-signature.ts";
@@ -17,8 +17,8 @@ function reasonOf(action: () => unknown): string | undefined {
   }
 }
 
-test("a request has any nonce as the shortest integer without a sign", () => {
-  fc.assert(
+test("a request has any nonce as the shortest integer without a sign", async () => {
+  await fc.assert(
     fc.property(fc.bigInt(0n, 2n ** 64n - 1n), fc.nat(64), (random, shift) => {
       const value = random >> BigInt(shift);
       const nonce = Buffer.from(value.toString(16).padStart(16, "0"), "hex");
@@ -32,8 +32,8 @@ test("a request has any nonce as the shortest integer without a sign", () => {
   );
 });
 
-test("random bytes are no timestamp", () => {
-  fc.assert(
+test("random bytes are no timestamp", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
       const response = Uint8Array.of(tags.sequence, bytes.length, ...bytes);
       expect(reasonOf(() => readTimestamp(response))).toBe("TIMESTAMP_MALFORMED");
@@ -50,7 +50,7 @@ test.skipIf(!hasOpenssl)("a changed timestamp is refused, or says the same (need
   const response = await authority.stamp(timestampRequest(new Uint8Array(32), new Uint8Array(8).fill(1)));
   const { signed } = readTimestamp(response);
   const change = fc.tuple(fc.noBias(fc.nat(response.length - 1)), fc.nat(255));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { minLength: 1, maxLength: 2 }), (changes) => {
       const changed = response.slice();
       for (const [at, byte] of changes) changed[at] = byte;

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readIssued, readRevoked, readVoided } from "../../src/record/access/records.ts";
 import { parseScope, scopeText } from "../../src/record/access/scopes.ts";
 import { parseTicket, ticketKey, ticketText } from "../../src/record/access/ticket-text.ts";
@@ -28,8 +28,8 @@ function unlessRefused<T>(parse: () => T): T | undefined {
   }
 }
 
-test("every typo in a token is noticed", () => {
-  fc.assert(
+test("every typo in a token is noticed", async () => {
+  await fc.assert(
     fc.property(
       tokens,
       typos,
@@ -39,8 +39,8 @@ test("every typo in a token is noticed", () => {
   );
 });
 
-test("a ticket is read as it was made, and no changed one is genuine", () => {
-  fc.assert(
+test("a ticket is read as it was made, and no changed one is genuine", async () => {
+  await fc.assert(
     fc.property(
       tokens,
       fc.string({ unit: anyCodePoint }),
@@ -56,9 +56,9 @@ test("a ticket is read as it was made, and no changed one is genuine", () => {
   );
 });
 
-test("a scope is refused, or is written as it was given", () => {
+test("a scope is refused, or is written as it was given", async () => {
   const rest = fc.string({ unit: fc.constantFrom("a", "*", ":", "/", "\n", "\ud800", "😀"), maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom("read:", "erase", "grant", ""), rest, (verb, more) => {
       const text = unlessRefused(() => scopeText(parseScope(verb + more)));
       return text === undefined || (text === verb + more && text.isWellFormed() && !/\n|\*./.test(text));
@@ -67,8 +67,8 @@ test("a scope is refused, or is written as it was given", () => {
   );
 });
 
-test("other payloads are no records", () => {
-  fc.assert(
+test("other payloads are no records", async () => {
+  await fc.assert(
     fc.property(
       fc.oneof(
         fc.uint8Array(),

@@ -1,7 +1,7 @@
 /** Policies, requests to a witness and evidence in two steps: read as they were written, or refused. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { verifyEvidence } from "../../src/client/evidence.ts";
 import { LedgerError } from "../../src/core/errors.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
@@ -29,10 +29,10 @@ const witnessKey = (ordinal: number): string =>
 const witnesses = [1, 2, 3, 4].map((ordinal) => `witness w${ordinal} ${witnessKey(ordinal)}\n`).join("");
 const logKey = formatVerifierKey("node", rawPublicKey(sampleKey(9)), hasher);
 
-test("a quorum counts groups of groups", () => {
+test("a quorum counts groups of groups", async () => {
   const text = `\u{FEFF}  # two of ours, and theirs\r\n\n${witnesses}group ours\t2 w1 w2 w3 \ngroup both all ours w4\nquorum both`;
   const policy = parsePolicy(text, hasher);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.subarray(["w1", "w2", "w3", "w4"]), (names) => {
       expect(meetsQuorum(policy, names)).toBe(names.includes("w4") && names.length >= 3);
     }),
@@ -54,7 +54,7 @@ test.each([
   expect(() => parsePolicy(`${witnesses}${lines}\nquorum w1\n`, hasher)).toThrow(said);
 });
 
-test("any lines are refused by their number, or are a policy that is written so that it reads the same", () => {
+test("any lines are refused by their number, or are a policy that is written so that it reads the same", async () => {
   const word = fc.constantFrom(
     "w1",
     "w2",
@@ -74,7 +74,7 @@ test("any lines are refused by their number, or are a policy that is written so 
     fc.constantFrom("group", "group", "log", "witness", "quorum", ""),
     fc.array(word, { maxLength: 4 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line, { maxLength: 3 }), (lines) => {
       const text = `${witnesses}${lines.map((words) => `${words.flat().join(" ")}\n`).join("")}quorum w1\n`;
       let written: string;
@@ -89,9 +89,9 @@ test("any lines are refused by their number, or are a policy that is written so 
   );
 });
 
-test("a request to a witness has one way of being written", () => {
+test("a request to a witness has one way of being written", async () => {
   const unit = fc.constantFrom("old ", "0", "7", "\n", "\n\n", `${"A".repeat(43)}=\n`, "=", " ", "é");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom("", "old 7\n"), fc.string({ unit }), (start, rest) => {
       const request = parseAddCheckpoint(start + rest);
       if (typeof request !== "string") expect(formatAddCheckpoint(request)).toBe(start + rest);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LedgerError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
 import { type GroupMember, type GroupMessage, GroupTable } from "../../src/record/groups/groups.ts";
@@ -122,13 +122,13 @@ describe("GroupTable", () => {
     ]);
   });
 
-  test("has whoever has a link, whatever joins and leaves", () => {
+  test("has whoever has a link, whatever joins and leaves", async () => {
     const step = fc.record({
       joins: fc.boolean(),
       link: fc.integer({ min: 0, max: 3 }),
       id: fc.constantFrom("a", "b", "c"),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const table = new GroupTable<number>();
         const model = new Map<string, Set<number>>();

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { assert as invariant } from "../../src/core/assert.ts";
 import type { Hasher } from "../../src/core/hasher.ts";
@@ -52,8 +52,8 @@ describe.each(implementations)("%s", (_name, hasher) => {
     expect([hex(hasher.sha256(bytes)), hex(stream.digest())]).toEqual([expected, expected]);
   });
 
-  test("stream() gives the digest of the whole for any pieces", () => {
-    fc.assert(
+  test("stream() gives the digest of the whole for any pieces", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 150 }), { maxLength: 12 }), (pieces) => {
         const stream = hasher.stream();
         for (const piece of pieces) stream.update(piece);
@@ -62,9 +62,9 @@ describe.each(implementations)("%s", (_name, hasher) => {
     );
   });
 
-  test("streams do not disturb each other or single digests, in any order of use", () => {
+  test("streams do not disturb each other or single digests, in any order of use", async () => {
     const step = fc.record({ stream: fc.nat(3), bytes: fc.uint8Array({ maxLength: 80 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const streams = Array.from({ length: 4 }, () => ({
           stream: hasher.stream(),

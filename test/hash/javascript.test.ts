@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createJavaScriptHasher } from "../../src/hash/javascript.ts";
 import { loadPortableHasher } from "../../src/hash/portable.ts";
 import { selfCheck } from "../../src/hash/self-check.ts";
@@ -12,9 +12,9 @@ test("gives the published digests", () => {
   expect(selfCheck(hasher)).toBeUndefined();
 });
 
-test("gives the digests and the trees of WebAssembly", () => {
+test("gives the digests and the trees of WebAssembly", async () => {
   const messages = fc.array(fc.uint8Array({ maxLength: 1100, size: "max" }), { maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(messages, fc.constantFrom("rfc6962", "seed"), (batch, profile) => {
       const leaves = hasher.sha256Many(batch);
       expect(leaves).toEqual(wasm.sha256Many(batch));

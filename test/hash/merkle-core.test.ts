@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { hashBytes, type Hasher } from "../../src/core/hasher.ts";
 import { hex } from "../../src/core/hex.ts";
 import { chooseHasher } from "../../src/hash/load-hasher.ts";
@@ -37,9 +37,9 @@ describe.each(implementations)("%s", (_name, hasher) => {
     }
   });
 
-  test("sha256Many() agrees with the reference for messages of any lengths", () => {
+  test("sha256Many() agrees with the reference for messages of any lengths", async () => {
     const some = fc.array(fc.uint8Array({ maxLength: 400 }), { maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(some, (messages) => {
         expect(hex(hasher.sha256Many(messages))).toBe(hex(referenceHasher.sha256Many(messages)));
       }),

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, spyOn, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { limits } from "../../src/core/limits.ts";
 import { headerBlock } from "../../src/api/http2/hpack.ts";
 import { until } from "../support/until.ts";
@@ -52,7 +52,7 @@ test("any split of the bytes gives the same requests and answers", async () => {
   );
   const cuts = fc.array(fc.oneof(fc.nat(12), fc.nat(100_000)), { maxLength: 100, size: "max" });
   await fc.assert(
-    fc.asyncProperty(parts, cuts, async (sent, sizes) => {
+    fc.property(parts, cuts, async (sent, sizes) => {
       const data = sent.map(({ id, size, pad }) =>
         raw(DATA, PADDED, id, Buffer.of(pad), pattern(size, pad), zeros(pad)),
       );
@@ -87,7 +87,7 @@ describe("answers", () => {
     );
     const total = 150_000;
     await fc.assert(
-      fc.asyncProperty(steps, async (changes) => {
+      fc.property(steps, async (changes) => {
         const client = new MemoryClient();
         for (const id of [1, 3] as const) {
           const stream = client.open();

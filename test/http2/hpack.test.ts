@@ -1,5 +1,5 @@
 import { expect, spyOn, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { HeaderDecoder, headerBlock } from "../../src/api/http2/hpack.ts";
 import { pythonWith } from "../support/python.ts";
 import { block, hex } from "./raw-frames.ts";
@@ -29,9 +29,10 @@ test.skipIf(python === undefined)("header blocks agree with Python's hpack in bo
     fc.boolean(),
   );
   const size = fc.oneof({ arbitrary: fc.constant(null), weight: 20 }, fc.nat(4096));
-  const lists = fc
-    .sample(fc.record({ fields: fc.array(field), huffman: fc.boolean(), size }), 300)
-    .flatMap((list) => [list, { ...list, size: null }]);
+  const drawn = await fc.sample(fc.record({ fields: fc.array(field), huffman: fc.boolean(), size }), {
+    numRuns: 300,
+  });
+  const lists = drawn.flatMap((list) => [list, { ...list, size: null }]);
   const pairs = lists.map(({ fields }) => fields.map(([one, value]): [string, string] => [one, value]));
   const asked = lists.map((list, at) => ({ ...list, own: headerBlock(pairs[at] ?? []).toHex() }));
   const { stdout } = Bun.spawn([python ?? "", "-X", "utf8", "-c", peer], {
@@ -47,13 +48,13 @@ test.skipIf(python === undefined)("header blocks agree with Python's hpack in bo
   expect(answers.map(([, read]) => read)).toEqual(pairs);
 });
 
-test("a string that is remembered is not taken for one that is nearly the same", () => {
+test("a string that is remembered is not taken for one that is nearly the same", async () => {
   const decoder = new HeaderDecoder();
   const field = fc.tuple(
     fc.constantFrom("authorization", "cookie", "x", "y"),
     fc.stringMatching(/^[ab]{2,3}$/),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(field), (fields) => {
       const block = Buffer.from(headerBlock(fields));
       expect(decoder.decode(block, 0, block.length)?.map(({ name, value }) => [name, value])).toEqual(fields);

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { scopeText } from "../../src/record/access/scopes.ts";
 import { matchesClaims, parseClaimRule } from "../../src/record/identity/claim-rules.ts";
 import { readRuleFile } from "../../src/server/rule-file.ts";
@@ -75,8 +75,8 @@ const textOf = (...units: string[]) =>
 const name = textOf("a", "é", ".", ":", "/", "https://", "__proto__");
 const value = textOf("a", "B", " ", ",", "=", "/", ":", "\\", "#", ".", "é");
 
-test("a quoted rule matches its value at its path, and no other value", () => {
-  fc.assert(
+test("a quoted rule matches its value at its path, and no other value", async () => {
+  await fc.assert(
     fc.property(fc.array(name, { minLength: 1, maxLength: 3 }), value, value, (path, wanted, other) => {
       const rule = parseClaimRule(`"${path.join(".")}=${wanted}"\tread:a  erase:b`);
       const nested = (held: object): object => path.reduceRight((inner, key) => ({ [key]: inner }), held);
@@ -88,9 +88,9 @@ test("a quoted rule matches its value at its path, and no other value", () => {
   );
 });
 
-test("any line is refused with a reason, or is a rule that a token without claims does not match", () => {
+test("any line is refused with a reason, or is a rule that a token without claims does not match", async () => {
   const part = textOf("a", "sub", "=", ".", "/", "/*", "*", '"', " ", ",", "\0");
-  fc.assert(
+  await fc.assert(
     fc.property(part, part, (left, right) => {
       let isMatch = false;
       try {

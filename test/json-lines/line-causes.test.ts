@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { metadataText } from "../../src/cli/text.ts";
 import { causesText, referenceText } from "../../src/core/causes.ts";
 import { causesMetadataName, type Entry } from "../../src/core/entry.ts";
@@ -13,13 +13,13 @@ function entryWith(stored: string, lamport = 1n): Entry {
   return { id: "i", key: "k", payload: new Uint8Array(0), sequence: 1, appendedAtNs: 0n, metadata, lamport };
 }
 
-test("the causes of a readable line name the same entries in a new line, and none in a copy", () => {
+test("the causes of a readable line name the same entries in a new line, and none in a copy", async () => {
   const contextId = fc.string({
     unit: fc.constantFrom("a", "@", "1", " ", ",", '"', "\\", "/", "ä"),
     minLength: 1,
   });
   const reference = fc.record({ contextId, sequence: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(reference, { minLength: 1 }), (references) => {
       const line = readableLine(
         entryWith(causesText(references.map((each) => ({ ...each, contentHash })))),

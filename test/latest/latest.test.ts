@@ -1,5 +1,5 @@
 import { expect, spyOn, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { shares } from "../../src/core/memory-shares.ts";
 import { latestEntries, type LatestPage, type LatestRequest } from "../../src/answers/latest/latest.ts";
 import { ScanPool } from "../../src/answers/scan/scan-pool.ts";
@@ -121,7 +121,7 @@ async function allPages(
 test("the pages equal a plain fold, with kept tables and after a restart", async () => {
   const step = fc.oneof({ arbitrary: appended, weight: 7 }, erased, asked);
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 30, maxLength: 90 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 30, maxLength: 90 }), async (steps) => {
       const world = ledgerWorld();
       world.clock.wallNs = 1n;
       const [call, history] = [callOf(world), [] as Version[]];

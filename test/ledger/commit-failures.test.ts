@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Appended } from "../../src/record/ledger/append-unit.ts";
 import { nextTurn, outcomeOf } from "../support/ledger-clock.ts";
 import { RecordingSink } from "../support/ledger-sink.ts";
@@ -245,7 +245,7 @@ test("whatever commits do: no gaps, what was acknowledged is there, what failed 
     turns: fc.nat(3),
   });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fault, { maxLength: 12 }),
       fc.array(call, { maxLength: 25 }),
       fc.nat(3),

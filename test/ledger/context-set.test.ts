@@ -1,5 +1,5 @@
 import { expect, spyOn, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeResumeToken } from "../../src/core/cursor.ts";
 import { shares } from "../../src/core/memory-shares.ts";
 import { ContextSet } from "../../src/record/ledger/context-set.ts";
@@ -41,7 +41,7 @@ test("a set answers every request as the ledger does, from one read", async () =
   });
   const reads = spyOn(ledger, "get");
   await fc.assert(
-    fc.asyncProperty(requests, async (request) => {
+    fc.property(requests, async (request) => {
       const expected = plain(await ledger.get(request));
       reads.mockClear();
       expect(plain(await set.get(request))).toEqual(expected);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeResumeToken } from "../../src/core/cursor.ts";
 import { encodeEntry } from "../../src/core/entry-wire.ts";
 import type { GetResult } from "../../src/record/ledger/reader.ts";
@@ -156,7 +156,7 @@ describe("get() with the newest first", () => {
       key: fc.constantFrom("", "rare", "often", "none"),
     });
     await fc.assert(
-      fc.asyncProperty(range, fc.nat({ max: 1302 }), async (asked, limit) => {
+      fc.property(range, fc.nat({ max: 1302 }), async (asked, limit) => {
         const oldest = sequences(await get(ledger, "c", asked)).toReversed();
         const newest = sequences(await get(ledger, "c", { ...asked, limit, newestFirst: true }));
         expect(newest).toEqual(limit === 0 ? oldest : oldest.slice(0, limit));
@@ -392,7 +392,7 @@ test("get() answers as a plain array would, whatever is asked, page after page",
     maxBytes: fc.oneof(fc.constant(0), fc.integer({ min: 1, max: 2000 })),
   });
   await fc.assert(
-    fc.asyncProperty(model, fc.array(asked, { minLength: 1, maxLength: 5 }), async (entries, queries) => {
+    fc.property(model, fc.array(asked, { minLength: 1, maxLength: 5 }), async (entries, queries) => {
       const { ledger } = ledgerWorld();
       const batch = entries.map(({ key, size }, i) => ({ key, payload: `${i}`.padEnd(size, ".") }));
       await Promise.all(batch.map((parts) => append(ledger, "c", parts)));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { idempotentId } from "../../src/core/entry-id.ts";
 import type { LedgerError } from "../../src/core/errors.ts";
 import type { Appended } from "../../src/record/ledger/append-unit.ts";
@@ -349,7 +349,7 @@ describe("random appends, retries, failures and restarts", () => {
 
   test("give each key one entry, and every acknowledged entry its place", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
         let { ledger, store, clock } = ledgerWorld();
         const acknowledged: { context: string; appended: Appended[] }[] = [];
         let running: Promise<unknown>[] = [];

@@ -1,5 +1,5 @@
 import { expect, spyOn, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anonymous } from "../../src/record/access/caller.ts";
 import { listRecentReadable } from "../../src/record/access/readable-list.ts";
 import { covers, onContext, parseScopes } from "../../src/record/access/scopes.ts";
@@ -113,7 +113,7 @@ test("a caller gets exactly the contexts of its scopes, in order", async () => {
   const name = (minLength: number) => fc.string({ unit: fc.constantFrom("a", "b"), minLength, maxLength: 3 });
   const patterns = fc.array(fc.tuple(name(1), fc.constantFrom("", "*")), { minLength: 1 });
   await fc.assert(
-    fc.asyncProperty(patterns, name(0), fc.integer({ min: 1, max: 3 }), async (allowed, prefix, limit) => {
+    fc.property(patterns, name(0), fc.integer({ min: 1, max: 3 }), async (allowed, prefix, limit) => {
       const scopes = parseScopes(allowed.map((parts) => `read:${parts.join("")}`));
       const pass = { caller: { ...anonymous, scopes }, demand() {} };
       const listRecent: LedgerApi["listRecent"] = (range) => listRecentReadable(pass, range, world.ledger);
@@ -145,7 +145,7 @@ test("a page token is read as it was written, and any other text is refused", as
     appendedAtNs: fc.bigInt(0n, limits.timeNsMax),
     contextId: fc.string({ unit: anyCodePoint, minLength: 1 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(positions, (position) => {
       expect(parsePageToken(formatPageToken(position), "page_token")).toEqual(position);
     }),

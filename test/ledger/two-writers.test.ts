@@ -5,7 +5,7 @@
  */
 
 import { expect, spyOn, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { packHashes } from "../../src/core/hasher.ts";
 import type { OtherWriters, StoreNews } from "../../src/record/ledger/store-port.ts";
 import { completedSubtrees } from "../../src/record/proofs/completed-subtrees.ts";
@@ -211,51 +211,47 @@ test("in whatever order the store answers: each key once, each writer in order, 
     key: fc.constantFrom("", "", "k", "l", "m"),
     reads: fc.boolean(),
   });
-  const property = fc.asyncProperty(
-    fc.scheduler(),
-    fc.array(call, { maxLength: 12 }),
-    async (order, calls) => {
-      const [a, b] = twoWriters();
-      const late =
-        <Args extends unknown[], T>(work: (...args: Args) => Promise<T>) =>
-        (...args: Args) =>
-          order.schedule(Promise.resolve()).then(() => order.schedule(work(...args)));
-      for (const { store } of [a, b]) {
-        store.head = late(store.head.bind(store));
-        store.findByIds = late(store.findByIds.bind(store));
-        store.commit = late(store.commit.bind(store));
-      }
-      const began: number[] = [];
-      const answers = await order.waitFor(
-        Promise.all(
-          calls.map(async ({ isFirst, key, reads }, i) => {
-            const { ledger } = isFirst ? a : b;
-            await order.schedule(Promise.resolve());
-            if (reads) await get(ledger, "c");
-            began.push(i);
-            const answer = await append(ledger, "c", { idempotencyKey: key, payload: key || `${i}` });
-            return { ...answer, root: (await ledger.prove("c", [answer]))[0]?.root };
-          }),
-        ),
+  const property = fc.property(fc.scheduler(), fc.array(call, { maxLength: 12 }), async (order, calls) => {
+    const [a, b] = twoWriters();
+    const late =
+      <Args extends unknown[], T>(work: (...args: Args) => Promise<T>) =>
+      (...args: Args) =>
+        order.schedule(Promise.resolve()).then(() => order.schedule(work(...args)));
+    for (const { store } of [a, b]) {
+      store.head = late(store.head.bind(store));
+      store.findByIds = late(store.findByIds.bind(store));
+      store.commit = late(store.commit.bind(store));
+    }
+    const began: number[] = [];
+    const answers = await order.waitFor(
+      Promise.all(
+        calls.map(async ({ isFirst, key, reads }, i) => {
+          const { ledger } = isFirst ? a : b;
+          await order.schedule(Promise.resolve());
+          if (reads) await get(ledger, "c");
+          began.push(i);
+          const answer = await append(ledger, "c", { idempotencyKey: key, payload: key || `${i}` });
+          return { ...answer, root: (await ledger.prove("c", [answer]))[0]?.root };
+        }),
+      ),
+    );
+    const stored = await order.waitFor(payloads(a));
+    expect(stored.toSorted()).toEqual([...new Set(calls.map(({ key }, i) => key || `${i}`))].sort());
+    for (const [i, { sequence, root }] of answers.entries()) {
+      expect(stored[sequence - 1]).toBe(calls[i]?.key || `${i}`);
+      const head = b.ledger.integrity.treeHead(
+        { kind: "context", contextId: "c" },
+        BigInt(sequence),
+        "rfc6962",
       );
-      const stored = await order.waitFor(payloads(a));
-      expect(stored.toSorted()).toEqual([...new Set(calls.map(({ key }, i) => key || `${i}`))].sort());
-      for (const [i, { sequence, root }] of answers.entries()) {
-        expect(stored[sequence - 1]).toBe(calls[i]?.key || `${i}`);
-        const head = b.ledger.integrity.treeHead(
-          { kind: "context", contextId: "c" },
-          BigInt(sequence),
-          "rfc6962",
-        );
-        expect(root).toEqual((await order.waitFor(head)).root);
-      }
-      for (const side of [true, false]) {
-        const own = began.filter((i) => calls[i]?.isFirst === side && answers[i]?.duplicate === false);
-        const sequences = own.map((i) => answers[i]?.sequence ?? 0);
-        expect(sequences).toEqual(sequences.toSorted((x, y) => x - y));
-      }
-    },
-  );
+      expect(root).toEqual((await order.waitFor(head)).root);
+    }
+    for (const side of [true, false]) {
+      const own = began.filter((i) => calls[i]?.isFirst === side && answers[i]?.duplicate === false);
+      const sequences = own.map((i) => answers[i]?.sequence ?? 0);
+      expect(sequences).toEqual(sequences.toSorted((x, y) => x - y));
+    }
+  });
   await fc.assert(property, { numRuns: sized(60, 150) });
 });
 
@@ -276,7 +272,7 @@ test("subtrees are those of the stored rows, whoever wrote them and whichever co
     fc.constantFrom("a", "a", "a", "b", "lost", "unanswered"),
     fc.constantFrom(1, 64, 128, 255, 300),
   );
-  const property = fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 12 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 8, maxLength: 12 }), async (steps) => {
     const [a, b] = twoWriters();
     await append(a.ledger, "c", { payload: "first" });
     for (const [kind, count] of steps) {

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeResumeToken, parseResumeToken } from "../../src/core/cursor.ts";
 import type { StoredEntry } from "../../src/record/ledger/store-port.ts";
 import type { Span } from "../../src/record/ledger/tail.ts";
@@ -79,7 +79,7 @@ const step = fc.oneof(
 
 test("watchers that are slow, cut off and resumed see every matching entry once, in order, also across loads", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 50 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 50 }), async (steps) => {
       const { ledger, store } = ledgerWorld();
       const clients: Client[] = [];
       const start = async (client: Client): Promise<void> => {

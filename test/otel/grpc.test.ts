@@ -2,7 +2,7 @@ import { connect } from "node:http2";
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { Code } from "@connectrpc/connect";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { framed } from "../../src/api/rpc/fast/plain-answers.ts";
 import { bearer, type GuardedServer, startGuarded } from "../access/guarded-server.ts";
 import { newId, stored } from "../adapters/otel/requests.ts";
@@ -75,7 +75,7 @@ test("a span is stored once, however it is cut or compressed, and is measured", 
   const traceId = newId();
   const message = requestOf(span(traceId, "chat"));
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 1, max: 12 }), fc.boolean(), async (cut, isCompressed) => {
+    fc.property(fc.integer({ min: 1, max: 12 }), fc.boolean(), async (cut, isCompressed) => {
       const frame = isCompressed ? gzipped(message) : framed(message);
       const { code, body } = await call([frame.subarray(0, cut), frame.subarray(cut)], gzip);
       expect([code, body]).toEqual([0, Buffer.alloc(5)]);

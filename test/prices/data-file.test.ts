@@ -1,7 +1,7 @@
 /** Data files of genai-prices. Those in data-files/ are excerpts of the published ones, under the licence of the built-in list. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LedgerError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
 import { builtInDate } from "../../src/readers/prices/list/built-in-version.ts";
@@ -145,22 +145,18 @@ test.each([
 
 test("a file with any value replaced is refused, or gives no cost but an amount", async () => {
   const values = [...v2.matchAll(/(?<=":)(?:"[^"]*"|[\d.]+)/g)];
-  const property = fc.asyncProperty(
-    fc.constantFrom(...values),
-    fc.json(),
-    async ({ index, 0: old }, json) => {
-      let list: LoadedList;
-      try {
-        list = listOf(v2.slice(0, index) + json + v2.slice(index + old.length));
-      } catch (error) {
-        return error instanceof LedgerError;
-      }
-      for (const model of ["claude-sonnet-4-5", "o3", "deepseek-chat"]) {
-        const [total = 0] = await spendWith(list, model);
-        if (!(Number(total) >= 0)) return false;
-      }
-      return true;
-    },
-  );
+  const property = fc.property(fc.constantFrom(...values), fc.json(), async ({ index, 0: old }, json) => {
+    let list: LoadedList;
+    try {
+      list = listOf(v2.slice(0, index) + json + v2.slice(index + old.length));
+    } catch (error) {
+      return error instanceof LedgerError;
+    }
+    for (const model of ["claude-sonnet-4-5", "o3", "deepseek-chat"]) {
+      const [total = 0] = await spendWith(list, model);
+      if (!(Number(total) >= 0)) return false;
+    }
+    return true;
+  });
   await fc.assert(property, { numRuns: sized(200, 5000) });
 });

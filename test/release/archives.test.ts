@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { readFileSync, statSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { tarGzipArchive } from "../../scripts/release/tar.ts";
 import { type ArchiveMember, inFolder, textMember } from "../../scripts/steps/archive-member.ts";
 import { outputOf } from "../../scripts/steps/run.ts";
@@ -20,12 +20,12 @@ const members: readonly ArchiveMember[] = [
   textMember(`p/${"n".repeat(99)}`, "one byte more"),
   textMember(`${"p".repeat(155)}/${"n".repeat(100)}`, "a full prefix"),
   textMember("with space/größe.md", "UTF-8"),
-  ...fc
-    .sample(fc.array(fc.stringMatching(/^[a-z]{20,45}$/), { minLength: 1, maxLength: 4 }), {
+  ...(
+    await fc.sample(fc.array(fc.stringMatching(/^[a-z]{20,45}$/), { minLength: 1, maxLength: 4 }), {
       seed: 37,
       numRuns: 30,
     })
-    .map((parts, index) => textMember(`random-${index}/${parts.join("/")}`, parts.join())),
+  ).map((parts, index) => textMember(`random-${index}/${parts.join("/")}`, parts.join())),
 ];
 
 function expectMembersIn(folder: string): void {

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { withShippedLinks } from "../../scripts/release/shipped-links.ts";
 import { relativeLinks } from "./relative-links.ts";
 
@@ -47,9 +47,9 @@ test.each(rewritten)("%j becomes text, or a link into the repository", (text, as
   expect(withShippedLinks(text, "docs/a.md", { paths, sourceUrl })).toBe(asLink);
 });
 
-test("in any mixture, a Markdown parser finds all links to shipped files and no other", () => {
+test("in any mixture, a Markdown parser finds all links to shipped files and no other", async () => {
   const pieces = [...kept, ...rewritten.map(([text]) => text), "words", "\n\n", "[1]", "(aside)", "`code`"];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...pieces)), (chosen) => {
       const page = chosen.join(" ");
       const shipped = relativeLinks(page).filter((link) => /\.md$|examples\/$/.test(link));

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { create, toBinary } from "@bufbuild/protobuf";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { WireReader } from "../../src/core/wire-reader.ts";
 import {
   AppendBatchResponseSchema,
@@ -35,9 +35,9 @@ const receipt = fc.record(
   { requiredKeys: ["id", "sequence", "appendedAtNs", "lamport", "contentHash", "duplicate"] },
 );
 
-test("receipts are written as protobuf-es writes them", () => {
+test("receipts are written as protobuf-es writes them", async () => {
   const some = fc.array(receipt, { minLength: 1, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(some, fc.constantFrom(1, 2, 300), fc.integer({ min: 1, max: 3 }), (few, times, copies) => {
       const durability = { copies, holders: copies };
       const all = Array.from({ length: times }, () => few.map((one) => ({ ...one, ...durability }))).flat();

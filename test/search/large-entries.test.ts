@@ -1,7 +1,7 @@
 /** Large entries take the main thread for short steps only, and are found like small ones. */
 
 import { expect, spyOn, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { limits } from "../../src/core/limits.ts";
 import { excerptOf } from "../../src/indexes/search/documents/excerpt.ts";
 import { Matcher } from "../../src/indexes/search/documents/matcher.ts";
@@ -150,7 +150,7 @@ test("the excerpt of a long entry shows the passage with the most query words", 
   expect(excerptOf(entry, query, 40)).toBe("…filler green tea from Uji filler…");
 });
 
-test("steps of any length visit the words of one pass", () => {
+test("steps of any length visit the words of one pass", async () => {
   const unit = fc.constantFrom(
     " ",
     "aB",
@@ -164,7 +164,7 @@ test("steps of any length visit the words of one pass", () => {
     "😀",
     "QUJDa0RFRkc".repeat(4),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, maxLength: 40 }), fc.integer({ min: 1, max: 9 }), (text, step) => {
       const [whole, stepped]: [unknown[], unknown[]] = [[], []];
       visitWords(text, (...visit) => whole.push(visit));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import type { Commit, Head, HeadChange, NewRow } from "../../src/record/ledger/store-port.ts";
 import { packCommit, unpackCommit } from "../../src/record/store/packed-commit.ts";
@@ -51,9 +51,9 @@ const unpacked = ({ rows, heads }: Pick<Commit, "rows" | "heads">) => ({
 const baseOf = ({ log, latest, bytes }: Head) => ({ log, latest, bytes });
 
 describe("packCommit() and unpackCommit()", () => {
-  test("give back any commit, also from a buffer that was used before", () => {
+  test("give back any commit, also from a buffer that was used before", async () => {
     let spare: ArrayBufferLike = new SharedArrayBuffer(2 ** 16);
-    fc.assert(
+    await fc.assert(
       fc.property(commit, (sample) => {
         spare = packCommit(sample, spare);
         const { blocks, heads, marks } = unpackCommit(spare);

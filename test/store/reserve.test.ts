@@ -1,7 +1,7 @@
 /** Appends leave a reserve on the disk, in which erasure makes room for them again. */
 
 import { describe, expect, setDefaultTimeout, spyOn, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import { join } from "node:path";
@@ -239,7 +239,7 @@ test("appends to a disk with room do not ask the file system", () => {
   expect(statfs).toHaveBeenCalledTimes(1);
 });
 
-test("the pieces of an erasure have each tombstone once, and each mark after the tombstones of its step", () => {
+test("the pieces of an erasure have each tombstone once, and each mark after the tombstones of its step", async () => {
   const sizes = fc.array(fc.array(fc.nat(100_000), { maxLength: 6 }), { maxLength: 6 });
   const property = fc.property(sizes, fc.nat(300_000), (all, bytesMax) => {
     const steps = all.map((own, log) => ({
@@ -259,7 +259,7 @@ test("the pieces of an erasure have each tombstone once, and each mark after the
       if (freed.length > 1) expect(freed.reduce((sum, bytes) => sum + bytes)).toBeLessThanOrEqual(bytesMax);
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test("the steps that erase a long trace end between its blocks", async () => {

@@ -5,7 +5,7 @@
  */
 
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { encodeUtf8 } from "../../src/core/utf8.ts";
 import { append, sampleHead, sampleRows, wholeLog } from "./sample-rows.ts";
 import type { WithStore } from "./store-contract.ts";
@@ -112,25 +112,20 @@ export function testStoreReads(withStore: WithStore): void {
     test("agrees with sorting for any ids, prefixes and pages", () =>
       withStore(async (store) => {
         const idText = fc.string({ unit: anyCodePoint, minLength: 1, maxLength: 3 });
-        const ids = [...new Set(fc.sample(idText, { numRuns: 60, seed: 1 }))];
+        const ids = [...new Set(await fc.sample(idText, { numRuns: 60, seed: 1 }))];
         for (const id of ids) await append(store, id, 1);
         const sorted = ids.toSorted((left, right) => Buffer.compare(encodeUtf8(left), encodeUtf8(right)));
         const bound = fc.oneof(fc.constant(""), fc.constantFrom(...ids), idText);
         await fc.assert(
-          fc.asyncProperty(
-            bound,
-            bound,
-            fc.integer({ min: 1, max: 70 }),
-            async (prefix, startAfter, limit) => {
-              const page = await store.list({ prefix, startAfter, limit });
-              const wanted = sorted.filter(
-                (id) =>
-                  id.startsWith(prefix) &&
-                  (startAfter === "" || Buffer.compare(encodeUtf8(id), encodeUtf8(startAfter)) > 0),
-              );
-              expect(page.map(({ contextId }) => contextId)).toEqual(wanted.slice(0, limit));
-            },
-          ),
+          fc.property(bound, bound, fc.integer({ min: 1, max: 70 }), async (prefix, startAfter, limit) => {
+            const page = await store.list({ prefix, startAfter, limit });
+            const wanted = sorted.filter(
+              (id) =>
+                id.startsWith(prefix) &&
+                (startAfter === "" || Buffer.compare(encodeUtf8(id), encodeUtf8(startAfter)) > 0),
+            );
+            expect(page.map(({ contextId }) => contextId)).toEqual(wanted.slice(0, limit));
+          }),
           { seed: 2, numRuns: 100 },
         );
       }));

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { TailIndex } from "../../src/record/store/heap/tail-index.ts";
 
 interface ModelLog {
@@ -11,8 +11,8 @@ interface ModelLog {
 const logs = fc.constantFrom(0, 1, 2 ** 32 + 1, Number.MAX_SAFE_INTEGER);
 const actions = fc.constantFrom("push", "push", "push", "pop", "mark", "unmark");
 
-test("an index has the blocks and marks of a plain map, in short and long lists", () => {
-  fc.assert(
+test("an index has the blocks and marks of a plain map, in short and long lists", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(actions, logs), { minLength: 150 }), (steps) => {
       const index = new TailIndex();
       const model = new Map<number, ModelLog>();

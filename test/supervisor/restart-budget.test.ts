@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { RestartBudget } from "../../src/system/supervisor/supervised-child.ts";
 
 const policy = { maxRestarts: 3, withinMs: 1000, backoff: { firstMs: 10, maxMs: 35 } };
@@ -18,9 +18,9 @@ for (const [name, timesMs, expected] of tables) {
   });
 }
 
-test("RestartBudget.crash() gives up exactly if more than maxRestarts crashes fall into one window", () => {
+test("RestartBudget.crash() gives up exactly if more than maxRestarts crashes fall into one window", async () => {
   const gaps = fc.array(fc.integer({ min: 0, max: 700 }), { minLength: 1, maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(gaps, fc.integer({ min: 0, max: 5 }), (gapsMs, maxRestarts) => {
       const budget = new RestartBudget({ ...policy, maxRestarts });
       const timesMs: number[] = [];

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { WorkerSpec } from "../../src/system/supervisor/spec.ts";
 import { SupervisionTree } from "../../src/system/supervisor/supervision-tree.ts";
 import { FakeClock } from "./fake-clock.ts";
@@ -19,7 +19,7 @@ const step = fc.oneof(
 
 test("SupervisionTree runs every child exactly once after any story of failures", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
       const clock = new FakeClock();
       const generous = { maxRestarts: 1000 };
       const workers = [0, 1, 2, 3].map((i) => new ScriptedWorker(`w${i}`, [], generous));
@@ -60,7 +60,7 @@ test("SupervisionTree runs every child exactly once after any story of failures"
 
 test("SupervisionTree.stop() ends every child at any moment of a story", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(step, { maxLength: 15 }),
       fc.integer({ min: 0, max: 500 }),
       async (steps, restMs) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const [firstSurrogate, surrogates, lastCodePoint] = [0xd800, 0x800, 0x10ffff];
 

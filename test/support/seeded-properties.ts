@@ -4,7 +4,7 @@
  * @module
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { testSeed } from "./test-seed.ts";
 
 fc.configureGlobal({ seed: testSeed(1) });

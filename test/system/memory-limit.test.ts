@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { findMemoryLimit, type MemoryLimit } from "../../src/system/memory-limit.ts";
 
 const MiB = 2 ** 20;
@@ -16,7 +16,7 @@ function limitWith(groups: string, mounts: string, files: Record<string, string>
 }
 
 describe("findMemoryLimit()", () => {
-  test("takes the lowest limit of nested groups", () => {
+  test("takes the lowest limit of nested groups", async () => {
     const limit = fc.option(fc.integer({ min: 1, max: 8000 }));
     const property = fc.property(fc.array(limit, { minLength: 1, maxLength: 6 }), (mibs) => {
       const files = mibs.map((mib, depth) => [
@@ -30,7 +30,7 @@ describe("findMemoryLimit()", () => {
       );
       expect(found.bytes).toBe(Math.min(...mibs.map((mib) => mib ?? 8192)) * MiB);
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 
   test("reads version 1 in a container, whose mount begins at its own group", () => {
@@ -45,12 +45,12 @@ describe("findMemoryLimit()", () => {
     );
   });
 
-  test("prefers the setting, and takes the machine's memory where files say nothing", () => {
+  test("prefers the setting, and takes the machine's memory where files say nothing", async () => {
     const files = { "/sys/fs/cgroup/memory.max": "268435456\n" };
     expect(limitWith("0::/\n", v2Mount, files, 300)).toEqual({ bytes: 300 * MiB, source: "--memory-mib" });
     const property = fc.property(fc.string(), fc.string(), (groups, mounts) => {
       expect(limitWith(groups, mounts, {})).toEqual(machine);
     });
-    fc.assert(property, { seed: 1 });
+    await fc.assert(property, { seed: 1 });
   });
 });

@@ -1,7 +1,7 @@
 import zlib from "node:zlib";
 
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { createZstd } from "../../src/system/decoders.ts";
 
@@ -16,7 +16,7 @@ function unpack(frame: Uint8Array, plainBytes: number): Uint8Array {
 describe("createZstd()", () => {
   test("gives back what it compressed", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.uint8Array({ maxLength: 5000 }), fc.nat(50), async (bytes, repeats) => {
+      fc.property(fc.uint8Array({ maxLength: 5000 }), fc.nat(50), async (bytes, repeats) => {
         const plain = new Uint8Array(Buffer.concat(Array.from({ length: repeats + 1 }, () => bytes)));
         expect(Buffer.compare(unpack(await zstd.compress(plain), plain.length), plain)).toBe(0);
       }),
@@ -138,8 +138,8 @@ describe("decompress() refuses", () => {
     expect(process.memoryUsage().rss - before).toBeLessThan(50 * MiB);
   });
 
-  test("damaged frames, or unpacks them to the right length, and fails in no other way", () => {
-    fc.assert(
+  test("damaged frames, or unpacks them to the right length, and fails in no other way", async () => {
+    await fc.assert(
       fc.property(fc.nat(frame.length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
         const damaged = frame.map((byte, i) => (i === at ? byte ^ flip : byte));
         expect(lengthOrError(() => unpack(damaged, plain.length))).toBeOneOf([plain.length, "Error"]);

@@ -1,7 +1,7 @@
 /** Spans of LangSmith and Langfuse in forms that the recorded chats do not have. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { conversationIdOf } from "../../src/readers/members.ts";
 import { stepsOf } from "../../src/readers/steps.ts";
 import { portOf } from "../conversations/contexts-port.ts";
@@ -111,7 +111,7 @@ test("any input, output and usage are read as a call", async () => {
   );
   const value = fc.oneof(fc.jsonValue(), fc.anything({ key: names, maxDepth: 4 }));
   await fc.assert(
-    fc.asyncProperty(value, value, value, async (input, output, usage_details) => {
+    fc.property(value, value, value, async (input, output, usage_details) => {
       const steps = stepsOf(
         await read(generation({ input, output, usage_details, "model.name": "small-1" })),
       );

@@ -2,7 +2,7 @@
 
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { usageCommand } from "../../src/cli/commands/usage.ts";
 import { UsageError } from "../../src/cli/errors.ts";
 import { figures, parseCondition } from "../../src/cli/usage/conditions.ts";
@@ -53,7 +53,7 @@ test.each([
   expect(() => parseCondition(text)).toThrow(advice);
 });
 
-test("any text is refused as wrong usage, or is a condition that reads the same again", () => {
+test("any text is refused as wrong usage, or is a condition that reads the same again", async () => {
   const pieces = fc.oneof(
     fc.constantFrom("", " ", "$", ".", "%", "s", "ms", "k", "<"),
     fc.nat().map(String),
@@ -67,10 +67,10 @@ test("any text is refused as wrong usage, or is a condition that reads the same 
     expect(again).toEqual(outcome);
     expect(outcome instanceof UsageError || (outcome.limit >= 0 && outcome.limit < Infinity)).toBe(true);
   });
-  fc.assert(property, { numRuns: 2000 });
+  await fc.assert(property, { numRuns: 2000 });
 });
 
-test("a written condition decides as its operator does", () => {
+test("a written condition decides as its operator does", async () => {
   const cents = fc.nat(300);
   const property = fc.property(
     cents,
@@ -82,7 +82,7 @@ test("a written condition decides as its operator does", () => {
       expect(result).toBe(holds ? "holds" : "fails");
     },
   );
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 function attempt(text: string): ReturnType<typeof parseCondition> | UsageError {

@@ -2,7 +2,7 @@
 
 import { create } from "@bufbuild/protobuf";
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { countConversations } from "../../src/answers/count/count-conversations.ts";
 import { listConversations } from "../../src/answers/list.ts";
 import { countEntries } from "../../src/answers/scan/count.ts";
@@ -113,17 +113,14 @@ test.each(["anthropic-sdk+langsmith", "anthropic-sdk+openinference", "anthropic-
 
 test("tellings count once in any order of arrival, with the gateway's bill", async () => {
   const calls = [app, sdk, gateway, ...refundChat(10, randomCallId)];
-  const property = fc.asyncProperty(
-    fc.shuffledSubarray(calls, { minLength: calls.length }),
-    async (order) => {
-      expect(await figuresOf(await worldWith(...order))).toEqual({
-        listed: [chatId, ...[10, 11, 12, 13].map((trace) => traceContext(trace))],
-        steps: { "user ok": 4, "model ok": 5, "tool ok": 1 },
-        inputTokens: 2500,
-        cost: 0.5,
-      });
-    },
-  );
+  const property = fc.property(fc.shuffledSubarray(calls, { minLength: calls.length }), async (order) => {
+    expect(await figuresOf(await worldWith(...order))).toEqual({
+      listed: [chatId, ...[10, 11, 12, 13].map((trace) => traceContext(trace))],
+      steps: { "user ok": 4, "model ok": 5, "tool ok": 1 },
+      inputTokens: 2500,
+      cost: 0.5,
+    });
+  });
   await fc.assert(property, { numRuns: sized(10, 200) });
 });
 

@@ -1,7 +1,7 @@
 /** Traced chats of several releases on a real server: the comparison and the check in each interface, and their agreement with the list. */
 
 import { afterAll, describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { runCli } from "../../src/cli/cli.ts";
 import { ClosedPipeError } from "../../src/cli/cli-io.ts";
 import { createLedgerClient, type UsageOptions } from "../../src/client/index.ts";
@@ -187,7 +187,7 @@ test("each figure is that of the list, of a count and of a report with the same 
     user: fc.constantFrom("user-1", "user-1", "user-1", "user-2"),
     end: fc.constantFrom("stop", "stop", "stop", "length", "the model is overloaded", "the key is wrong"),
   });
-  await trace("random", fc.sample(turns, sized(50, 300)));
+  await trace("random", await fc.sample(turns, { numRuns: sized(50, 300) }));
   const prefix = "otel/random/";
   const listed = async (filters: object): Promise<number> =>
     (await client.conversations({ ...filters, limit: Infinity })).conversations.length;

@@ -1,7 +1,7 @@
 /** The intervals of a usage report. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Distribution } from "../../src/answers/scan/distribution.ts";
 import { dayMs } from "../../src/core/time-text.ts";
 import type { UsageInterval } from "../../src/gen/converge/ledger/v1/usage_pb.ts";
@@ -69,7 +69,7 @@ test("each interval has the figures of a report on its own period, in any order 
   const zones = fc.constantFrom("", "Europe/Berlin", "Asia/Kathmandu", "America/Sao_Paulo", "-09:30");
   const spans = fc.constantFrom(30 * hourMs, 3 * dayMs, 61 * dayMs, 430 * dayMs, 1000 * dayMs, 4000 * dayMs);
   const places = fc.array(fc.nat(1000), { minLength: 1, maxLength: 12 });
-  const property = fc.asyncProperty(zones, spans, places, async (timeZone, spanMs, thousandths) => {
+  const property = fc.property(zones, spans, places, async (timeZone, spanMs, thousandths) => {
     const minuteOf = (part: number): number => -60_000 * Math.round((part * spanMs) / 1000 / 60_000);
     const rows = thousandths.map((part, at) => ({ steps: turn(minuteOf(part), 100 + at) }));
     const call = callWith(...rows);
@@ -92,7 +92,7 @@ test("each interval has the figures of a report on its own period, in any order 
   await fc.assert(property, { numRuns: sized(20, 300) });
 });
 
-test("joined distributions have the percentiles of one", () => {
+test("joined distributions have the percentiles of one", async () => {
   const lists = fc.array(fc.array(fc.integer({ min: 1, max: 100 }), { minLength: 1, maxLength: 30 }), {
     minLength: 1,
   });
@@ -110,5 +110,5 @@ test("joined distributions have the percentiles of one", () => {
     }
     expect(joined.percentiles([0, 50, 95, 100])).toEqual(whole.percentiles([0, 50, 95, 100]));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });

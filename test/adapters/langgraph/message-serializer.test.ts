@@ -8,7 +8,7 @@ import {
 } from "@langchain/core/messages";
 import { Send } from "@langchain/langgraph";
 import { MemorySaver } from "@langchain/langgraph-checkpoint";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { MessageSerializer } from "../../../src/adapters/langgraph/messages/serializer.ts";
 import { serializeChannel, type Serializer } from "../../../src/adapters/langgraph/serialize.ts";
 
@@ -49,7 +49,7 @@ const message = fc
 
 test("messages are dumped and loaded as by LangGraph's serializer", async () => {
   const lists = fc.array(message, { maxLength: 3 });
-  const property = fc.asyncProperty(lists, lists, data, async (messages, others, field) => {
+  const property = fc.property(lists, lists, data, async (messages, others, field) => {
     for (const value of [messages, { field, messages, 1: others }, [[], [new Send("node", { messages })]]])
       await expectUsualText(value);
     const text = await dump(usual, messages);

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { growthOf, joinPieces, piecesMax } from "../../../src/adapters/langgraph/pieces.ts";
 import { Recent } from "../../../src/adapters/langgraph/recent.ts";
 
@@ -8,14 +8,14 @@ function next(pieces: readonly string[], text: string): string[] {
   return [...pieces.slice(0, kept), ...(added === undefined ? [] : [added])];
 }
 
-test("whatever happens to a list or an object, its pieces are JSON and join to its text", () => {
+test("whatever happens to a list or an object, its pieces are JSON and join to its text", async () => {
   const item = fc.oneof(
     fc.jsonValue({ maxDepth: 2 }),
     fc.constantFrom(1, 12, "],[", [], [1], "x".repeat(200)),
   );
   const change = fc.record({ cut: fc.constantFrom(0, 0, 0, 1, 5), added: fc.array(item, { maxLength: 3 }) });
   const shape = fc.constantFrom("list", "list", "list", "object", "text");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(change, shape), { maxLength: 40, size: "max" }), (steps) => {
       let items: unknown[] = [];
       let pieces: string[] = [];

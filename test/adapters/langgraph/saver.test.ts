@@ -2,7 +2,7 @@ import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { randomBytes } from "node:crypto";
 import { Annotation, Command, interrupt, START, StateGraph } from "@langchain/langgraph";
 import { type CheckpointMetadata, emptyCheckpoint, MemorySaver } from "@langchain/langgraph-checkpoint";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LedgerSaver, type LedgerSaverOptions } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
 import { withRepeats } from "../../support/release-tier.ts";
@@ -111,7 +111,7 @@ test("savers read what a new one reads, after any checkpoints and writes of thei
     [put, { ...put, id: "1" }],
   ];
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 6 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 6 }), async (steps) => {
       const thread_id = crypto.randomUUID();
       const [first, second] = [newSaver(), newSaver()];
       for (const { writer, isWrite, id, checkpoint_ns } of steps) {
@@ -186,7 +186,7 @@ test("the copy of a first checkpoint has its values", async () => {
 test("checkpoints are ordered by id, in whatever order they were stored", async () => {
   const ids = Array.from({ length: 40 }, (_, at) => String(at).padStart(2, "0"));
   const orders = fc.shuffledSubarray(ids, { minLength: ids.length });
-  const property = fc.asyncProperty(orders, async (order) => {
+  const property = fc.property(orders, async (order) => {
     const thread = inRoot(crypto.randomUUID());
     for (const id of [...order, "07"]) await newSaver().put(thread, { ...emptyCheckpoint(), id }, loop, {});
     expect((await newSaver().get(thread))?.id).toBe("39");

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LedgerSaver } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { entryWith, hitsOf } from "../../search/documents/entries.ts";
@@ -17,7 +17,7 @@ test("each message of a thread is one hit, in whichever order its copies rank", 
   );
   expect(entries.filter((entry) => hitsOf("4711", [entry]).length > 0).length).toBeGreaterThan(4);
   expect(hitsOf("langchain kwargs checkpoint constructor pregel branch human", entries)).toEqual([]);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray(entries, { minLength: entries.length }), (order) => {
       expect(hitsOf("invoice", order).toSorted()).toEqual([
         "invoice 4711 is late",

@@ -5,7 +5,7 @@
  */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Chain } from "../../../src/adapters/langgraph/chains.ts";
 import type { Piece } from "../../../src/adapters/langgraph/piece-cache.ts";
 import { resolveLists } from "../../../src/adapters/langgraph/restore-lists.ts";
@@ -70,7 +70,7 @@ test("any value is restored to its text", async () => {
       fc.dictionary(name, tie("value"), { maxKeys: 3 }),
     ),
   }));
-  const property = fc.asyncProperty(value, async (given) => {
+  const property = fc.property(value, async (given) => {
     const payload = share(given);
     fc.pre(payload !== undefined);
     expect(await restore(payload, chain.pieces)).toBe(JSON.stringify(given));
@@ -92,7 +92,7 @@ test("a damaged form is read or refused as malformed", async () => {
     '"value::a:1"',
     "[[0]]",
   );
-  const property = fc.asyncProperty(payloads, fc.nat(), token, async (payload, place, replacement) => {
+  const property = fc.property(payloads, fc.nat(), token, async (payload, place, replacement) => {
     const tokens = payload.split(/("[^"]*"|\d+|\[\])/);
     await restore(tokens.with(place % tokens.length, replacement).join(""), vectorPieces).catch(
       (error: unknown) => expect((error as Error).message).toMatch(refusal),

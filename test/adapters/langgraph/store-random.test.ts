@@ -11,7 +11,7 @@ import {
   type Operation,
   type SearchItem,
 } from "@langchain/langgraph-checkpoint";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LedgerStore } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { isReleaseTier } from "../../support/release-tier.ts";
@@ -94,7 +94,7 @@ test("random batches get the answers of InMemoryStore", async () => {
     maxLength: 25,
   });
   await fc.assert(
-    fc.asyncProperty(batches, async (all) => {
+    fc.property(batches, async (all) => {
       const [memory, store] = [
         new InMemoryStore(),
         new LedgerStore({ client, prefix: newPrefix(), filterRules: "in-memory" }),
@@ -134,7 +134,7 @@ test("with embeddings, random items get the scores of InMemoryStore for every fo
     ),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(put, { minLength: 12, maxLength: 12 }), text, async (puts, query) => {
+    fc.property(fc.array(put, { minLength: 12, maxLength: 12 }), text, async (puts, query) => {
       const index = { dims: 8, embeddings: new LetterEmbeddings() };
       const stores = [new InMemoryStore({ index }), new LedgerStore({ client, prefix: newPrefix(), index })];
       const [expected = [], found = []]: SearchItem[][] = await Promise.all(

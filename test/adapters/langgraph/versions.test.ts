@@ -2,14 +2,14 @@ import { expect, test } from "bun:test";
 import type { RunnableConfig } from "@langchain/core/runnables";
 import type { BaseCheckpointSaver, Checkpoint, CheckpointMetadata } from "@langchain/langgraph-checkpoint";
 import { PostgresSaver } from "@langchain/langgraph-checkpoint-postgres";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LedgerSaver, withFractionalVersions } from "../../../src/adapters/langgraph/index.ts";
 import { nextVersion } from "../../../src/adapters/langgraph/versions.ts";
 import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { chatGraph, onThread } from "./graphs.ts";
 
-test("the next version is greater and of the same kind", () => {
+test("the next version is greater and of the same kind", async () => {
   const count = fc.nat(1e6);
   const text = count.map((each) => `${String(each).padStart(32, "0")}.0.987654321`);
   const kindOf = (version: unknown) => [typeof version, Number.isInteger(version)];
@@ -18,7 +18,7 @@ test("the next version is greater and of the same kind", () => {
     expect(kindOf(nextVersion(current))).toEqual(kindOf(current));
   };
   const fractional = count.map((each) => each + 0.999);
-  fc.assert(fc.property(fc.oneof(count, fractional, text), isFollowed), { seed: 1 });
+  await fc.assert(fc.property(fc.oneof(count, fractional, text), isFollowed), { seed: 1 });
   expect(nextVersion(undefined)).toBe(1);
   for (const current of ["", "v1", "9"]) expect(() => nextVersion(current)).toThrow("has no successor");
 });

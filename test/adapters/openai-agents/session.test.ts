@@ -1,6 +1,6 @@
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { type AgentInputItem, MemorySession, type SessionHistoryTransaction } from "@openai/agents";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LedgerSession } from "../../../src/adapters/openai-agents/index.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { startServerProcess } from "../../support/server-process.ts";
@@ -64,7 +64,7 @@ test("random calls have the answers of the SDK's MemorySession", async () => {
     ),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(steps, { minLength: 15, maxLength: 25 }), async (calls) => {
+    fc.property(fc.array(steps, { minLength: 15, maxLength: 25 }), async (calls) => {
       const [ours, theirs] = [newSession(ledger), new MemorySession()];
       for (const next of calls) {
         const history = await theirs.getItems();

@@ -7,7 +7,7 @@ import { OTLPTraceExporter as ProtoSpans } from "@opentelemetry/exporter-trace-o
 import { resourceFromAttributes } from "@opentelemetry/resources";
 import { LoggerProvider, type ReadableLogRecord } from "@opentelemetry/sdk-logs";
 import { type ReadableSpan, TracerProvider } from "@opentelemetry/sdk-trace";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readingOf } from "../../../console/payload/reading.ts";
 import { projectRoot } from "../../../scripts/steps/project.ts";
 import { clientOf } from "../../access/guarded-server.ts";
@@ -121,7 +121,7 @@ test("both encodings store the same bytes, and any body as it was given", async 
       fc.dictionary(text, tie("value"), { maxKeys: 3, noNullPrototype: true }),
     ),
   }));
-  const property = fc.asyncProperty(fc.array(value, { minLength: 10 }), async (bodies) => {
+  const property = fc.property(fc.array(value, { minLength: 10 }), async (bodies) => {
     const recorded = record(bodies);
     await Promise.all([send(binary, recorded, false), send(json, recorded, true)]);
     const read = (server: ServerProcess) =>

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { withoutSecrets } from "../../../src/cli/import/secrets.ts";
 import { anyCodePoint } from "../../support/any-code-point.ts";
 
@@ -64,7 +64,7 @@ const anyText = fc.string({ unit: anyCodePoint, maxLength: 8 });
 const nested = (text: string, depth: number): string =>
   depth === 0 ? text : nested(JSON.stringify({ text }), depth - 1);
 
-test("finds a secret in any text, also in JSON within strings", () => {
+test("finds a secret in any text, also in JSON within strings", async () => {
   const gap = fc.constantFrom(" ", "\n", "\r\n", "\t", '"', "'", "(", "\u001b[0m ", " \u001b[1;32m");
   const parts = [
     fc.constantFrom(...samples),
@@ -74,7 +74,7 @@ test("finds a secret in any text, also in JSON within strings", () => {
     anyText,
     fc.integer({ min: 1, max: 3 }),
   ] as const;
-  fc.assert(
+  await fc.assert(
     fc.property(...parts, ([, secret, before = "", after = ""], head, left, right, tail, depth) => {
       const json = nested(head + left + before + secret + after + right + tail, depth);
       expect(withoutSecrets(json)).not.toContain(random(4));
@@ -83,7 +83,7 @@ test("finds a secret in any text, also in JSON within strings", () => {
   );
 });
 
-test("keeps JSON valid, and changes nothing the second time", () => {
+test("keeps JSON valid, and changes nothing the second time", async () => {
   const whole = samples.map(([, secret, before = "", after = ""]) => before + secret + after);
   const piece = fc.oneof(
     anyText,
@@ -107,7 +107,7 @@ test("keeps JSON valid, and changes nothing the second time", () => {
   );
   const text = fc.array(piece, { maxLength: 6 }).map((pieces) => pieces.join(""));
   const member = fc.oneof(text, fc.nat(), fc.array(fc.oneof(text, fc.nat()), { maxLength: 3 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(text, member, { maxKeys: 3 }), fc.nat(2), (value, depth) => {
       const marked = withoutSecrets(nested(JSON.stringify(value), depth));
       expect(JSON.parse(marked)).toBeObject();

@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { runCli } from "../../../src/cli/cli.ts";
 import { RowSorter } from "../../../src/cli/import/tables/row-sorter.ts";
 import { rowTimeOf } from "../../../src/cli/import/tables/row-time.ts";
@@ -193,7 +193,7 @@ test.each([
   expect(rowTimeOf(text, undefined)).toBe("2026-03-04T18:30:00.000Z");
 });
 
-test("rows that are newest first come in order, whether or not their ties are reversed", () => {
+test("rows that are newest first come in order, whether or not their ties are reversed", async () => {
   const waits = fc.array(fc.tuple(fc.nat(1), fc.nat(1)), { minLength: 1, maxLength: 8 });
   const property = fc.property(waits, fc.boolean(), (turns, reversesTies) => {
     let time = 0;
@@ -209,7 +209,7 @@ test("rows that are newest first come in order, whether or not their ties are re
     sorter.sort({ dateOrder: "dmy", hasPositions: false, prefersOwnOrder: false });
     expect(Array.from(sorter.records(), ({ line }) => line)).toEqual(said.map(({ line }) => line));
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 test.each([

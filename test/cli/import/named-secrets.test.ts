@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { fingerprintOf } from "../../../src/cli/import/fingerprint.ts";
 import { redact, withoutSecrets } from "../../../src/cli/import/secrets.ts";
 import { storedFormsOf } from "../../../src/cli/import/secrets/comparison.ts";
@@ -182,7 +182,7 @@ test("tells each secret once, by kind and name", () => {
   ]);
 });
 
-test("all stored forms of a line have one fingerprint, and another line has another", () => {
+test("all stored forms of a line have one fingerprint, and another line has another", async () => {
   const value = fc.constantFrom(generated, `sk-${generated}`, "${A}", `a/${generated}é`);
   const piece = fc.oneof(
     fc
@@ -192,7 +192,7 @@ test("all stored forms of a line have one fingerprint, and another line has anot
   );
   const text = fc.array(piece, { maxLength: 4 }).map((pieces) => pieces.join(""));
   const fingerprint = (json: string): string => fingerprintOf("transcript", { key: "", id: undefined, json });
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.array(text, { maxLength: 4 }), fc.nat(1), (content, lines, indent) => {
       const line = (uuid: string): string => JSON.stringify({ content, lines, uuid }, undefined, indent);
       expect(new Set(storedFormsOf(line("1")).map(fingerprint)).size).toBe(1);

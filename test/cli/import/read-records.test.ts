@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ImportOptions } from "../../../src/cli/commands/import.ts";
 import { readJsonRecords } from "../../../src/cli/import/read/json-records.ts";
 import { readRecords } from "../../../src/cli/import/read/read-records.ts";
@@ -32,7 +32,7 @@ const values = fc.array(fc.jsonValue({ maxDepth: 3, stringUnit: "binary" }), { m
 describe("JSON", () => {
   test("values and their lines do not depend on layout, encoding or chunks", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         values,
         fc.nat(2),
         fc.boolean(),
@@ -62,7 +62,7 @@ describe("JSON", () => {
   test("a damaged array is refused unless JSON.parse takes it", async () => {
     const damage = fc.constantFrom("", ",", '"', "]", "{", "}", " ", "\\", "1");
     await fc.assert(
-      fc.asyncProperty(values, fc.nat(), damage, chunkSize, async (items, place, put, size) => {
+      fc.property(values, fc.nat(), damage, chunkSize, async (items, place, put, size) => {
         const whole = JSON.stringify(items);
         const at = 1 + (place % (whole.length - 1));
         const text = (whole.slice(0, at) + put + whole.slice(at + 1)).toWellFormed();
@@ -110,7 +110,7 @@ describe("CSV", () => {
       { maxLength: 6 },
     );
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         rows,
         fc.constantFrom(",", ";", "\t"),
         lineEnd,
@@ -144,7 +144,7 @@ describe("CSV", () => {
       fc.string({ unit: fc.constantFrom(...Array.from('a ;"')) }),
     );
     await fc.assert(
-      fc.asyncProperty(fc.array(row), lineEnd, chunkSize, async (rows, end, size) => {
+      fc.property(fc.array(row), lineEnd, chunkSize, async (rows, end, size) => {
         const lines = rows.map(
           ([whole, cents, text]) =>
             `x; ${whole.toLocaleString("de")},${cents}; "${text.replaceAll('"', '""')}"`,

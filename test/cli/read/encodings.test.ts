@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeTextFile } from "../../../src/core/text-file.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../src/core/utf8.ts";
 import { asUtf8 } from "../../../src/system/lines.ts";
@@ -22,7 +22,7 @@ const texts = fc.string({ unit: anyCodePoint }).map((text) => `{${text.replaceAl
 
 test.each(forms)("decodeTextFile() and asUtf8() read text in %s, however it is cut", async (_, save) => {
   await fc.assert(
-    fc.asyncProperty(texts, fc.integer({ min: 1, max: 7 }), async (text, size) => {
+    fc.property(texts, fc.integer({ min: 1, max: 7 }), async (text, size) => {
       const bytes = save(text);
       expect(decodeTextFile(bytes)).toBe(text);
       const read: Uint8Array[] = [];

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LineQueue } from "../../../src/cli/line-queue.ts";
 import { UsageError } from "../../../src/cli/errors.ts";
 import { count, metadataPair, wholeNumber } from "../../../src/cli/options.ts";
@@ -74,7 +74,7 @@ describe("parseEntryLine()", () => {
 describe("readLines()", () => {
   test("returns the lines, wherever the chunks are cut", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.string({ unit: "grapheme" }).map((line) => line.replaceAll(/[\r\n]/g, ""))),
         fc.array(fc.nat(200)),
         fc.boolean(),

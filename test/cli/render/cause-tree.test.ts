@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { levelsMax, treeLines } from "../../../src/cli/cause-tree.ts";
 import type { LinkedEntry } from "../../../src/client/why.ts";
 
@@ -59,13 +59,13 @@ function walked(links: readonly (readonly number[])[]): Map<number, number> {
   return depths;
 }
 
-test("the tree of any graph describes each entry once, and has exactly its links", () => {
+test("the tree of any graph describes each entry once, and has exactly its links", async () => {
   const steps = fc.array(fc.uniqueArray(fc.integer({ min: 1, max: 3 }), { minLength: 1 }), {
     minLength: 1,
     maxLength: 80,
     size: "max",
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (graph) => {
       const links = graph.map((each, at) => each.map((step) => at + step).filter((to) => to < graph.length));
       const depths = walked(links);

@@ -1,6 +1,6 @@
 import { create } from "@bufbuild/protobuf";
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatEntry } from "../../../src/cli/print.ts";
 import { progressLine } from "../../../src/cli/progress.ts";
 import * as schemas from "../../../src/cli/schemas.ts";
@@ -91,13 +91,13 @@ describe("metadataText()", () => {
     );
   });
 
-  test("can be read back", () => {
+  test("can be read back", async () => {
     const word = String.raw`("(?:[^"\\]|\\.)*"|[^ ="]*)`;
     const read = (printed = ""): string =>
       printed
         .replace(/^"(.*)"$/, "$1")
         .replaceAll(/\\(u\{3d\}|.)/g, (_, char: string) => (char.length > 1 ? "=" : char));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(text, text), (metadata) => {
         const pairs = metadataText(Object.entries(metadata)).matchAll(
           new RegExp(`${word}=${word}(?: |$)`, "gy"),
@@ -109,8 +109,8 @@ describe("metadataText()", () => {
     );
   });
 
-  test("a search for an author finds no text of a writer", () => {
-    fc.assert(
+  test("a search for an author finds no text of a writer", async () => {
+    await fc.assert(
       fc.property(text, text, (name, value) => {
         const metadata = { [`a${name}`]: value };
         const forged = create(EntrySchema, { key: value, payload: encodeUtf8(value), metadata });

@@ -1,15 +1,15 @@
 import { writeFileSync } from "node:fs";
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { badLine, TranscriptFile } from "../../../src/cli/hook/transcript-file.ts";
 import { inPieces } from "../../../src/cli/import/tool-outputs.ts";
 import { quoted } from "../../../src/cli/mcp-host-config.ts";
 import { excludedBy } from "../../../src/cli/sync/hook-exclusions.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 
-test("the pieces of an output are short and well-formed, and add up to it", () => {
+test("the pieces of an output are short and well-formed, and add up to it", async () => {
   const texts = fc.string({ unit: fc.constantFrom("a", " ", "\n", "😀"), size: "medium" });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.integer({ min: 2, max: 9 }), (text, lengthMax) => {
       const pieces = [...inPieces(text, lengthMax)];
       expect(pieces.join("")).toBe(text);
@@ -18,8 +18,8 @@ test("the pieces of an output are short and well-formed, and add up to it", () =
   );
 });
 
-test("the exclusions of a printed setting are read back", () => {
-  fc.assert(
+test("the exclusions of a printed setting are read back", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string().map((name) => `/${name}`)), (folders) => {
       const flags = folders.map((folder) => `--exclude ${quoted(folder)}`);
       expect(excludedBy(`converge-ledger hook claude ${flags.join(" ")} --recent 5`)).toEqual(folders);
@@ -32,7 +32,7 @@ test("lines keep their numbers, torn or not, in any number of zstd frames", asyn
   const path = `${folder.path}/rollout.jsonl.zst`;
   const rows = fc.array(fc.record({ length: fc.nat(3000), isTorn: fc.boolean() }), { minLength: 1 });
   await fc.assert(
-    fc.asyncProperty(rows, async (lines) => {
+    fc.property(rows, async (lines) => {
       const texts = lines.map(
         ({ length, isTorn }) => `{"text":"${"é".repeat(length)}${isTorn ? "" : '"}'}\n`,
       );

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { GetRequest } from "../../../src/record/ledger/ledger-api.ts";
 import type { GetResult } from "../../../src/record/ledger/reader.ts";
 import { completed } from "../../../src/cluster/forwarding/cluster-reads.ts";
@@ -43,7 +43,7 @@ describe("an answer of a node that ignores newest_first and before_sequence", ()
       newestFirst: false,
     } as const;
     await fc.assert(
-      fc.asyncProperty(asked, async (parts) => {
+      fc.property(asked, async (parts) => {
         const request: GetRequest = { contextId: "c", ...unset, ...parts };
         const answer = await completed(request, await fromOlder(request), fromOlder);
         const expected = await ledger.get(request);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { MemberChangeKind } from "../../../src/cluster/membership/member.ts";
 import { PendingChanges } from "../../../src/cluster/membership/membership-service.ts";
 import { member } from "../support/fake-cluster.ts";
@@ -100,12 +100,12 @@ describe("PendingChanges", () => {
     expect(drained(pending)).toEqual([]);
   });
 
-  test("gives whoever takes now and then the members there are, and never holds more than those it knew and knows", () => {
+  test("gives whoever takes now and then the members there are, and never holds more than those it knew and knows", async () => {
     const step = fc.oneof(
       fc.constant("take" as const),
       fc.tuple(fc.constantFrom("a", "b", "c", "d", "e"), fc.boolean()),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
         const pending = new PendingChanges([]);
         const members = new Map<string, number>();

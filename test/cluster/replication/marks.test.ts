@@ -74,7 +74,8 @@ test.each([
   await send(node, 0, 1);
   await send(node, 1, 1);
   node.store.faults.push(fault);
-  await Promise.allSettled([(await node.replication.open(contextId)).digested()]);
+  const replica = await node.replication.open(contextId);
+  await Promise.allSettled([replica.digested()]);
   expect((await kept(node.store).replica(contextId))?.digestItem).toBeDefined();
   await send(node, 1, 2);
   expect(await kept(node.store).replica(contextId)).toMatchObject({ digestItem: undefined });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createHash } from "node:crypto";
 import {
   bucketCount,
@@ -44,8 +44,8 @@ describe("Digest", () => {
     { maxLength: 20 },
   );
 
-  test("is the same in whatever order items come, and after others have come and gone", () => {
-    fc.assert(
+  test("is the same in whatever order items come, and after others have come and gone", async () => {
+    await fc.assert(
       fc.property(changes, changes, (kept, gone) => {
         const one = new Digest();
         for (const { bucket, item } of [...kept, ...gone]) one.add(bucket, item);

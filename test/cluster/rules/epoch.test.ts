@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   compareEpochs,
   type Epoch,
@@ -22,8 +22,8 @@ describe("compareEpochs()", () => {
     expect(sameEpoch(a, b)).toBe(sign === 0);
   });
 
-  test("orders all epochs, and laterEpoch() is one of two that is not before the other", () => {
-    fc.assert(
+  test("orders all epochs, and laterEpoch() is one of two that is not before the other", async () => {
+    await fc.assert(
       fc.property(epochs, epochs, epochs, (a, b, c) => {
         expect(Math.sign(compareEpochs(a, b))).toBe(0 - Math.sign(compareEpochs(b, a)));
         const [first, second, third] = [a, b, c].sort(compareEpochs);

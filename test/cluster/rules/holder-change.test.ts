@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { WriteCopies } from "../../../src/core/write-copies.ts";
 import { nextHolderChange } from "../../../src/cluster/rules/holder-change.ts";
 
@@ -107,9 +107,9 @@ describe("nextHolderChange()", () => {
     expect([changes, holders]).toEqual([["remove c", "remove b"], ["a"]]);
   });
 
-  test("comes to an end, one at a time, with the best placed that are alive", () => {
+  test("comes to an end, one at a time, with the best placed that are alive", async () => {
     const some = fc.shuffledSubarray(everybody, { minLength: 1, maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(some, fc.shuffledSubarray(everybody, { minLength: 5 }), (begun, placed) => {
         let holders: readonly string[] = begun;
         let changes = 0;

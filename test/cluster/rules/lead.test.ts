@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Lead, type LeadOptions, type Next } from "../../../src/cluster/rules/lead.ts";
 import type { PeerRow } from "../../../src/cluster/rules/peer-messages.ts";
 
@@ -116,14 +116,14 @@ class Follower {
   }
 }
 
-test("Lead commits nothing that too few have, and brings every follower to the end, whatever is lost", () => {
+test("Lead commits nothing that too few have, and brings every follower to the end, whatever is lost", async () => {
   const step = fc.record({
     what: fc.constantFrom("grow", "send", "send", "send", "recheck"),
     follower: fc.constantFrom("b", "c", "d"),
     fate: fc.constantFrom("fine", "fine", "request lost", "answer lost"),
     count: fc.integer({ min: 1, max: 4 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(step, { maxLength: 80 }),
       fc.nat(3),

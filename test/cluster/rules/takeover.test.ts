@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compareEpochs, noEpoch } from "../../../src/cluster/rules/epoch.ts";
 import { epochStepOf } from "../../../src/cluster/rules/runs.ts";
 import {
@@ -33,9 +33,9 @@ describe("nextEpoch()", () => {
     expect(epochs).toEqual([163, 164]);
   });
 
-  test("is above everything that was seen", () => {
+  test("is above everything that was seen", async () => {
     const seen = fc.array(fc.record({ counter: fc.nat(9), nodeId: fc.constantFrom("a", "b", "z") }));
-    fc.assert(
+    await fc.assert(
       fc.property(seen, (epochs) => {
         for (const epoch of epochs) expect(compareEpochs(nextEpoch("b", epochs), epoch)).toBeGreaterThan(0);
       }),

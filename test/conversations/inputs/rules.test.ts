@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { changesBetween } from "../../../src/answers/inputs/changes.ts";
 import { costTermsOf } from "../../../src/answers/inputs/cost-terms.ts";
 import { historyOf } from "../../../src/answers/inputs/history.ts";
@@ -86,11 +86,11 @@ test("the difference of countless lines is bounded, and has both texts", () => {
   expect([without("added") === old, without("removed") === fresh]).toEqual([true, true]);
 });
 
-test("a window lacks exactly the messages before it, also if words repeat", () => {
+test("a window lacks exactly the messages before it, also if words repeat", async () => {
   const turns = fc.array(
     fc.tuple(fc.constantFrom("Yes.", "No.", "More?"), fc.constantFrom("Done.", "Sure?")),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(turns, fc.nat(), (pairs, cut) => {
       const all = [...pairs.flat(), "Yes."];
       const dropped = 2 * (cut % (pairs.length + 1));
@@ -99,9 +99,9 @@ test("a window lacks exactly the messages before it, also if words repeat", () =
   );
 });
 
-test("a difference has both texts, and keeps the lines that stay", () => {
+test("a difference has both texts, and keeps the lines that stay", async () => {
   const lines = fc.array(fc.constantFrom("a", "b", "c", "d"));
-  fc.assert(
+  await fc.assert(
     fc.property(lines, lines, (old, fresh) => {
       const difference = lineDifference(old.join("\n"), fresh.join("\n"));
       const without = (kind: string): string[] =>
@@ -126,9 +126,9 @@ test("a turn that only lacks its trace has not changed the release", () => {
   expect(changesSince(traced)).toEqual([{ name: "release", before: "", after: "2" }]);
 });
 
-test("the terms of a cost add up to it", () => {
+test("the terms of a cost add up to it", async () => {
   const count = fc.nat(50);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(count, { minLength: 7, maxLength: 7 }),
       fc.func(fc.option(fc.nat(9), { nil: undefined })),
@@ -178,7 +178,7 @@ test.each([
   expect(toolsIn(list)).toEqual([{ name: "track", description: "d", schema: '{"type":"object"}' }]);
 });
 
-test("any JSON gives parameters and schemas that are JSON", () => {
+test("any JSON gives parameters and schemas that are JSON", async () => {
   const key = fc.constantFrom(
     "name",
     "function",
@@ -193,7 +193,7 @@ test("any JSON gives parameters and schemas that are JSON", () => {
     key,
     fc.oneof(fc.jsonValue(), fc.json(), fc.stringMatching(/^-?\d{1,4}$/), fc.dictionary(key, fc.jsonValue())),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(value, (given) => {
       const texts = [
         ...parametersIn([asObject(given)]).values(),

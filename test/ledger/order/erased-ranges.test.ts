@@ -1,7 +1,7 @@
 /** A follower with a key is told of erased entries, which have none. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { FollowEvent } from "../../../src/record/ledger/order/follow-port.ts";
 import { callerWith, passOf } from "../../access/token-world.ts";
 import { erase, worldOf } from "../../erasure/erasing.ts";
@@ -23,7 +23,7 @@ function told(events: readonly FollowEvent[]): string[] {
 test("each entry with the key comes or is named as erased, also after any cursor", async () => {
   const entry = fc.record({ key: fc.constantFrom("x", "y"), isErased: fc.boolean() });
   const batch = fc.tuple(fc.constantFrom("a", "b"), fc.array(entry, { minLength: 1, maxLength: 4 }));
-  const check = fc.asyncProperty(fc.array(batch, { maxLength: 5 }), async (batches) => {
+  const check = fc.property(fc.array(batch, { maxLength: 5 }), async (batches) => {
     const { ledger } = ledgerWorld();
     const expected: string[] = [];
     const erased: [string, number][] = [];

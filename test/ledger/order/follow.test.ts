@@ -1,5 +1,5 @@
 import { describe, expect, spyOn, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { assert } from "../../../src/core/assert.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { refused } from "../../../src/core/reasons.ts";
@@ -33,7 +33,7 @@ describe("following a store", () => {
       fc.constantFrom("a/1", "a/2", "b"),
       fc.array(fc.constantFrom("x", "y"), { minLength: 1, maxLength: 4 }),
     );
-    const check = fc.asyncProperty(
+    const check = fc.property(
       fc.array(batch, { maxLength: 8 }),
       fc.constantFrom("", "x"),
       async (batches, key) => {

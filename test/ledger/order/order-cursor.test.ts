@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isOrderCursor } from "../../../src/client/context-positions.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { markNumberMax, OrderCursors, shortId } from "../../../src/record/ledger/order/order-cursor.ts";
@@ -18,17 +18,17 @@ const mark = fc.record({
 const marks = fc.uniqueArray(mark, { minLength: 1, maxLength: 9, selector: ({ nodeId }) => nodeId });
 const seeded = { seed: 32 };
 
-test("a cursor is read as it was written, and its length depends on the nodes alone", () => {
+test("a cursor is read as it was written, and its length depends on the nodes alone", async () => {
   const check = fc.property(fc.string({ unit: "grapheme" }), marks, (prefix, given) => {
     const text = new OrderCursors(prefix).format(given);
     expect(new OrderCursors(prefix).parse(text, "after")).toEqual(given);
     expect(text).toHaveLength(7 + 48 * given.length);
     expect(isOrderCursor(text)).toBe(true);
   });
-  fc.assert(check, seeded);
+  await fc.assert(check, seeded);
 });
 
-test("an edited cursor is read or refused as an invalid argument", () => {
+test("an edited cursor is read or refused as an invalid argument", async () => {
   const cursors = new OrderCursors("a/");
   const check = fc.property(marks, fc.nat(), fc.nat(60), fc.string(), (given, at, cut, inserted) => {
     const text = cursors.format(given);
@@ -43,11 +43,11 @@ test("an edited cursor is read or refused as an invalid argument", () => {
       ]);
     }
   });
-  fc.assert(check, { ...seeded, numRuns: 500 });
+  await fc.assert(check, { ...seeded, numRuns: 500 });
 });
 
 test("a cursor of another prefix, or with a node twice, is refused", async () => {
-  const [one] = fc.sample(mark, { ...seeded, numRuns: 1 });
+  const [one] = await fc.sample(mark, { ...seeded, numRuns: 1 });
   const refusal = (prefix: string, given: readonly (typeof one)[]): Promise<object> =>
     factsOf(() =>
       new OrderCursors("a/").parse(new OrderCursors(prefix).format(given.flatMap((m) => m ?? [])), "after"),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import type { Hash } from "../../../src/core/hasher.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
@@ -43,17 +43,17 @@ describe("a consistency proof", () => {
       for (let first = 1; first <= second; first += 1) checkAgainstNaive(first, second);
   });
 
-  test("is the naive one, and right, for pairs of sizes up to 300", () => {
-    fc.assert(
+  test("is the naive one, and right, for pairs of sizes up to 300", async () => {
+    await fc.assert(
       fc.property(sizes, sizes, (a, b) => checkAgainstNaive(Math.min(a, b), Math.max(a, b))),
       { numRuns: 500 },
     );
   });
 
-  test("is right in larger trees, and not after another history", () => {
+  test("is right in larger trees, and not after another history", async () => {
     const tree = new LargeTree(packedLeaves(100_000), "rfc6962", hasher);
     const many = fc.integer({ min: 1, max: 100_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(many, many, fc.nat(), (a, b, any) => {
         const [first, second] = [Math.min(a, b), Math.max(a, b)];
         const proof = {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { type Frontier, hashBytes, type ProfileName } from "../../../src/core/hasher.ts";
 import { hex } from "../../../src/core/hex.ts";
@@ -28,11 +28,11 @@ describe.each<ProfileName>(["rfc6962", "seed"])("a frontier in the %s profile", 
     expect(hex(frontierRoot(frontier, profile, hasher))).toBe(hex(naive.root(300)));
   });
 
-  test("is the same however the leaves come, and its argument stays as it was", () => {
+  test("is the same however the leaves come, and its argument stays as it was", async () => {
     const packed = packedLeaves(20_000);
     const tree = new LargeTree(packed, profile, hasher);
     const lengths = fc.array(fc.integer({ min: 0, max: 2000 }), { minLength: 1, maxLength: 10 });
-    fc.assert(
+    await fc.assert(
       fc.property(lengths, (batches) => {
         let frontier = emptyFrontier;
         for (const count of batches) {

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { hashBytes } from "../../../src/core/hasher.ts";
 import { hex } from "../../../src/core/hex.ts";
 import { loadMerkleCoreSync } from "../../../src/hash/merkle-core.ts";
@@ -28,8 +28,8 @@ const forests = fc.array(
   { maxLength: 9 },
 );
 
-test("growTrees() gives each tree the frontier that extend() gives it", () => {
-  fc.assert(
+test("growTrees() gives each tree the frontier that extend() gives it", async () => {
+  await fc.assert(
     fc.property(forests, (trees) => {
       const expected = trees.map(({ frontier, leaves }) =>
         referenceHasher.extend(frontier, leaves, "rfc6962"),
@@ -86,8 +86,8 @@ test("growTrees() and frontierRoots() make one call for a level of all trees", (
   expect(calls).toEqual([100, 100, 100, 100]);
 });
 
-test("frontierRoots() gives each tree the root that frontierRoot() gives it", () => {
-  fc.assert(
+test("frontierRoots() gives each tree the root that frontierRoot() gives it", async () => {
+  await fc.assert(
     fc.property(forests, (trees) => {
       const frontiers = trees.map(({ frontier }) => frontier).filter(({ size }) => size > 0);
       const expected = frontiers.map((frontier) => hex(frontierRoot(frontier, "rfc6962", referenceHasher)));

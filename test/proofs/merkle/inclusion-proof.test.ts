@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import type { Hash, ProfileName } from "../../../src/core/hasher.ts";
 import { hex } from "../../../src/core/hex.ts";
@@ -44,9 +44,9 @@ describe.each<ProfileName>(["rfc6962", "seed"])("a proof in the %s profile", (pr
       }
   });
 
-  test("is right in larger trees, and for no other leaf", () => {
+  test("is right in larger trees, and for no other leaf", async () => {
     const tree = new LargeTree(packedLeaves(100_000), profile, hasher);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 301, max: 100_000 }), fc.nat(), fc.nat(), (size, anyIndex, anyOther) => {
         const index = anyIndex % size;
         const hashes = inclusionPath(index, size, profile).map((ref) => tree.node(ref, size));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import type { ProfileName } from "../../../src/core/hasher.ts";
 import { hex } from "../../../src/core/hex.ts";
@@ -77,8 +77,8 @@ describe("completeParts()", () => {
     expect(completeParts(ref, size)).toEqual(parts);
   });
 
-  test("are complete, larger from right to left, and cover the node's leaves without a gap", () => {
-    fc.assert(
+  test("are complete, larger from right to left, and cover the node's leaves without a gap", async () => {
+    await fc.assert(
       fc.property(refs, ({ size, ref }) => {
         let next = ref.index * 2 ** ref.level;
         let larger = ref.level + 1;
@@ -128,8 +128,8 @@ describe.each<ProfileName>(["rfc6962", "seed"])("nodeHash() in the %s profile", 
 });
 
 describe("siblingsAbove()", () => {
-  test("together with the node covers every leaf once", () => {
-    fc.assert(
+  test("together with the node covers every leaf once", async () => {
+    await fc.assert(
       fc.property(refs, ({ size, ref }) => {
         const covered = [ref, ...siblingsAbove(ref, size)]
           .map(({ level, index }) => ({

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { hashBytes } from "../../../src/core/hasher.ts";
 import { limits } from "../../../src/core/limits.ts";
@@ -113,8 +113,8 @@ describe("rangeDiff()", () => {
   const sizes = fc.integer({ min: 0, max: 700 });
   const budget = fc.oneof(fc.constant(limits.diffHashesMax), fc.nat(200));
 
-  test("finds all differences of any two logs, and with too small a budget all of them in larger ranges", () => {
-    fc.assert(
+  test("finds all differences of any two logs, and with too small a budget all of them in larger ranges", async () => {
+    await fc.assert(
       fc.property(
         sizes,
         sizes,

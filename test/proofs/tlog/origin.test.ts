@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LedgerError } from "../../../src/core/errors.ts";
 import {
   checkLogName,
@@ -31,8 +31,8 @@ describe("escapeContextId()", () => {
     expect(unescapeContextId(escaped)).toBe(id);
   });
 
-  test("writes unreserved characters only, and every id has its own text", () => {
-    fc.assert(
+  test("writes unreserved characters only, and every id has its own text", async () => {
+    await fc.assert(
       fc.property(anyId, (id) => {
         const escaped = escapeContextId(id);
         expect(escaped).toMatch(/^(?:[A-Za-z0-9._~-]|%[0-9A-F]{2})+$/);
@@ -41,8 +41,8 @@ describe("escapeContextId()", () => {
     );
   });
 
-  test("escapes each byte by itself", () => {
-    fc.assert(
+  test("escapes each byte by itself", async () => {
+    await fc.assert(
       fc.property(anyId, (id) => {
         let expected = "";
         for (const byte of Buffer.from(id)) {
@@ -75,7 +75,7 @@ describe("unescapeContextId()", () => {
     expect(unescapeContextId(text)).toBeUndefined();
   });
 
-  test("takes no text but the one that escapeContextId() writes", () => {
+  test("takes no text but the one that escapeContextId() writes", async () => {
     const piece = fc.constantFrom(
       "a",
       "~",
@@ -91,7 +91,7 @@ describe("unescapeContextId()", () => {
       " ",
       "%80",
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 6 }), (pieces) => {
         const text = pieces.join("");
         const id = unescapeContextId(text);
@@ -103,8 +103,8 @@ describe("unescapeContextId()", () => {
 });
 
 describe("parseLogSegment()", () => {
-  test("gives back what contextOrigin() was given", () => {
-    fc.assert(
+  test("gives back what contextOrigin() was given", async () => {
+    await fc.assert(
       fc.property(anyId, fc.integer({ min: 1, max: 2 ** 53 - 1 }), (contextId, generation) => {
         const origin = contextOrigin("ledger.example/n1", contextId, generation);
         const segment = origin.slice("ledger.example/n1/".length);

@@ -1,7 +1,7 @@
 /** Entry records and head records: what is written is read, and nothing else is. */
 
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ByteWriter } from "../../../src/core/byte-writer.ts";
 import { type EntryRecord, recordHeader, sortMetadata } from "../../../src/core/entry.ts";
 import { LedgerError } from "../../../src/core/errors.ts";
@@ -62,7 +62,7 @@ describe("parseEntryRecord()", () => {
     expect(entryRecordBytes(contextId, entry, payloadHash)).toEqual(unhexed(recordHex));
   });
 
-  test("gives back any record that a ledger can hold", () => {
+  test("gives back any record that a ledger can hold", async () => {
     const text = fc.string({ unit: anyCodePoint, maxLength: 20 });
     const record = fc.record({
       contextId: fc.string({ unit: anyCodePoint, minLength: 1, maxLength: 20 }),
@@ -77,7 +77,7 @@ describe("parseEntryRecord()", () => {
       payloadBytes: fc.integer({ min: 0, max: limits.payloadBytesMax }),
       payloadHash: fc.uint8Array({ minLength: 32, maxLength: 32 }).map((bytes) => new Uint8Array(bytes)),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(record, (value) => {
         expect(parseEntryRecord(write(value as EntryRecord))).toEqual(
           value as unknown as ReturnType<typeof parseEntryRecord>,
@@ -143,10 +143,10 @@ describe("parseHeadRecord()", () => {
     expect(Buffer.from(headRecord(head)).toString("hex")).toBe(expected);
   });
 
-  test("gives back what headRecord() was given", () => {
+  test("gives back what headRecord() was given", async () => {
     const count = fc.integer({ min: 1, max: 2 ** 53 - 1 });
     const contextId = fc.string({ unit: anyCodePoint, minLength: 1, maxLength: 100 });
-    fc.assert(
+    await fc.assert(
       fc.property(contextId, count, count, (contextId, generation, size) => {
         const record = { contextId, generation, size, root };
         expect(parseHeadRecord(headRecord(record))).toEqual(record);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LedgerError } from "../../../src/core/errors.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { checkpointBody, parseCheckpoint } from "../../../src/core/tlog/checkpoint.ts";
@@ -34,7 +34,7 @@ describe("signed notes", () => {
     expect(parseNote(`a\n\nb\n\n${line}`).text).toBe("a\n\nb\n");
   });
 
-  test("whatever parseNote() takes, formatNote() writes again", () => {
+  test("whatever parseNote() takes, formatNote() writes again", async () => {
     const piece = fc.constantFrom(
       text,
       line,
@@ -46,7 +46,7 @@ describe("signed notes", () => {
       " ",
       "=",
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 8 }), (pieces) => {
         const candidate = pieces.join("");
         const again = ((): string => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatTilePath, parseTilePath, type TilePath } from "../../../src/core/tlog/tile-path.ts";
 
 describe("tile paths", () => {
@@ -19,10 +19,10 @@ describe("tile paths", () => {
     expect(formatTilePath(path)).toBe(text);
   });
 
-  test("what formatTilePath() writes, parseTilePath() reads", () => {
+  test("what formatTilePath() writes, parseTilePath() reads", async () => {
     const index = fc.oneof(fc.nat(2000), fc.integer({ min: 0, max: Number.MAX_SAFE_INTEGER }));
     const width = fc.integer({ min: 1, max: 256 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 63 }), index, width, (level, index, width) => {
         for (const path of [
           { kind: "hashes", level, index, width },

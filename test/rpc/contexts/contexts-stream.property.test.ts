@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ContextsReader, quickTiming } from "../../support/contexts-reader.ts";
 import { nextTurn } from "../../support/ledger-clock.ts";
 import { appendBatch, ledgerWorld } from "../../support/ledger-world.ts";
@@ -26,7 +26,7 @@ test(
   "every entry comes once and in order within its context, however slow the client and wherever it is cut off",
   async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(step, { maxLength: 40 }),
         fc.constantFrom("", "x"),
         fc.integer({ min: 1, max: 3 }),

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { type DescMessage, fromJson, type JsonObject, type JsonValue, toJson } from "@bufbuild/protobuf";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   AppendRequestSchema,
   GetRequestSchema,
@@ -26,7 +26,7 @@ describe("meantJson()", () => {
     },
   );
 
-  test("takes any case, hyphens and underscores inside a name for what the message has", () => {
+  test("takes any case, hyphens and underscores inside a name for what the message has", async () => {
     const { fields } = AppendRequestSchema;
     const misspelled = fc.constantFrom(...fields).chain((field) =>
       fc
@@ -43,7 +43,7 @@ describe("meantJson()", () => {
             .join(""),
         })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(misspelled, ({ field, name }) => {
         expect(meantJson({ [name]: null }, AppendRequestSchema)).toEqual({
           value: { [field.jsonName]: null },
@@ -89,7 +89,7 @@ describe("meantJson()", () => {
     expect(() => meant(value)).toThrow('idempotency_key is given twice, as "idempotencyKey" and');
   });
 
-  test("leaves every message as protobuf writes it what it is", () => {
+  test("leaves every message as protobuf writes it what it is", async () => {
     const bytes = fc.uint8Array({ maxLength: 40 }).map((one) => Buffer.from(one).toString("base64"));
     const text = fc.string({ maxLength: 10 });
     const entry = fc.record({
@@ -98,7 +98,7 @@ describe("meantJson()", () => {
       metadata: fc.dictionary(text, text),
       idempotencyKey: text,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.record({ contextId: text, entries: fc.array(entry, { maxLength: 3 }) }), (value) => {
         const before = fromJson(AppendBatchRequestSchema, value as JsonObject);
         const after = fromJson(

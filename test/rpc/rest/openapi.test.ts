@@ -1,7 +1,7 @@
 /** The server accepts what its description allows, and answers what it describes. */
 
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readableMark } from "../../../src/core/erasure.ts";
 import { parseTime } from "../../../src/core/time-text.ts";
 import { pastTime, schemas } from "../../../src/api/rpc/http/rest/openapi-schemas.ts";
@@ -61,10 +61,10 @@ test("metadata is taken as generated clients write it", async () => {
   });
 });
 
-test("every described time is read, and the calendar is the same", () => {
+test("every described time is read, and the calendar is the same", async () => {
   const pattern = new RegExp(String(pastTime["pattern"]));
-  fc.assert(fc.property(fc.stringMatching(pattern), (text) => parseTime(text, 0) !== undefined));
-  fc.assert(
+  await fc.assert(fc.property(fc.stringMatching(pattern), (text) => parseTime(text, 0) !== undefined));
+  await fc.assert(
     fc.property(fc.stringMatching(/^(1900|2000|202\d)-(0\d|1[0-3])-(00|01|2[89]|3[012])$/), (date) => {
       expect(pattern.test(date)).toBe(parseTime(date, 0) !== undefined);
     }),

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { Validator } from "@seriousme/openapi-schema-validator";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { limits } from "../../../src/core/limits.ts";
 import { append as appendTo } from "../../support/ledger-world.ts";
 import { type Listening, startListeners } from "../../support/ledger-listeners.ts";
@@ -208,7 +208,7 @@ describe("GET /v1/contexts/{context}/entries", () => {
       after: fc.nat({ max: 25 }),
     });
     await fc.assert(
-      fc.asyncProperty(asked, async ({ limit, key, order, after }) => {
+      fc.property(asked, async ({ limit, key, order, after }) => {
         const found: unknown[] = [];
         const query = `limit=${limit}&order=${order}&after=${after}${key && `&key=${key}`}`;
         for (let next: unknown = `${path}?${query}`; typeof next === "string";) {

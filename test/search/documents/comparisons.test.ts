@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Operator, operators, parseFilter } from "../../../src/core/filter-text.ts";
 import { Matcher } from "../../../src/indexes/search/documents/matcher.ts";
 import { filterGroups } from "../../../src/indexes/search/documents/terms.ts";
@@ -42,9 +42,9 @@ function reference(values: readonly Value[], operator: Operator, bound: Value): 
   });
 }
 
-test("filters on JSON and metadata agree with a plain reference", () => {
+test("filters on JSON and metadata agree with a plain reference", async () => {
   const values = fc.array(fc.oneof(number, number, word, literal), { maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(values, fc.constantFrom(...operators), fc.oneof(number, word), (list, operator, bound) => {
       const items = list.map(({ text, type }) => (type === "string" ? JSON.stringify(text) : text));
       const first = list.slice(0, 1).map((value): Value => ({ ...value, type: "string" }));
@@ -68,10 +68,10 @@ test("the index is not asked for the value of a comparison", () => {
     expect(filterGroups({ field: "meta.v", operator, values: ["a"] })).toEqual([]);
 });
 
-test("FIELD=VALUE keeps its meaning, whatever signs the two contain", () => {
+test("FIELD=VALUE keeps its meaning, whatever signs the two contain", async () => {
   const signs = (...units: string[]): fc.Arbitrary<string> => fc.string({ unit: fc.constantFrom(...units) });
   const fields = signs("a", "<", ">", "!", " ", "\n").filter((name) => !/[!<>] *$/.test(name));
-  fc.assert(
+  await fc.assert(
     fc.property(fields, signs("a", "<", ">", "!", " ", "=", "\n"), (name, value) => {
       expect(parseFilter(`json.${name}=${value}`)).toEqual({ field: `json.${name}`, operator: "=", value });
     }),

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseExactJson } from "../../../src/core/exact-json.ts";
 import { quoteNonFinite } from "../../../src/core/python-json.ts";
 import { totalsOf } from "../../../src/core/tally.ts";
@@ -56,9 +56,9 @@ test("a number is found in every spelling", () => {
     for (const written of spellings) for (const value of spellings) expectFound(written, value);
 });
 
-test("any number is found with its point moved, and its neighbour is not", () => {
+test("any number is found with its point moved, and its neighbour is not", async () => {
   const units = fc.bigInt({ min: -(10n ** 30n), max: 10n ** 30n });
-  fc.assert(
+  await fc.assert(
     fc.property(units, fc.integer({ min: -30, max: 30 }), (digits, power) => {
       expectFound(`${digits}e${power}`, `${digits * 100n}.0e${power - 2}`);
       expectFound(`${digits}`, `${digits}.00`);
@@ -109,9 +109,9 @@ test("a sum skips NaN and Infinity, and says so", () => {
   expect(totalsOf([values]).sums).toEqual([{ sum: { units: 2n, scale: 0 }, values: 1, skipped: 2 }]);
 });
 
-test("NaN inside a string stays as it is", () => {
+test("NaN inside a string stays as it is", async () => {
   const text = fc.string({ unit: fc.constantFrom("NaN", "-Infinity", '"', "\\", " ") });
-  fc.assert(
+  await fc.assert(
     fc.property(text, (inner) => {
       expect(JSON.parse(quoteNonFinite(`[${JSON.stringify(inner)},NaN]`))).toEqual([inner, "NaN"]);
     }),

@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SegmentError, type SegmentSet } from "../../../src/indexes/derived/segments.ts";
 import { DatabaseError } from "../../../src/record/ledger/store-port.ts";
 import { pack, unpack } from "../../../src/indexes/search/index/engine-worker-packing.ts";
@@ -88,7 +88,7 @@ test("no thread starts before there is work", async () => {
   await unused.close();
 });
 
-test("packed values are unpacked as they were", () => {
+test("packed values are unpacked as they were", async () => {
   const bytes = fc.uint8Array().map((array) => array.subarray(1));
   const plain = fc.oneof(fc.string(), fc.double(), fc.boolean(), fc.constant(undefined), fc.int8Array());
   const field = fc.oneof(bytes, plain);
@@ -96,7 +96,7 @@ test("packed values are unpacked as they were", () => {
   const list = fc.oneof(fc.array(field), fc.array(record), fc.array(fc.oneof(record, field)));
   const value = fc.oneof(field, list, fc.record({ list, record }, { noNullPrototype: true }));
   const noFunction = (): never => expect.unreachable();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(value), fc.boolean(), (values, copies) => {
       const packed = structuredClone(pack(values, noFunction));
       expect(unpack(packed, { copies, functionOf: noFunction })).toEqual(values);

@@ -1,5 +1,5 @@
 import { afterAll, beforeEach, describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { resolveConfig } from "../../../src/system/config.ts";
 import { quantized } from "../../../src/core/vector.ts";
 import { parseEmbeddings } from "../../../src/indexes/search/meaning/model-answers.ts";
@@ -88,7 +88,7 @@ describe("the endpoint", () => {
     expect(retryDelayMs(429, new Headers(headers), nowMs)).toBe(delayMs);
   });
 
-  test("gets a wait within the bounds, or none, whatever its header says", () => {
+  test("gets a wait within the bounds, or none, whatever its header says", async () => {
     const text = fc.oneof(fc.string(), fc.stringMatching(/^[\d.:msh -]{1,30}$/));
     const bounded = fc.property(text, (value) => {
       expect(retryDelayMs(429, new Headers({ "retry-after": value }), nowMs) ?? 1000).toBeWithin(
@@ -96,10 +96,10 @@ describe("the endpoint", () => {
         3_600_001,
       );
     });
-    fc.assert(bounded, { seed: 7, numRuns: 300 });
+    await fc.assert(bounded, { seed: 7, numRuns: 300 });
   });
 
-  test("answers are read by their indexes, and no other text is taken for one", () => {
+  test("answers are read by their indexes, and no other text is taken for one", async () => {
     const floats = fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }), { minLength: 1 });
     const ordered = fc.property(fc.array(floats, { minLength: 1 }), (embeddings) => {
       const data = embeddings.map((embedding, index) => ({ index, embedding })).toReversed();
@@ -108,11 +108,11 @@ describe("the endpoint", () => {
       expect(parseEmbeddings(text, "m", data.length + 1)).toBeUndefined();
       expect(parseEmbeddings(text.slice(0, -1), "m", data.length)).toBeUndefined();
     });
-    fc.assert(ordered, { seed: 7, numRuns: 50 });
+    await fc.assert(ordered, { seed: 7, numRuns: 50 });
     const foreign = fc.property(fc.jsonValue(), (item) => {
       expect(parseEmbeddings(JSON.stringify({ data: [item] }), "m", 1)).toBeUndefined();
     });
-    fc.assert(foreign, { seed: 7, numRuns: 50 });
+    await fc.assert(foreign, { seed: 7, numRuns: 50 });
     for (const data of [[{ embedding: [null] }], [{ embedding: [] }], [{ index: 1, embedding: [1] }]])
       expect(parseEmbeddings(JSON.stringify({ data }), "m", 1)).toBeUndefined();
   });

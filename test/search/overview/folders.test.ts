@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compareCodePoints } from "../../../src/core/entry.ts";
 import type { ContextInfo } from "../../../src/record/ledger/ledger-api.ts";
 import { type FolderList, listFolders } from "../../../src/answers/search/overview/folders.ts";
@@ -58,7 +58,7 @@ test("a folder behind many loose contexts is listed if it has changed lately", a
 test("counts are exact or marked as lower bounds, and the work is bounded", async () => {
   const start = fc.constantFrom("a", "a/", "a/b/", "a/\u{10ffff}", "b/", "c", "d/", "e/", "f/", "g/", "/");
   const groups = fc.uniqueArray(fc.tuple(start, fc.nat(15)), { selector: ([name]) => name });
-  const property = fc.asyncProperty(groups, async (sizes) => {
+  const property = fc.property(groups, async (sizes) => {
     const ids = sizes.flatMap(([name, length]) => numbered(name, length));
     const { folders, more, lists } = await foldersOf(ids);
     expect(lists).toBeLessThanOrEqual(bounds.listsMax + bounds.recentFoldersMax);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { addDecimals, decimalText, parseDecimal, zero } from "../../../src/core/decimal.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { Tally } from "../../../src/core/tally.ts";
@@ -103,9 +103,9 @@ test("sums are exact, take numeric strings and lists, and count other values as 
   expect([decimalText(sum?.sum ?? zero), sum?.values, sum?.skipped]).toEqual(["9007199254740995.299", 5, 5]);
 });
 
-test("every double and integer is read and written without loss", () => {
+test("every double and integer is read and written without loss", async () => {
   const read = (text: string): typeof zero => parseDecimal(text, 1000) ?? { units: 404n, scale: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), fc.bigInt(), (double, integer) => {
       expect(Number(decimalText(read(String(double)))) === double).toBe(true);
       const sum = [String(double), String(integer), String(-double)].map(read).reduce(addDecimals);
@@ -125,7 +125,7 @@ test("the parts of a count that is cut add up to the whole", async () => {
   });
   const limit = fc.constantFrom(1, 2, 7, 300, 1e6);
   const bounds = fc.record({ countEntriesMax: limit, countBytesMax: limit, countGroupsMax: limit });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(row, { maxLength: 30, size: "max" }),
     fc.bigInt(0n, 30n),
     bounds,
@@ -253,9 +253,9 @@ describe("it refuses", () => {
     }
   });
 
-  test("tokens of other contexts, and any other text, and reads its own", () => {
+  test("tokens of other contexts, and any other text, and reads its own", async () => {
     const all = { id: "", isPrefix: true };
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.string({ unit: "grapheme", minLength: 1 }),
         fc.nat(),

@@ -1,7 +1,7 @@
 /** Dumps, counts and reads of the newest entries give the same answers with the index as without, and read less. */
 
 import { expect, spyOn, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { limits } from "../../../src/core/limits.ts";
 import { latestEntries } from "../../../src/answers/latest/latest.ts";
 import { noPrices } from "../../../src/readers/prices/pricer.ts";
@@ -202,7 +202,7 @@ test(
   "after any appends and erasures, and with any part of them indexed, the answers are those of a plain scan",
   async () => {
     const stepNs = 600_000n;
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.constantFrom(["*"], ["*"], ["a/*"], ["a/1", "b"], []),
       fc.array(anyChange, { minLength: 25, maxLength: 40 }),
       fc.array(anyQuestion, { minLength: 3, maxLength: 3 }),

@@ -1,5 +1,5 @@
 import { describe, expect, spyOn, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compareCodePoints } from "../../../src/core/entry.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { ScanPool } from "../../../src/answers/scan/scan-pool.ts";
@@ -69,7 +69,7 @@ test("the entries equal a sort of all, whatever the bounds, and a token continue
     scanTableBytesMax: fc.constantFrom(0, 200, 1e6),
     scanBufferBytesMax: fc.constantFrom(0, 100_000, 1e7),
   });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(row, { maxLength: 40, size: "max" }),
     asked,
     async (rows, { sinceNs, untilNs, keys, ...bounds }) => {

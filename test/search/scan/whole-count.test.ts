@@ -1,7 +1,7 @@
 /** Percentiles, top groups, and the exact sums of doubles. */
 
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decimalText } from "../../../src/core/decimal.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { type FieldSum, SumColumn } from "../../../src/core/sum-column.ts";
@@ -100,12 +100,12 @@ test("percentiles are those of the sorted numbers, or within the stated error wi
     }
 });
 
-test("doubles add up as their printed decimals do", () => {
+test("doubles add up as their printed decimals do", async () => {
   const decimal = fc
     .tuple(fc.oneof(fc.integer(), fc.maxSafeInteger()), fc.nat(16))
     .map(([units, scale]) => units / 10 ** scale);
   const shown = (field: FieldSum): object => ({ ...field, sum: decimalText(field.sum) });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.oneof(decimal, fc.double(), fc.constant(1e15 - 1)), { size: "medium" }),
       fc.nat(50),

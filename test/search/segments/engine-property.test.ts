@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SegmentInfo, SequenceRange } from "../../../src/indexes/derived/segments.ts";
 import { createEngine, type EngineSizes } from "../../../src/indexes/search/segments/engine.ts";
 import { headerRow, rowNumber, sections } from "../../../src/indexes/search/segments/format.ts";
@@ -18,7 +18,7 @@ const long = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1";
 
 test("small segments answer as a plain scan does, however they are built and merged", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.integer(),
       fc.integer({ min: 1, max: 40 }),
       fc.integer({ min: 1, max: 150 }),
@@ -41,7 +41,7 @@ test("small segments answer as a plain scan does, however they are built and mer
 
 test("segments of many pages do too", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.noShrink(fc.integer()), async (start) => {
+    fc.property(fc.noShrink(fc.integer()), async (start) => {
       await compareWithScan(
         new RandomLedger(start, 3000, 9000),
         { cacheBytes: 200_000, vectorCacheBytes: 100_000, windowPostings: 2048 },

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SegmentInfo } from "../../../src/indexes/derived/segments.ts";
 import type { HistogramQuery } from "../../../src/indexes/search/index-port.ts";
 import { createEngine } from "../../../src/indexes/search/segments/engine.ts";
@@ -28,7 +28,7 @@ test("counts are those of a plain loop, whatever was asked before", async () => 
     stepMs: fc.constantFrom(1, 700, 2500),
     steps: fc.constantFrom(1, 5),
   });
-  const property = fc.asyncProperty(queries, async ({ prefixes, shared, ...periods }) => {
+  const property = fc.property(queries, async ({ prefixes, shared, ...periods }) => {
     const isShared = (id: string): boolean => id.endsWith(shared ?? "");
     const query: HistogramQuery = {
       ...periods,

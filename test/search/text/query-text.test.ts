@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Phrase, PhraseFinder, phraseOf } from "../../../src/indexes/search/text/phrase.ts";
 import { parseQueryText } from "../../../src/indexes/search/text/query-text.ts";
 import { shortIdTerm } from "../../../src/indexes/search/text/word-forms.ts";
@@ -53,12 +53,12 @@ test("a text past a limit is refused", () => {
   expect(() => parseQueryText(Array.from({ length: 257 }, (_, at) => at).join("-"))).toThrow("more than 256");
 });
 
-test("no text is an error, and a text with all phrases has the terms that the index is asked for", () => {
+test("no text is an error, and a text with all phrases has the terms that the index is asked for", async () => {
   const unit = fc.oneof(
     fc.constantFrom('"', " ", "“", "”", "the", "aB", "_", "1", "東", "'t"),
     fc.string({ unit: "binary", maxLength: 1 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, maxLength: 40 }), (text) => {
       const { words, phrases, phraseWords, beginnings } = parseQueryText(text);
       expect(words.length > 0).toBe(wordsOf(text).length > 0);

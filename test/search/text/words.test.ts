@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { stemOf } from "../../../src/indexes/search/text/stem.ts";
 import { visitWords, wordsOf } from "../../../src/indexes/search/text/words.ts";
 
@@ -73,9 +73,9 @@ test("stems are those of the algorithm", () => {
     expect(stemOf(word)).toBe(stem);
 });
 
-test("normal forms have the same terms", () => {
+test("normal forms have the same terms", async () => {
   const text = fc.string({ unit: fc.constantFrom(...Array.from("aZéÖñệ йΆ가한がパक़ि_1-")), maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(text, (given) => {
       expect(wordsOf(given.normalize("NFD"))).toEqual(wordsOf(given.normalize("NFC")));
     }),
@@ -83,12 +83,12 @@ test("normal forms have the same terms", () => {
   );
 });
 
-test("words of any text are in order, and their terms are short and well formed", () => {
+test("words of any text are in order, and their terms are short and well formed", async () => {
   const unit = fc.oneof(
     fc.string({ unit: "binary", maxLength: 2 }),
     fc.constantFrom("\ud800", "\0", "'s", "_", "aB", uuid, "東"),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, maxLength: 30 }), (text) => {
       let previousEnd = 0;
       visitWords(text, ({ terms }, start, end) => {

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeEntry } from "../../../src/core/entry-wire.ts";
 import type { Metadata } from "../../../src/core/entry.ts";
 import { quantized } from "../../../src/core/vector.ts";
@@ -16,8 +16,8 @@ test("floats are scaled so that the largest magnitude is 127", () => {
   expect([...quantized("m", [0, 0]).values]).toEqual([0, 0]);
 });
 
-test("the metadata gives back any vector that is not all zeros", () => {
-  fc.assert(
+test("the metadata gives back any vector that is not all zeros", async () => {
+  await fc.assert(
     fc.property(fc.int8Array({ maxLength: 40 }), (values) => {
       const vector = { model: "m", values };
       expect(vectorIn(vectorMetadata(vector))).toEqual(values.some(Boolean) ? vector : undefined);
@@ -25,7 +25,7 @@ test("the metadata gives back any vector that is not all zeros", () => {
   );
 });
 
-test("malformed metadata is no vector, and no text throws", () => {
+test("malformed metadata is no vector, and no text throws", async () => {
   const withText = (text: string, model = "m"): Vector | undefined =>
     vectorIn([
       ["vector", text],
@@ -36,5 +36,5 @@ test("malformed metadata is no vector, and no text throws", () => {
   expect([withText("AQI=", ""), vectorIn([["vector", "AQI="]])]).toEqual([undefined, undefined]);
   expect([withText("AQI")?.values.length, withText(ones(4096))?.values.length]).toEqual([2, 4096]);
   const texts = fc.string({ unit: fc.constantFrom("A", "Q", "z", "=", "/", "_", "\n", " ") });
-  fc.assert(fc.property(texts, (text) => withText(text)?.values.length !== 0));
+  await fc.assert(fc.property(texts, (text) => withText(text)?.values.length !== 0));
 });

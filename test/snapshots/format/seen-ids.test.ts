@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 import { LedgerError } from "../../../src/core/errors.ts";
 import { createSeenIds, type SeenIds } from "../../../src/record/snapshots/format/seen-ids.ts";
@@ -7,7 +7,7 @@ import { hasher } from "./snapshot-fixtures.ts";
 import { anyCodePoint } from "../../support/any-code-point.ts";
 
 describe("createSeenIds()", () => {
-  test("knows which ids it was given before, whatever they look like", () => {
+  test("knows which ids it was given before, whatever they look like", async () => {
     const digits = fc.string({ unit: fc.constantFrom("0", "1", "a"), minLength: 30, maxLength: 34 });
     const id = fc.oneof(
       digits,
@@ -15,7 +15,7 @@ describe("createSeenIds()", () => {
       fc.string({ unit: anyCodePoint, maxLength: 40 }),
       fc.constant("0".repeat(32)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(id, { maxLength: 60 }), (ids) => {
         const seen = createSeenIds(hasher);
         const expected = new Set<string>();

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { contentHash, type Entry, sortMetadata } from "../../../src/core/entry.ts";
 import { hex } from "../../../src/core/hex.ts";
 import { limits } from "../../../src/core/limits.ts";
@@ -86,7 +86,7 @@ describe("a snapshot that was written and read", () => {
     expect(withoutHashes).toEqual(entries);
   });
 
-  test("is the same for any well-formed entries", () => {
+  test("is the same for any well-formed entries", async () => {
     const string = fc.string({ unit: anyCodePoint, maxLength: 20 });
     const entry = fc.record({
       key: string,
@@ -95,7 +95,7 @@ describe("a snapshot that was written and read", () => {
       lamport: fc.bigInt(0n, limits.lamportMax),
       appendedAtNs: fc.bigInt(0n, limits.timeNsMax),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(entry, { maxLength: 30 }),
         fc.integer({ min: 1, max: 300 }),

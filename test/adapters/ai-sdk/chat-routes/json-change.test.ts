@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { changed, changeOf, type JsonChange } from "../../../../src/adapters/ai-sdk/json-change.ts";
 
 const key = fc.constantFrom("a", "b", "0", "length", "__proto__", "constructor");
@@ -12,7 +12,7 @@ const { value } = fc.letrec<{ value: unknown }>((tie) => ({
   ),
 }));
 
-test("changed() makes the later value from a change that was sent as JSON, and leaves the earlier one alone", () => {
+test("changed() makes the later value from a change that was sent as JSON, and leaves the earlier one alone", async () => {
   const property = fc.property(value, value, (before, after) => {
     const text = JSON.stringify(before);
     const change = changeOf(before, after);
@@ -21,7 +21,7 @@ test("changed() makes the later value from a change that was sent as JSON, and l
     expect(result).toEqual(after);
     expect(JSON.stringify(before)).toBe(text);
   });
-  fc.assert(property, { numRuns: 3000 });
+  await fc.assert(property, { numRuns: 3000 });
 });
 
 test("a change has only what a text has gained, and the result shares the rest", () => {

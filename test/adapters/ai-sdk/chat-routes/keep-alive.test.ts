@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, jest, test } from "bun:test";
 import { serverEventsOf } from "../../../../src/adapters/ai-sdk/page/server-events.ts";
 import { keptAlive } from "../../../../src/adapters/ai-sdk/routes/keep-alive.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyCodePoint } from "../../../support/any-code-point.ts";
 
 beforeEach(() => jest.useFakeTimers());
@@ -32,7 +32,7 @@ test("serverEventsOf() gives up a connection without keep-alives", async () => {
 
 test("serverEventsOf() yields the same events however the bytes are split", async () => {
   const texts = fc.array(fc.string({ unit: anyCodePoint }).map((text) => JSON.stringify(text)));
-  const property = fc.asyncProperty(texts, fc.integer({ min: 1, max: 40 }), async (events, size) => {
+  const property = fc.property(texts, fc.integer({ min: 1, max: 40 }), async (events, size) => {
     const bytes = Buffer.from(events.map((data) => `:\n\ndata: ${data}\n\n`).join(""));
     const body = new ReadableStream({
       start(stream) {

@@ -5,7 +5,7 @@ import {
   type UIMessage,
   type UIMessageChunk,
 } from "ai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { PendingEvents } from "../../../../src/adapters/ai-sdk/chats/pending-events.ts";
 import { eventsOf } from "../../../../src/adapters/ai-sdk/message.ts";
 import { MessageFold } from "../../../../src/core/ui-message/fold.ts";
@@ -168,7 +168,7 @@ function fold(events: readonly UiEvent[], start: string | UiMessage = "unnamed")
 
 test("events give the message that the SDK builds, also when they continue one", async () => {
   await fc.assert(
-    fc.asyncProperty(stream, stream, async (first, second) => {
+    fc.property(stream, stream, async (first, second) => {
       const message = fold(first);
       expect(asJson(message)).toEqual(await sdkFold(first));
       expect(asJson(fold(second, message))).toEqual(await sdkFold(second, message));
@@ -177,8 +177,8 @@ test("events give the message that the SDK builds, also when they continue one",
   );
 });
 
-test("a message that was read stays as it was, and reading changes nothing", () => {
-  fc.assert(
+test("a message that was read stays as it was, and reading changes nothing", async () => {
+  await fc.assert(
     fc.property(stream, (events) => {
       const folding = new MessageFold("unnamed");
       const seen = events.map((event) => (folding.add(event), [folding.message, asJson(folding.message)]));
@@ -191,7 +191,7 @@ test("a message that was read stays as it was, and reading changes nothing", () 
 
 test("the replay of a stored message builds that message", async () => {
   await fc.assert(
-    fc.asyncProperty(stream, async (events) => {
+    fc.property(stream, async (events) => {
       const message = asJson(fold(events));
       expect(
         await sdkFold([{ type: "start", messageId: "answer" }, ...(eventsOf(message) as UiEvent[])]),
@@ -203,7 +203,7 @@ test("the replay of a stored message builds that message", async () => {
 
 test("the stored form of events builds the same message, wherever batches end", async () => {
   await fc.assert(
-    fc.asyncProperty(stream, fc.array(fc.boolean()), async (events, endsBatch) => {
+    fc.property(stream, fc.array(fc.boolean()), async (events, endsBatch) => {
       const pending = new PendingEvents();
       const stored = events.flatMap((event, at) => (pending.add(event), endsBatch[at] ? pending.take() : []));
       expect(await sdkFold([...stored, ...pending.take()])).toEqual(await sdkFold(events));
@@ -223,7 +223,7 @@ test("a provider's long id of a text is not stored, and its repeated metadata on
 
 test("each beginning of a JSON text has the SDK's value", async () => {
   await fc.assert(
-    fc.asyncProperty(json, fc.constantFrom(0, 1), async (value, indent) => {
+    fc.property(json, fc.constantFrom(0, 1), async (value, indent) => {
       const whole = JSON.stringify(value, null, indent).replaceAll("é", String.raw`\u00e9`);
       for (let length = 0; length <= whole.length; length += 1) {
         const beginning = whole.slice(0, length);
@@ -237,10 +237,10 @@ test("each beginning of a JSON text has the SDK's value", async () => {
   );
 });
 
-test("any text, and events in any order, are read without an error", () => {
+test("any text, and events in any order, are read without an error", async () => {
   const garbled = fc.string({ unit: fc.constantFrom(...'{}[]",:\\u0e-.tn '.split("")) });
   const shuffled = stream.chain((events) => fc.shuffledSubarray(events));
-  fc.assert(
+  await fc.assert(
     fc.property(garbled, shuffled, (input, events) => {
       expect(() => parsePartialJson(input)).not.toThrow();
       expect(fold(events).parts.length).toBeLessThanOrEqual(events.length);

@@ -1,7 +1,7 @@
 /** The reader of the chat store's entries, without a server. */
 
 import { expect, spyOn, test } from "bun:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { briefAbridgers } from "../../../../src/readers/abridgement.ts";
 import { withEndings } from "../../../../src/readers/endings.ts";
 import { readerOf } from "../../../../src/readers/formats/recognise.ts";
@@ -151,7 +151,7 @@ test("a large question that lacks its last entry names no user", () => {
   expect(read("ai-sdk", [own, beginning]).users).toEqual(["user-1"]);
 });
 
-test("any entries of the adapter are read, also one by one", () => {
+test("any entries of the adapter are read, also one by one", async () => {
   const word = fc.constantFrom("0", "1", "assistant", "user", "output-available", "stopped");
   const value = fc.oneof(word, fc.nat(3), fc.boolean(), fc.jsonValue({ maxDepth: 1 }));
   const types =
@@ -181,7 +181,7 @@ test("any entries of the adapter are read, also one by one", () => {
       objectOf("id keeps metadata continues questionId state", { role: word, parts, run }),
     ),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line, { maxLength: 8 }), (lines) => {
       for (const { sequence } of read("ai-sdk", lines).messages)
         expect(sequence).toBeLessThanOrEqual(lines.length);

@@ -2,7 +2,7 @@
 
 import { expect, test } from "bun:test";
 import type { UIMessage } from "ai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { requestOf } from "../../../../src/adapters/ai-sdk/message.ts";
 import { textOf } from "../../../../src/core/json-view.ts";
 import type { Format } from "../../../../src/readers/formats/recognise.ts";
@@ -11,7 +11,7 @@ import { sized } from "../../../support/sized.ts";
 import { type ChatRequest, chatPlans, requestsOf } from "./random-chats.ts";
 
 const numRuns = sized(30, 1500);
-const draws = fc.infiniteStream(fc.nat(1000));
+const draws = fc.iterator(fc.nat(1000));
 
 /** Returns a whole number below its argument. */
 type Draw = (below: number) => number;
@@ -83,7 +83,7 @@ const isAnswer = (line: string): boolean => !line.startsWith('{"role":"user"');
 
 test("saved in lists, saved one by one or streamed, an answer has the same steps, tokens and approvals", async () => {
   await fc.assert(
-    fc.asyncProperty(chatPlans, async (plan) => {
+    fc.property(chatPlans, async (plan) => {
       const requests = await requestsOf({ ...plan, hasIds: true });
       const streamed = readingOf("ai-sdk", recorded(requests));
       const singly = requests.flatMap(({ messages, answer }) =>
@@ -102,7 +102,7 @@ test("saved in lists, saved one by one or streamed, an answer has the same steps
 
 test("the reading does not depend on when a producer's batches arrive, or on their loss before a continuation", async () => {
   await fc.assert(
-    fc.asyncProperty(chatPlans, draws, fc.boolean(), async (plan, numbers, losesBatches) => {
+    fc.property(chatPlans, draws, fc.boolean(), async (plan, numbers, losesBatches) => {
       const requests = await requestsOf(plan);
       const slow = recorded(requests, { draw: drawOf(numbers), losesBatches });
       expect(readingOf("ai-sdk", slow)).toEqual(readingOf("ai-sdk", recorded(requests)));
@@ -142,7 +142,7 @@ test.each<[string, Storing]>([
   ],
 ])("an application that saves %s beside the streams has each message once", async (_, storing) => {
   await fc.assert(
-    fc.asyncProperty(chatPlans, draws, async (plan, numbers) => {
+    fc.property(chatPlans, draws, async (plan, numbers) => {
       const expected = readingOf("plain", savedLists(await requestsOf({ ...plan, hasIds: true })));
       const lines = recorded(await requestsOf(plan), { ...storing, draw: drawOf(numbers) });
       expect(readingOf("ai-sdk", lines)).toEqual(expected);

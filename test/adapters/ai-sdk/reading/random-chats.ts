@@ -1,6 +1,6 @@
 // Random chats as the events of their requests, with the messages that the SDK builds from them.
 import { isToolUIPart, readUIMessageStream, type UIMessage, type UIMessageChunk } from "ai";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const step = fc.subarray(["data", "reasoning", "text", "tool", "broken", "source", "file", "text"] as const);
 const pause = fc.constantFrom("approve", "deny", "page");
