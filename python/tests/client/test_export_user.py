@@ -4,19 +4,23 @@ import asyncio
 import io
 import uuid
 import zipfile
+from collections.abc import Callable
 from typing import Any
 
 import pytest
 
 from converge_ledger import IncompleteExportError, Ledger, LedgerError
 from support.fake_peer import fake_peer, stream
+from support.server import Server
 
 
 def piece(path: str) -> object:
     return {"piece": {"path": path, "data": "dGV4dA==", "last": True}}
 
 
-def test_writes_a_zip_file(ledger: Ledger, prefix: str) -> None:
+def test_writes_a_zip_file(start_server: Callable[..., Server], prefix: str) -> None:
+    # A copy of all applications also tells of what other tests have left on the shared server.
+    ledger = Ledger(start_server("--index", "none").url)
     user, text = uuid.uuid4(), "Is the gazebo free? " * 30_000
     ledger.append(f"{prefix}chat", "message", {"role": "user", "content": text, "user_id": str(user)})
     with zipfile.ZipFile(io.BytesIO(), "w") as archive:

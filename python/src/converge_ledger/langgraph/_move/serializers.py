@@ -18,7 +18,7 @@ from langgraph.types import Send
 
 from converge_ledger.move._job import MoveError
 
-from .._serde.allowed import PARSING_CLASSES, TypeNotAllowedError
+from .._serde.allowed import PARSING_CLASSES, TypeNotAllowedError, current_module
 from .._serde.serializer import LedgerSerializer
 
 # What LangGraph's serializer stores with the name of its class, besides dataclasses and arrays.
@@ -129,7 +129,7 @@ class StrictSerializer:
         if (module, name) == ("re", "compile"):
             return re.Pattern
         if (module, name) not in self._classes:
-            found = getattr(sys.modules.get(module), name, None)
+            found = getattr(sys.modules.get(current_module(module)), name, None)
             if not (isinstance(found, type) and _is_stored(found)):
                 return None
             self._classes[module, name] = found

@@ -56,7 +56,7 @@ class TypeNotAllowedError(TypeError):
 class AllowedTypes:
     def __init__(self, types: Iterable[Any] = ()) -> None:
         self.given = tuple(types)
-        self._classes = {_name_of(each.__module__, each.__name__): each for each in _BUILT_IN}
+        self._classes = {(each.__module__, each.__name__): each for each in _BUILT_IN}
         self.unlisted = DataClasses()
         seen: set[type] = set()
         for each in self.given:
@@ -66,7 +66,7 @@ class AllowedTypes:
 
     def listed(self, module: str, name: str) -> type[Any] | None:
         """Returns the class if it is built in or given. `name` may be qualified."""
-        found = self._classes.get(_name_of(module, name.rpartition(".")[2] if "[" not in name else name))
+        found = self._classes.get((current_module(module), name.rpartition(".")[2] if "[" not in name else name))
         return found if found and name in (found.__name__, found.__qualname__) else None
 
     def lists(self, cls: type) -> bool:
@@ -95,7 +95,7 @@ class AllowedTypes:
         if cls not in self.given and not _holds_data(cls):
             return
         seen.add(cls)
-        known = self._classes.setdefault(_name_of(cls.__module__, cls.__name__), cls)
+        known = self._classes.setdefault((cls.__module__, cls.__name__), cls)
         if known is not cls:
             raise TypeError(f"types has two classes named {cls.__module__}.{cls.__name__}: rename one")
         for field in _field_annotations(cls):
@@ -108,9 +108,9 @@ def loaded_classes(names: Iterable[tuple[str, ...]]) -> list[type]:
     return [each for each in found if isinstance(each, type)]
 
 
-def _name_of(module: str, name: str) -> tuple[str, str]:
-    # Python 3.13 stored its paths under the name of this submodule.
-    return ("pathlib" if module == "pathlib._local" else module, name)
+def current_module(stored: str) -> str:
+    """Python 3.13 stored its paths under the name of a submodule."""
+    return "pathlib" if stored == "pathlib._local" else stored
 
 
 def _holds_data(cls: type) -> bool:
