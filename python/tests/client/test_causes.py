@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 from converge_ledger import AsyncLedger, Cause, CauseGraph, Ledger, LedgerError, LinkedEntry, NewEntry
 from converge_ledger._client.cause import parse_causes, stored_size
 from converge_ledger._wire.schemas import CAUSES_NAME
-from support.fake_peer import Request, Response, fake_peer, forward, refusal
+from support.fake_peer import Response, fake_peer, forward
 from support.server import Server
 
 # More than one batch holds, so parts would be stored before the entry with the causes is sent.
@@ -171,33 +171,6 @@ def test_why_with_rights_erasure_and_bounds(start_server: Callable[..., Server])
     with pytest.raises(ValueError, match="limit is 0: give a whole number from 1 to 10000"):
         clerk.why(act, limit=0)
     clerk.put("open", "k", LARGE, causes=[clerk.last("open")[0], graph.entries[2]])
-
-
-def older_server(request: Request) -> Response:
-    """Answers as the server of version 0.2.0 does."""
-    if request.method not in ("Append", "AppendBatch"):
-        return refusal(404, "unimplemented", "PATH_UNKNOWN", remedy="check the spelling")
-    message = request.json()
-    if any(CAUSES_NAME in each.get("metadata", {}) for each in message.get("entries", [message])):
-        return refusal(400, "invalid_argument", "METADATA_NAME_RESERVED", value=CAUSES_NAME)
-    return refusal(400, "invalid_argument", "WOULD_BE_STORED")
-
-
-@pytest.mark.parametrize(
-    "call",
-    [
-        lambda ledger: ledger.append("c", "k", 1, causes="c@1"),
-        lambda ledger: ledger.append_batch("c", [NewEntry("k", 1), NewEntry("k", 1, causes="c@1")]),
-        lambda ledger: ledger.put("c", "k", LARGE, causes="c@1"),
-        lambda ledger: ledger.why("c@1"),
-        lambda ledger: ledger.search("word"),
-        lambda ledger: next(ledger.watch_all()),
-    ],
-)
-def test_an_older_server_is_to_be_updated(call: Callable[[Ledger], object]) -> None:
-    with fake_peer(older_server) as peer, pytest.raises(LedgerError, match=r"version.*; update it$") as caught:
-        call(Ledger(peer.url))
-    assert (caught.value.code, caught.value.remedy) == ("UNIMPLEMENTED", "update it")
 
 
 contexts = st.text("a1@ /é🌍\u2028", min_size=1)

@@ -27,11 +27,11 @@ async def test_appends_of_one_turn_share_requests_but_not_answers(url: str, pref
     assert peer.methods == ["AppendMany"] * 4
 
 
-async def test_appends_go_singly_to_a_server_without_append_many(url: str, prefix: str) -> None:
-    def older(request: Request) -> Response:
+async def test_appends_go_singly_if_a_proxy_refuses_append_many(url: str, prefix: str) -> None:
+    def proxy(request: Request) -> Response:
         return Response(status=404) if request.method == "AppendMany" else forward(url, request)
 
-    with fake_peer(older) as peer:
+    with fake_peer(proxy) as peer:
         ledger = AsyncLedger(peer.url)
         for _ in range(2):
             await asyncio.gather(*(ledger.append(prefix, "k", at) for at in range(3)))

@@ -101,12 +101,3 @@ def test_an_incomplete_erasure_raises() -> None:
         ledger.erase_conversation("a")
     # Task queues pickle errors.
     assert pickle.loads(pickle.dumps(raised.value)).report.pending == [("n2", "no answer")]
-
-
-def test_names_an_older_server() -> None:
-    with (
-        fake_peer(lambda _: stream(end={"error": {"code": "unimplemented"}})) as peer,
-        Ledger(peer.url) as ledger,
-        pytest.raises(LedgerError, match=r"0\.4\.0 or older"),
-    ):
-        ledger.erase_conversation("a")

@@ -12,7 +12,7 @@ from converge_ledger._adapters.names import encode_name, id_of
 from converge_ledger._client.time_text import parse_time
 from converge_ledger._wire.addresses import parse_address
 from converge_ledger._wire.envelopes import EnvelopeReader, envelope
-from converge_ledger._wire.failures import response_error, status_error
+from converge_ledger._wire.failures import response_error
 from converge_ledger._wire.protobuf import Schema
 from converge_ledger._wire.response_parser import Head, ResponseParser
 from converge_ledger._wire.schemas import BINARY_METHODS, GET
@@ -107,15 +107,6 @@ def test_times(time: object, noise: str) -> None:
 @given(st.text("a.~/%é🌍\ud800\n"))
 def test_a_name_gives_its_id_back(id: str) -> None:
     assert id_of(encode_name(id)) == id
-
-
-def test_a_comparison_that_an_older_server_refuses_names_the_version() -> None:
-    def code_of(message: str) -> str:
-        info = {"domain": "converge-ledger", "reason": "PARAMETER_INVALID", "metadata": {"field": "filters"}}
-        return status_error({"code": 3, "message": message, "details": [info]}).code
-
-    assert code_of('the filter on "json.n" has no value') == "UNIMPLEMENTED"
-    assert code_of('the filter on "json.n" has no value to match') == "INVALID_ARGUMENT"
 
 
 @pytest.mark.parametrize("size", [0, 122, 123, 127, 128, 16_383, 16_384])

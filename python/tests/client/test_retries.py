@@ -205,7 +205,20 @@ def test_a_timeout_blames_no_entry_and_the_next_read_finds_out(
     assert ("this client's last append, is gone" in caplog.text) == (sequence == 7)
 
 
-def test_a_server_that_ignores_newest_first_gives_no_wrong_answer() -> None:
-    oldest = binary(GET, {"entries": [{"sequence": 1}]})
-    with fake_peer(lambda request: oldest) as peer, pytest.raises(LedgerError, match="update it"):
-        Ledger(peer.url).last("c")
+@pytest.mark.parametrize(
+    "call",
+    [
+        lambda ledger: ledger.why("c@1"),
+        lambda ledger: ledger.erase_conversation("c"),
+        lambda ledger: ledger.export_user("u", print, all_applications=True),
+        lambda ledger: ledger.prove("c", 1),
+        lambda ledger: next(ledger.watch_all()),
+    ],
+)
+def test_a_call_that_the_server_lacks_has_one_message(call: Callable[[Ledger], object]) -> None:
+    unknown = refusal(404, "unimplemented", "PATH_UNKNOWN", remedy="check the spelling")
+    with fake_peer(lambda _: unknown) as peer, pytest.raises(LedgerError) as caught:
+        call(Ledger(peer.url))
+    remedy = "the server is of an older version, or no ledger: update it, or check the address"
+    assert (caught.value.code, caught.value.reason, caught.value.remedy) == ("UNIMPLEMENTED", "PATH_UNKNOWN", remedy)
+    assert len(peer.requests) == 1

@@ -5,7 +5,7 @@ from decimal import Decimal
 
 import pytest
 
-from converge_ledger import Ledger, LedgerError, NewEntry, vector_metadata
+from converge_ledger import Ledger, NewEntry, vector_metadata
 from support.fake_peer import fake_peer, message, stream
 
 
@@ -89,11 +89,6 @@ def test_percentiles_and_top_groups(filled: Ledger, prefix: str) -> None:
     counts = filled.count(prefix=prefix, group_by="meta.run", median="json.cost", p95=["json.cost", "json.no"], top=2)
     assert (counts.median, counts.p95) == ({"json.cost": 0.15}, {"json.cost": 0.195, "json.no": None})
     assert [each.count for each in counts.groups] == [2, 1]
-
-
-def test_a_server_that_ignores_top_is_refused() -> None:
-    with fake_peer(lambda request: message({})) as peer, pytest.raises(LedgerError, match="server newer than"):
-        Ledger(peer.url).count(group_by="key", top=1)
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ _BEHIND = {"outdated": 2, "notice": "2 conversations are outdated"}
 
 def test_a_list_logs_the_notice_once_and_has_no_gap(caplog: pytest.LogCaptureFixture) -> None:
     transport = AsyncMock()
-    page = {"revision": 1, "behind": _BEHIND, "conversations": [{"id": "a"}]}
+    page = {"behind": _BEHIND, "conversations": [{"id": "a"}]}
     transport.call.side_effect = [{**page, "nextPageToken": "next"}, page]
 
     async def listed() -> int:

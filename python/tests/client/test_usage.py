@@ -1,13 +1,8 @@
 """Gets the usage report."""
 
-import asyncio
-from typing import cast
-
 import pytest
 
-from converge_ledger import Ledger, LedgerError
-from converge_ledger._client.usage import get_usage
-from converge_ledger._wire.transport import Transport
+from converge_ledger import Ledger
 
 
 def test_report_of_a_month(ledger: Ledger, prefix: str) -> None:
@@ -36,27 +31,6 @@ def test_a_comparison_and_a_timeline(ledger: Ledger, prefix: str) -> None:
     assert (report.label_names, report.timeline_unit) == (["release"], "hour")
     assert [each.outcomes.turns for each in report.timeline] == [1, 0, 1]
     assert [each.name for each in ledger.usage(prefix, label="release=1.5").timeline] == ["2025-03-14T12:00Z"]
-
-
-@pytest.mark.parametrize(("labels", "compare_by"), [(["release=1.5"], None), ([], "release")])
-def test_a_server_that_ignores_a_filter_is_refused(labels: list[str], compare_by: str | None) -> None:
-    class Released:
-        async def call(self, _path: str, _request: object) -> dict[str, object]:
-            return {"report": {"totals": {"conversations": 7}}}
-
-    asked = get_usage(
-        cast(Transport, Released()),
-        "",
-        user=None,
-        agent=None,
-        during=None,
-        time_zone=None,
-        labels=labels,
-        compare_by=compare_by,
-        allow_stale=False,
-    )
-    with pytest.raises(LedgerError, match=r"newer than 0\.5\.0"):
-        asyncio.run(asked)
 
 
 def test_an_empty_user_is_refused(ledger: Ledger) -> None:

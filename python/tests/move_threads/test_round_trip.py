@@ -28,16 +28,14 @@ def test_a_chat_moves_goes_on_and_moves_back(sides, move):
     assert [each.content for each in messages[3::4]] == [f"it is sunny in {city}" for city in ("Oslo", "Rome", "Bern")]
 
 
-@pytest.mark.parametrize("shares", [True, False])
-def test_shared_lists_move_out_and_in(database, in_ledger, move, ledger, monkeypatch, shares):
+def test_shared_lists_move_out_and_in(database, in_ledger, move, ledger):
     for thread, side in (("out", in_ledger), ("in", database)):
         teams.parallel(side.saver).invoke({"messages": teams.history(4)}, on(thread), durability="sync")
-    monkeypatch.setenv("CONVERGE_LEDGER_SHARE_LISTS", str(shares).lower())
     assert move(in_ledger, database) == COPIED
     assert move(database, in_ledger) == {"copied": 1, "same": 2}
     for thread in ("out", "in"):
         assert states_of(teams.parallel, database, thread) == states_of(teams.parallel, in_ledger, thread)
-    assert any("type" in entry.metadata for entry in ledger.get(in_ledger.saver.context_of("in"))) == shares
+    assert any("type" in entry.metadata for entry in ledger.get(in_ledger.saver.context_of("in")))
 
 
 def test_waiting_graphs_go_on_in_the_target_as_in_the_source(sides, move):

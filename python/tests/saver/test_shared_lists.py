@@ -188,19 +188,9 @@ def test_some_writes_stay_whole(new: NewSaver, ledger: Ledger, channel: str, val
 
 
 @pytest.mark.parametrize(
-    ("variable", "options", "count"),
-    [
-        ("", {"share_lists": False}, 4),
-        ("false", {}, 4),
-        ("false ", {}, 4),
-        ("false", {"share_lists": True}, 1),
-        ("", {"serde": JsonPlusSerializer()}, 4),
-    ],
+    ("options", "count"), [({}, 1), ({"share_lists": False}, 4), ({"serde": JsonPlusSerializer()}, 4)]
 )
-def test_the_switch(
-    ledger: Ledger, prefix: str, monkeypatch: pytest.MonkeyPatch, variable: str, options: Any, count: int
-) -> None:
-    monkeypatch.setenv("CONVERGE_LEDGER_SHARE_LISTS", variable)
+def test_the_switch(ledger: Ledger, prefix: str, options: Any, count: int) -> None:
     saver = LedgerSaver(ledger, prefix=prefix, **options)
     saver.put_writes(put(saver, "1", log=OLD), [("log", OLD)], "task")
     put_in(saver, "sub", log=OLD, __start__={"log": OLD})
@@ -216,10 +206,9 @@ def test_a_graph_with_a_delta_channel_has_no_shared_values(new: NewSaver, ledger
     assert not [entry.key for entry in live_entries(ledger, new()) if "::" in entry.key and "type" in entry.metadata]
 
 
-def test_a_wrong_switch_is_refused(new: NewSaver, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("CONVERGE_LEDGER_SHARE_LISTS", "off")
-    with pytest.raises(ValueError, match="CONVERGE_LEDGER_SHARE_LISTS is 'off'"):
-        new()
+def test_a_wrong_switch_is_refused(ledger: Ledger) -> None:
+    with pytest.raises(TypeError, match="share_lists is 'off'"):
+        LedgerSaver(ledger, share_lists="off")
 
 
 @pytest.mark.parametrize("moment", ["before", "fence", "after the fence", "after"])

@@ -8,7 +8,6 @@ from langgraph.store.base import PutOp
 
 from converge_ledger import AsyncLedger, Ledger, NewEntry
 from converge_ledger.langgraph.store import LedgerStore
-from store.older_server import WithoutLatest
 
 
 class Counting(AsyncLedger):
@@ -56,25 +55,28 @@ def test_old_versions_are_not_fetched(ledger: Ledger, url: str, prefix: str, opt
     assert counting.fetched < 20
 
 
-async def test_items_of_one_millisecond_have_one_order_on_every_path(ledger: Ledger, url: str, prefix: str) -> None:
+async def test_items_of_one_millisecond_have_one_order_on_every_path(ledger: Ledger, prefix: str) -> None:
     store = LedgerStore(ledger, prefix=prefix)
     await store.abatch(PutOp(("a", str(n)), str(n), {"text": "tea"}) for n in range(59, 19, -1))
     expected = keys_of(store, limit=40)
     assert len(expected) == 40
-    for each in (store, LedgerStore(WithoutLatest(url), prefix=prefix)):
-        for size in (3, 40):
-            pages = [keys_of(each, filter={"text": "tea"}, offset=at, limit=size) for at in range(0, 40, size)]
-            assert [key for page in pages for key in page] == expected
+    for size in (3, 40):
+        pages = [keys_of(store, filter={"text": "tea"}, offset=at, limit=size) for at in range(0, 40, size)]
+        assert [key for page in pages for key in page] == expected
 
 
 def test_the_server_rules_out_no_item_that_a_filter_matches(ledger: Ledger, url: str, prefix: str) -> None:
+    class Unfiltered(AsyncLedger):
+        async def latest(self, **options: Any) -> Any:
+            return await super().latest(**{**options, "where": None})
+
     values = [0, 1, 2.5, 10, "3", "007", " 4", "x", True, False, None, [1], [0, 9], {"n": 1}, '["a", 0]', 2**60]
     LedgerStore(ledger, prefix=prefix).batch(PutOp(("a",), str(at), {"n": n, "n.n": 1}) for at, n in enumerate(values))
     conditions = [1, *({name: 1} for name in ("$ne", "$gt", "$gte", "$lt", "$lte")), {"$gt": 0.5, "$lt": 8}]
     for rules in ("postgres", "in-memory"):
-        new, old = (LedgerStore(each, prefix=prefix, filter_rules=rules) for each in (ledger, WithoutLatest(url)))
+        some, every = (LedgerStore(each, prefix=prefix, filter_rules=rules) for each in (ledger, Unfiltered(url)))
         for wanted in [*({"n": each} for each in conditions), {"n.n": 1}]:
-            assert keys_of(new, filter=wanted, limit=20) == keys_of(old, filter=wanted, limit=20) != []
+            assert keys_of(some, filter=wanted, limit=20) == keys_of(every, filter=wanted, limit=20) != []
 
 
 def test_an_item_that_is_updated_between_two_pages_of_the_server_is_found(url: str, prefix: str) -> None:

@@ -12,7 +12,6 @@ from langgraph.store.base import Item, PutOp, SearchOp
 from converge_ledger import AsyncLedger, Ledger, LedgerError, NewEntry, PendingNode
 from converge_ledger.langgraph.store import LedgerStore
 from store.letters import embed_letters
-from store.older_server import WithoutLatest
 from support.server import REPOSITORY
 
 LAYOUT = json.loads((REPOSITORY / "test/vectors/store-layout.json").read_text(encoding="utf-8"))
@@ -178,22 +177,6 @@ def test_a_deletion_erases_all_and_an_emptied_namespace_is_not_listed(
     assert store.list_namespaces(max_depth=1, limit=1) == [("c",)]
     store.delete(("never",), "k")
     assert list(ledger.list(prefix=f"{prefix}never")) == []
-
-
-async def test_a_scan_that_a_deletion_overtakes_returns_no_older_version(
-    store: LedgerStore, url: str, prefix: str
-) -> None:
-    store.put(("a",), "other", {})
-    store.put(("a",), "k", {"n": 1})
-    store.put(("a",), "k", {"n": 2})
-
-    class Overtaken(WithoutLatest):
-        async def scan(self, **options: Any) -> Any:
-            for entry in [each async for each in super().scan(**options)][:2]:
-                yield entry
-            await store.adelete(("a",), "k")
-
-    assert keys_of(await LedgerStore(Overtaken(url), prefix=prefix).asearch(("a",), limit=2000)) == ["other"]
 
 
 def test_a_deletion_erases_the_texts_of_a_put_that_broke_off(store: LedgerStore, ledger: Ledger) -> None:

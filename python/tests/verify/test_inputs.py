@@ -19,8 +19,6 @@ SAVED: dict[str, Callable[[str], bytes]] = {
     "mixed line ends": lambda text: text.replace("\n", "\r\n", 1).encode(),
     "PowerShell": lambda text: ("\ufeff" + text.replace("\n", "\r\n")).encode("utf-16-le"),
     "UTF-16BE": lambda text: ("\ufeff" + text).encode("utf-16-be"),
-    "UTF-16LE without a mark": lambda text: text.encode("utf-16-le"),
-    "UTF-16BE without a mark": lambda text: text.encode("utf-16-be"),
 }
 TEXT: str = ENTRY["evidence"]
 
@@ -41,6 +39,8 @@ def test_saved_files_verify(form: str, tmp_path: Path) -> None:
         pytest.param(TEXT.encode().decode("cp1252"), "decoded with a code page", id="read_text() on Windows"),
         pytest.param(TEXT.encode("utf-8-sig").decode("latin-1"), "decoded with a code page", id="mark in Latin-1"),
         pytest.param(TEXT.encode("utf-16-le").decode("latin-1"), "UTF-16", id="UTF-16 in Latin-1"),
+        pytest.param(TEXT.encode("utf-16-le"), "UTF-16 .* byte-order mark", id="UTF-16LE without a mark"),
+        pytest.param(TEXT.encode("utf-16-be"), "UTF-16 .* byte-order mark", id="UTF-16BE without a mark"),
         pytest.param(TEXT.encode("utf-16")[:-1], "not text in UTF-16LE", id="half a character"),
         pytest.param(TEXT.strip(), "cut off or stripped", id="stripped"),
         pytest.param(TEXT + "\n", "empty lines at its end", id="print()"),

@@ -306,7 +306,7 @@ class AsyncLedger:
             "withoutMeaning": not meaning,
             "pageToken": optional_text("page_token", page_token),
         }
-        return read_result(await self._transport.call(LEDGER_SERVICE + "Search", request), request)
+        return read_result(await self._transport.call(LEDGER_SERVICE + "Search", request))
 
     def scan(
         self,
@@ -338,7 +338,7 @@ class AsyncLedger:
         """Counts the selected entries and adds up their fields, in groups such as `day`, `context` or any field.
 
         Args:
-            median: The fields whose median is wanted. Like the next three, it needs a server newer than 0.4.0.
+            median: The fields whose median is wanted.
             p95: The fields whose 95th percentile is wanted.
             top: Only so many groups: the highest by `sort`, by the first sum, or else by the count.
             sort: Orders the groups, the highest first: `count`, a field, `sum(FIELD)`, `median(FIELD)` or `p95(FIELD)`.
@@ -363,7 +363,7 @@ class AsyncLedger:
         on_gap: Callable[[str], object] | None = None,
         **selection: Unpack[Selection],
     ) -> LatestPage:
-        """Returns the newest entry of each key, if it is selected. Raises UNIMPLEMENTED with a server up to 0.3.0.
+        """Returns the newest entry of each key, if it is selected.
 
         Args:
             among: Filters like `where`. Only entries that pass them count as versions of their key.
@@ -464,7 +464,7 @@ class AsyncLedger:
         changed_file: str | None = None,
         allow_stale: bool = False,
     ) -> ConversationCounts:
-        """Counts what `conversations` lists, for at most 20 seconds. Raises UNIMPLEMENTED up to 0.4.0."""
+        """Counts what `conversations` lists, for at most 20 seconds."""
         filters = {
             **filters_of(prefix, user, source, since, until),
             **period_of(during, time_zone),
@@ -498,7 +498,7 @@ class AsyncLedger:
         compare_by: str | None = None,
         allow_stale: bool = False,
     ) -> UsageReport:
-        """Reports the failures, cost and durations of `during`, or of all time. Raises UNIMPLEMENTED up to 0.4.0."""
+        """Reports the failures, cost and durations of `during`, or of all time."""
         return await get_usage(
             self._transport,
             prefix,
@@ -606,18 +606,15 @@ class AsyncLedger:
         return await add_feedback(self._transport, request, idempotency_key)
 
     async def feedback(self, context: str) -> builtins.list[Feedback]:
-        """Returns the feedback of a conversation, the oldest first. Raises UNIMPLEMENTED up to 0.4.0."""
+        """Returns the feedback of a conversation, the oldest first."""
         return await list_feedback(self._transport, context)
 
     async def set_title(self, context: str, title: str, *, idempotency_key: str | None = None) -> str:
-        """Names a conversation, and returns the title that it now has. `""` returns to the title of its source.
-
-        Raises UNIMPLEMENTED up to 0.5.0.
-        """
+        """Names a conversation, and returns the title that it now has. `""` returns to the title of its source."""
         return await set_title(self._transport, context, title, idempotency_key)
 
     async def senders(self, prefix: str = "", *, since: PointInTime | None = None) -> SenderList:
-        """Returns the sources of data, with what their conversations lack. Raises UNIMPLEMENTED up to 0.4.0."""
+        """Returns the sources of data, with what their conversations lack."""
         return await list_senders(self._transport, prefix, since)
 
     async def why(
@@ -661,7 +658,7 @@ class AsyncLedger:
         on_erased: OnNotice | None = None,
     ) -> AsyncGenerator[FollowedEntry]:
         """Follows every context below a prefix, also later ones. `after` is the `cursor` of an entry, or "now"."""
-        position = PrefixPosition(prefix, key, after, len(self._transport.settings.servers))
+        position = PrefixPosition(prefix, key, after)
         return watch_all(
             self._transport, self._transport.lifetime, position, on_notice, on_erased or erasure_warnings()
         )

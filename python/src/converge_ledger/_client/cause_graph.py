@@ -59,8 +59,6 @@ class CauseGraph:
     effects: bool
     depth: int
     limit: int
-    named_only: bool = False
-    """True if `inferred` was asked of a server before 0.4.0, which follows named links alone."""
 
     @property
     def complete(self) -> bool:

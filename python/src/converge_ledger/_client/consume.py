@@ -80,7 +80,7 @@ async def consume(transport: Transport, worker: Worker) -> None:
         raise TypeError("the handler is no function: call consume(name, handler, prefix=...)")
     lifetime = transport.lifetime
     cursor = await _saved_cursor(transport, worker)
-    position = PrefixPosition(worker.prefix, worker.key, cursor, len(transport.settings.servers))
+    position = PrefixPosition(worker.prefix, worker.key, cursor)
     progress = _Progress(transport, lifetime, worker, cursor)
     # A quiet worker saves when a heartbeat wakes it.
     heartbeat = min(max(worker.save_after, 0.1), 5.0)

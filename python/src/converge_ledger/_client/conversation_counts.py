@@ -4,7 +4,6 @@ from dataclasses import dataclass, field
 
 from .._wire.protobuf import Message
 from .._wire.transport import Transport
-from .conversations import refuse_ignored_by_count
 from .decode import decode
 from .rows_behind import RowsBehind
 
@@ -41,6 +40,5 @@ class ConversationCounts:
 
 
 async def count_conversations(transport: Transport, filters: Message) -> ConversationCounts:
-    await refuse_ignored_by_count(transport, filters)
     answer = await transport.call("/converge.ledger.v1.ConversationService/CountConversations", {"list": filters})
     return decode(ConversationCounts, answer)

@@ -1,12 +1,10 @@
 """Lists and reads conversations. A text that the source does not have is empty."""
 
-import re
 from collections.abc import AsyncGenerator, Callable
 from contextlib import aclosing
 from dataclasses import KW_ONLY, dataclass, field
 from datetime import datetime
 
-from .._errors import client_error
 from .._wire.connection import Patience
 from .._wire.protobuf import Message
 from .._wire.retry import logger
@@ -22,13 +20,6 @@ from .spend import Spend
 _SERVICE = "/converge.ledger.v1.ConversationService/"
 _READ = _SERVICE + "ReadConversation"
 _PAGE_MAX = 1000
-
-_ADDED_FIELDS = {
-    "0.4.0": "prefix user source sinceNs untilNs timeZone failed byId joinTwins allowStale",
-    "0.5.0": "during waiting feedback agent tool model error text changedFiles sort",
-}
-"""The last release of each revision of the list, with the fields that are safe to send from that revision on."""
-_KEYWORDS = {"changedFiles": "changed_file", "labels": "label"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -207,7 +198,6 @@ async def list_conversations(
     while left > 0:
         request = {**filters, "limit": min(left, _PAGE_MAX), "pageToken": token}
         page = await transport.call(_SERVICE + "ListConversations", request)
-        _refuse_ignored(filters, page.get("revision", 0))
         if on_gap is not None and (changed := page.get("behind", {}).get("changed")):
             page.setdefault("gaps", []).append(f"the latest entries of {changed} of the contexts are not read yet")
         await gaps.tell(page)
@@ -230,28 +220,6 @@ async def read_conversation(transport: Transport, context: str) -> Transcript:
 
     whole = await transport.retried(attempt)
     return decode(Transcript, {**whole["summary"], **whole})
-
-
-async def refuse_ignored_by_count(transport: Transport, filters: Message) -> None:
-    """A count does not name its server's revision, which is at least 1. So a list is asked if that matters."""
-    if _ignored_filter(filters, 1) is not None:
-        page = await transport.call(_SERVICE + "ListConversations", {**filters, "limit": 1})
-        _refuse_ignored(filters, page.get("revision", 0))
-
-
-def _refuse_ignored(filters: Message, revision: int) -> None:
-    if (name := _ignored_filter(filters, revision)) is not None:
-        keyword = _KEYWORDS.get(name) or re.sub("[A-Z]", r"_\g<0>", name).lower()
-        release = list(_ADDED_FIELDS)[revision]
-        raise client_error("UNIMPLEMENTED", f"{keyword} needs a server newer than {release}", "update it")
-
-
-def _ignored_filter(filters: Message, revision: int) -> str | None:
-    if revision >= len(_ADDED_FIELDS):
-        return None
-    known = " ".join(list(_ADDED_FIELDS.values())[: revision + 1]).split()
-    used = (name for name, value in filters.items() if value and (name, value) != ("sort", "changed"))
-    return next((name for name in used if name not in known), None)
 
 
 def _log_gap(gap: str) -> None:

@@ -61,7 +61,7 @@ def count_request(
     sort: str | None,
     time_zone: str | None,
 ) -> Message:
-    """Leaves out the empty fields, since an older server does not know them all."""
+    """Leaves out the empty fields."""
     fields = {
         "groupBy": _names("group_by", group_by),
         "sums": _names("sum", summed),
@@ -87,8 +87,6 @@ async def count(transport: Transport, request: Message, gaps: GapTeller) -> Coun
     text_length = 0
     while True:
         page = await transport.call(LEDGER_SERVICE + "CountEntries", request)
-        if is_added_up and not page.get("addedUp"):
-            raise client_error("UNIMPLEMENTED", "median, p95, top and sort need a server newer than 0.4.0", "update it")
         await gaps.tell(page)
         counts.notices += [notice for notice in page.get("notices", ()) if notice not in counts.notices]
         _add(counts, page.get("totals", {}), request)

@@ -45,17 +45,9 @@ async def erase_conversations(
         "dryRun": checked_flag("dry_run", dry_run),
         "reason": checked_text("reason", reason),
         "wholeTraces": checked_flag("whole_traces", whole_traces),
+        "onlyTraces": checked_flag("only_traces", only_traces),
     }
-    # A server of 0.5.0 refuses a field that it does not know, even if it is false.
-    if checked_flag("only_traces", only_traces):
-        request["onlyTraces"] = True
-    try:
-        return await _Call(transport, request).run()
-    except LedgerError as error:
-        if error.code != "UNIMPLEMENTED":
-            raise
-        cause = "the server cannot erase conversations in one call: it is of version 0.4.0 or older, or no ledger"
-        raise client_error(error.code, cause, 'update it, or use "converge-ledger erase"') from None
+    return await _Call(transport, request).run()
 
 
 class _Call:

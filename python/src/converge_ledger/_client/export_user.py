@@ -51,13 +51,7 @@ async def export_user(transport: Transport, request: Message, write: WriteFile) 
     if not callable(write):
         raise TypeError(f"write is of type {type(write).__name__}: give a function, such as ZipFile.writestr")
     call = _Call(transport, request, write)
-    try:
-        result = await transport.policy.run(call.attempt, len(transport.settings.servers))
-    except LedgerError as error:
-        if error.code != "UNIMPLEMENTED":
-            raise
-        cause = "the server cannot export a person's data: it is of version 0.5.0 or older, or no ledger"
-        raise client_error(error.code, cause, "update it, or check the address") from None
+    result = await transport.policy.run(call.attempt, len(transport.settings.servers))
     if isinstance(result, LedgerError):
         raise result
     if not result.complete:

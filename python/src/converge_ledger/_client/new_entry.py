@@ -64,8 +64,6 @@ class EncodedEntry(NamedTuple):
                 {"contextId": each.context, "sequence": each.sequence, "contentHash": each.content_hash}
                 for each in self.causes
             ]
-            # An older server would ignore the causes, but refuses this name. Newer ones drop it.
-            message["metadata"] = {**self.metadata, CAUSES_NAME: ""}
         return message
 
 

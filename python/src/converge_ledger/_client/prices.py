@@ -12,7 +12,6 @@ from .arguments import checked_text, optional_text
 from .decode import decode
 
 _SERVICE = "/converge.ledger.v1.PriceService/"
-_FIRST_RATES = {"input", "output", "cached", "cache_write"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,9 +79,6 @@ async def set_price(
         given["like"] = checked_text("like", like)
     elif not given.keys() >= {"input", "output"}:
         raise TypeError("set_price() needs input and output, or like")
-    # Servers up to version 0.5.0 would drop any other field silently.
-    if not given.keys() <= _FIRST_RATES and not (await list_prices(transport, model)).built_in_date:
-        raise ValueError("the server knows only the rates input, output, cached and cache_write: update it")
     answer = await transport.call(_SERVICE + "SetPrice", {"price": {**_subject_of(model, from_day), **given}})
     return decode(Price, answer["price"])
 

@@ -10,10 +10,9 @@ from .._tlog.evidence_file import format_evidence, parse_evidence
 from .._tlog.keys import VerifierKey, parse_verifier_key
 from .._tlog.limits import COUNT_MAX
 from .._tlog.opening import open_evidence
-from .._tlog.origin import parse_hashed_origin
 from .._tlog.policy import parse_policy
 from .._tlog.records import EntryRecord
-from .._tlog.refusal import mismatch, quote, refused
+from .._tlog.refusal import mismatch, quote
 from .._wire.protobuf import Message
 from .._wire.transport import Transport
 from .arguments import checked_number, checked_seconds, checked_text
@@ -68,11 +67,7 @@ async def verifier_keys(transport: Transport, context: str | None = None) -> lis
 
 
 async def with_cosigned_context(transport: Transport, request: Message) -> Message:
-    answer = await transport.call(_SERVICE + "ProveCosigned", {**request, "cosignContext": True})
-    if parse_hashed_origin(parse_evidence(answer.get("evidence", "")).checkpoint.origin) is None:
-        message = "the server is of a version that cannot have a context cosigned"
-        raise refused("CONTEXT_NOT_COSIGNED", message, remedy="upgrade every server first")
-    return answer
+    return await transport.call(_SERVICE + "ProveCosigned", {**request, "cosignContext": True})
 
 
 async def when_cosigned(transport: Transport, request: Message, deadline: float) -> Message | None:
@@ -81,7 +76,7 @@ async def when_cosigned(transport: Transport, request: Message, deadline: float)
         try:
             return await transport.call(_SERVICE + "ProveCosigned", request)
         except LedgerError as error:
-            if error.reason in _LACKS_WITNESSES or error.code == "UNIMPLEMENTED":
+            if error.reason in _LACKS_WITNESSES:
                 return None
             seconds_left = deadline - time.monotonic()
             if error.reason != "NOT_COSIGNED_YET" or seconds_left <= 0:

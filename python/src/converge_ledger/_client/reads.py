@@ -4,7 +4,7 @@ import dataclasses
 from collections.abc import AsyncGenerator
 from dataclasses import dataclass
 
-from .._errors import LedgerError, client_error
+from .._errors import LedgerError
 from .._wire.protobuf import Message
 from .._wire.retry import logger
 from .._wire.schemas import GET, READ_ANY, READ_HOME
@@ -57,9 +57,6 @@ class Reader:
         while left != 0:
             page = await self._page({**request, "limit": min(left or 0, _LIMIT_MAX)})
             entries = [read_entry(wanted.context, each, Entry) for each in page.get("entries", ())]
-            if entries and _is_ignored(wanted, page, entries[-1]):
-                cause = "the server cannot read the newest entries first, or before a sequence"
-                raise client_error("UNIMPLEMENTED", cause, "update it")
             if wanted.newest_first and last is not None:
                 await self._check_history(request, last)
             for entry in entries:
@@ -121,10 +118,3 @@ class Reader:
         token = resume_token(last.sequence, last.content_hash)
         bounds = {"resumeToken": token, "beforeSequence": last.sequence + 1, "newestFirst": False, "limit": 1}
         await self._page({**request, **bounds})
-
-
-def _is_ignored(wanted: Range, page: Message, last: Entry) -> bool:
-    """Servers of version 0.1.0 know neither option."""
-    if wanted.newest_first:
-        return not page.get("newestFirst")
-    return wanted.before is not None and last.sequence >= wanted.before

@@ -23,7 +23,7 @@ class Position(Protocol):
     def recovery(self, error: LedgerError, was_connected: bool) -> Message | None:
         """Returns a message that stands for an error which the next connection puts right."""
 
-    def may_pass(self, error: LedgerError, was_connected: bool, failures: int) -> bool:
+    def may_pass(self, error: LedgerError) -> bool:
         """Tells if an error that is not transient may still pass by itself."""
 
 
@@ -55,9 +55,7 @@ async def reconnecting(
                 continue
             # The token has ended while the connection was open: the next one gets one attempt.
             may_renew = callable(transport.settings.token) and error.code == "UNAUTHENTICATED" and failures == 1
-            may_go_on = (
-                error.transient or (may_renew and was_connected) or position.may_pass(error, was_connected, failures)
-            )
+            may_go_on = error.transient or (may_renew and was_connected) or position.may_pass(error)
             if (recovery := position.recovery(error, was_connected)) is not None:
                 yield recovery
             elif not may_go_on or (not was_connected and transport.policy.is_enough(error, began)):

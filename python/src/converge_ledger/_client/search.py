@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from .._errors import client_error
 from .._wire.protobuf import Message
 from .arguments import optional_text
 from .entry import Entry, read_entry
@@ -70,11 +69,7 @@ def checked_id(name: str, value: str | None) -> str:
     return optional_text(name, value)
 
 
-def read_result(answer: Message, request: Message) -> SearchResult:
-    if any(request.get(name) for name in ("conversation", "user", "groupBy")) and not answer.get("namesConversations"):
-        raise client_error("UNIMPLEMENTED", "the server is too old to search by conversation or user", "update it")
-    if request.get("current") and not answer.get("current"):
-        raise client_error("UNIMPLEMENTED", "the server is too old for the option current", "update it")
+def read_result(answer: Message) -> SearchResult:
     hits = [_read_hit(hit) for hit in answer.get("hits", ())]
     return SearchResult(hits, answer.get("gaps", []), answer.get("nextPageToken", ""))
 

@@ -3,7 +3,6 @@
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from .._errors import client_error
 from .._wire.protobuf import Message
 from .._wire.transport import Transport
 from .arguments import checked_text, optional_text
@@ -54,14 +53,13 @@ class UsageTotals:
     input_tokens: int | None
     output_tokens: int | None
     time_to_answer: Durations | None
-    outcomes: Outcomes | None = None
-    """None from servers up to 0.5.0."""
+    outcomes: Outcomes
     failed_calls_without_usage: int = 0
     """Of the calls without a price, those that have failed without reporting tokens or a cost."""
     calls_without_tokens: int = 0
     """The calls that have not failed, and report no tokens."""
     stop_allowance: StopAllowance | None = None
-    """None without a stopped call, and from servers up to 0.6.0."""
+    """None without a stopped call."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -220,15 +218,5 @@ async def get_usage(
     while True:
         answer = await transport.call("/converge.ledger.v1.UsageService/GetUsageReport", request)
         if "report" in answer:
-            report = decode(UsageReport, answer["report"])
-            if report.totals.outcomes is None:
-                _refuse_ignored(request)
-            return report
+            return decode(UsageReport, answer["report"])
         request["pageToken"] = answer["nextPageToken"]
-
-
-def _refuse_ignored(request: Message) -> None:
-    """Takes the request to a server of 0.5.0, whose totals have no outcomes."""
-    for key, keyword in {"labels": "label", "compareBy": "compare_by"}.items():
-        if request.get(key):
-            raise client_error("UNIMPLEMENTED", f"{keyword} needs a server newer than 0.5.0", "update it")

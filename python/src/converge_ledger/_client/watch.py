@@ -46,7 +46,7 @@ class ContextPosition:
             return {"reset": {"sequence": error.sequence or 0}}
         return {"reset": {}} if error.reason == "SEQUENCE_ABOVE_HEAD" and error.sequence is not None else None
 
-    def may_pass(self, error: LedgerError, was_connected: bool, failures: int) -> bool:
+    def may_pass(self, error: LedgerError) -> bool:
         return is_behind(error)
 
     def read(self, event: Message) -> Entry | Notice | None:

@@ -15,9 +15,8 @@ from .reconnecting import HEARTBEAT_SECONDS, reconnecting
 
 
 class PrefixPosition:
-    def __init__(self, prefix: str, key: str | None, after: str | None, servers: int) -> None:
+    def __init__(self, prefix: str, key: str | None, after: str | None) -> None:
         self._fixed = {"prefix": checked_text("prefix", prefix), "key": optional_text("key", key)}
-        self._servers = servers
         self.cursor = optional_text("after", after)
 
     def request(self) -> Message:
@@ -26,9 +25,8 @@ class PrefixPosition:
     def recovery(self, error: LedgerError, was_connected: bool) -> Message | None:
         return None
 
-    def may_pass(self, error: LedgerError, was_connected: bool, failures: int) -> bool:
-        # While a cluster is updated, an older node may answer in place of the one that served the watch.
-        return error.code == "UNIMPLEMENTED" and (was_connected or failures < self._servers)
+    def may_pass(self, error: LedgerError) -> bool:
+        return False
 
 
 async def follow(

@@ -23,7 +23,7 @@ async def why(
         "contextId": start.context,
         "sequence": str(start.sequence),
         "effects": effects,
-        **({"inferred": True} if inferred else {}),
+        "inferred": inferred,
         "depth": 0 if depth is None else checked_number("depth", depth, least=1, most=_BOUND_MAX),
         "limit": 0 if limit is None else checked_number("limit", limit, least=1, most=_BOUND_MAX),
     }
@@ -32,12 +32,11 @@ async def why(
     if start.content_hash and entries[0].content_hash != start.content_hash:
         fact = f"{str(start)!r} has another hash now, as after a restore"
         raise client_error("FAILED_PRECONDITION", fact, "read the entry again", reason="CAUSE_DIFFERS")
-    named_only = inferred and not answer.get("inferred", False)
-    return CauseGraph(entries, answer.get("gaps", []), effects, answer["depth"], answer["limit"], named_only)
+    return CauseGraph(entries, answer.get("gaps", []), effects, answer["depth"], answer["limit"])
 
 
 async def confirm_causes(transport: Transport, causes: Sequence[Cause]) -> None:
-    """Raises if an append with these causes would be refused because of one of them, or by an older server."""
+    """Raises if an append with these causes would be refused because of one of them."""
     for cause in causes:
         try:
             await why(transport, cause, effects=False, depth=1, limit=1)

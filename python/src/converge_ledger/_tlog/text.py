@@ -43,7 +43,7 @@ def as_written(text: str) -> str:
 def change_in(text: str) -> str | None:
     """Names the change that a program seems to have made to an unreadable text."""
     if "\0" in text:
-        return "has zero bytes, as UTF-16 has when it is read as UTF-8: give the file's bytes or its path"
+        return "has zero bytes, as UTF-16 has when it is read as UTF-8: give the file's bytes, with a byte-order mark"
     if text.startswith("\xef\xbb\xbf") or "\n\xe2\u20ac\u201d " in text or "\n\xe2\x80\x94 " in text:
         return "was decoded with a code page, and is UTF-8: give the file's bytes or its path"
     if " \n" in text or "\t\n" in text:

@@ -8,12 +8,11 @@ import time
 from binascii import a2b_base64
 
 from .._errors import LedgerError, client_error
-from .._parsed_sentences import refuses_comparisons
 from .addresses import Address
 from .connection import ProxyUnreachableError, TunnelRefusedError
 from .protobuf import Message
 from .response_parser import Head, NotHttpError
-from .schemas import CAUSES_NAME, ERROR_DETAILS
+from .schemas import ERROR_DETAILS
 
 GET_A_SERVER = (
     "the program converge-ledger is in the wheel converge_ledger_server, which a release has and "
@@ -40,20 +39,13 @@ def status_error(status: Message) -> LedgerError:
     details = [_detail(detail) for detail in status.get("details", ())]
     info = next((detail for detail in details if detail.get("domain") == "converge-ledger"), None)
     delay = next((_seconds(detail["retryDelay"]) for detail in details if "retryDelay" in detail), None)
+    if code == "UNIMPLEMENTED":
+        # The server's own remedy is for a misspelled path.
+        return client_error(code, message.partition(";")[0], _OLDER_SERVER, reason=info["reason"] if info else code)
     if info is None:
-        if code == "UNIMPLEMENTED":
-            return client_error(code, message, _OLDER_SERVER)
         is_network = code in _NETWORK_CODES
         return LedgerError(message, code=code, reason="UNREACHABLE" if is_network else code, transient=is_network)
     facts = info.get("metadata", {})
-    if info["reason"] == "METADATA_NAME_RESERVED" and facts.get("value") == CAUSES_NAME:
-        return client_error("UNIMPLEMENTED", "this server is of a version without causes", "update it")
-    if facts.get("field") == "filters" and refuses_comparisons(message):
-        return client_error("UNIMPLEMENTED", "filters with !=, < or > need a server newer than 0.3.0", "update it")
-    if code == "UNIMPLEMENTED" and info["reason"] == "PATH_UNKNOWN":
-        # The server's own remedy is for a misspelled path.
-        fact = f"this server is of an older version: {message.partition(';')[0]}"
-        return client_error(code, fact, "update it", reason=info["reason"])
     return LedgerError(
         message,
         code=code,

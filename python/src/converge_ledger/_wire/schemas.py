@@ -84,7 +84,7 @@ BINARY_METHODS: dict[str, tuple[Schema, Schema]] = {
     ),
     GET: (
         _GET_REQUEST,
-        Schema(entries=(1, [_ENTRY]), more=(3, "bool"), resumeToken=(4, "bytes"), newestFirst=(5, "bool")),
+        Schema(entries=(1, [_ENTRY]), more=(3, "bool"), resumeToken=(4, "bytes")),
     ),
 }
 """The request and the response of each method."""

@@ -1,7 +1,6 @@
 """Writes shared values. A subgraph has the messages of its thread again in its input, its writes and its result."""
 
 import json
-import os
 from collections.abc import Collection, Sequence
 from typing import Any, NamedTuple
 
@@ -17,7 +16,6 @@ from ._serde.trees import NotJsonError
 from ._shared_budget import SHARED_BYTES_MAX
 from ._shared_values import LISTS_MAX, PATH_STEPS_MAX, SHARED_TYPE
 
-_VARIABLE = "CONVERGE_LEDGER_SHARE_LISTS"
 _CONTAINERS = (dict, list, tuple)
 _VISITS_MAX = 10 * LISTS_MAX
 """Bounds the search for lists in a large value."""
@@ -27,18 +25,6 @@ _WRAPPER_FIELDS = ("kwargs", "message", "data")
 """The fields of a message can be under these keys, and its class or type outside."""
 
 _encode = json.JSONEncoder(check_circular=False, separators=(",", ":")).encode
-
-
-def shares_lists(option: bool | None = None) -> bool:
-    """Returns the option `share_lists`, or its default."""
-    if option is not None:
-        if type(option) is not bool:
-            raise TypeError(f"share_lists is {option!r:.200}: give True or False")
-        return option
-    text = os.environ.get(_VARIABLE, "").strip() or "true"
-    if text.lower() not in ("true", "false"):
-        raise ValueError(f"{_VARIABLE} is {text!r:.200}: set it to true or false")
-    return text.lower() == "true"
 
 
 class SharedValue(NamedTuple):

@@ -31,7 +31,7 @@ async def thread_contexts(ledger: AsyncLedger, prefix: str, wanted: Mapping[str,
 
 
 async def _matching(ledger: AsyncLedger, prefix: str, wanted: Mapping[str, Any]) -> list[str] | None:
-    """Returns None if the server cannot tell, as version 0.3.0 cannot."""
+    """Returns None if the server cannot tell."""
     where = {
         f"json.metadata.{name}": value
         for name, value in wanted.items()

@@ -33,7 +33,6 @@ from ._prune import prune_threads
 from ._reader import Reader, config_of
 from ._serde.allowed import loaded_classes
 from ._serde.serializer import LedgerSerializer
-from ._sharing import shares_lists
 from ._threads import thread_contexts
 from ._user import user_of_checkpoint
 from ._versions import Version, next_version, with_stored_versions
@@ -52,7 +51,7 @@ class LedgerSaver(BaseCheckpointSaver[Any]):
 
     `user_id` names the user if the context, config and state of a run have no `user_id`, or not the right one.
 
-    `share_lists=False` writes only what version 0.4.0 can read. CONVERGE_LEDGER_SHARE_LISTS sets the default.
+    `share_lists=False` stores a list again where a write or a subgraph repeats it.
     """
 
     def __init__(
@@ -64,8 +63,10 @@ class LedgerSaver(BaseCheckpointSaver[Any]):
         types: Iterable[type] = (),
         serde: SerializerProtocol | None = None,
         user_id: UserId | Callable[[RunnableConfig], UserId] = None,
-        share_lists: bool | None = None,
+        share_lists: bool = True,
     ) -> None:
+        if type(share_lists) is not bool:
+            raise TypeError(f"share_lists is {share_lists!r:.200}: give True or False")
         default = LedgerSerializer(types)
         if serde is not None and default.allowed.given:
             raise ValueError("types has no effect on another serde: give it to the LedgerSerializer inside that serde")
@@ -73,7 +74,7 @@ class LedgerSaver(BaseCheckpointSaver[Any]):
         self._ledger = connect(url, token=token)
         self._prefix = prefix
         self._user = UserOption(user_id)
-        self._values = ChannelValues(shares_lists(share_lists))
+        self._values = ChannelValues(share_lists)
         self._writer = Writer(self._ledger, self._values)
         self._reader = Reader(self._values, self._writer)
 

@@ -1,5 +1,6 @@
 """Reads evidence, keys, policies and payloads from text, bytes or files, within limits of size."""
 
+import codecs
 import os
 from collections.abc import Iterable
 
@@ -13,16 +14,17 @@ Source = str | bytes | os.PathLike[str]
 
 #: Room for the largest evidence in UTF-16 with a byte-order mark.
 _FILE_BYTES_MAX = 2 * limits.EVIDENCE_BYTES_MAX + 2
+_MARKED_ENCODINGS = {codecs.BOM_UTF16_LE: "UTF-16LE", codecs.BOM_UTF16_BE: "UTF-16BE"}
 
 
 def read_text(source: Source, field: str, reason: str, bytes_max: int = _FILE_BYTES_MAX) -> str:
-    """Decodes UTF-8, or UTF-16 as Windows shells save it. A byte-order mark stays for the parser to remove."""
+    """Decodes UTF-8, or UTF-16 with a byte-order mark. The mark stays for the parser to remove."""
     if isinstance(source, str):
         return source
     data = _read_bytes(source, field, bytes_max)
     if len(data) > bytes_max:
         raise refused(reason, f"{field} has more than {bytes_max} bytes", field=field, limit=bytes_max)
-    encoding = _encoding_of(data)
+    encoding = _MARKED_ENCODINGS.get(data[:2], "UTF-8")
     try:
         return data.decode(encoding)
     except UnicodeDecodeError as error:
@@ -62,12 +64,3 @@ def _read_bytes(source: object, field: str, bytes_max: int) -> bytes:
         with open(source, "rb") as file:
             return file.read(bytes_max + 1)
     raise TypeError(f"{field} is of type {type(source).__name__}: give str, bytes, or a pathlib.Path")
-
-
-def _encoding_of(data: bytes) -> str:
-    """Without a byte-order mark, only UTF-16 has one zero byte among its first two."""
-    if data.startswith(b"\xff\xfe") or (len(data) > 1 and data[0] != 0 and data[1] == 0):
-        return "UTF-16LE"
-    if data.startswith(b"\xfe\xff") or (len(data) > 1 and data[0] == 0 and data[1] != 0):
-        return "UTF-16BE"
-    return "UTF-8"

@@ -28,7 +28,6 @@ from .._layout import (
 )
 from .._pieces import join_pieces
 from .._shared_values import SHARED_TYPE, shared_keys
-from .._sharing import shares_lists
 from .._user import user_of_checkpoint
 from .._versions import live_checkpoint, with_stored_versions
 from .._writes import Write, counted_writes, is_shared_value, load_write, plan_call
@@ -50,7 +49,7 @@ class LedgerHistory(History):
         self._shared_sequence = 0
         self._pruned_before = ""
         self._deleted_at: float | None = None
-        self._values = ChannelValues(shares_lists())
+        self._values = ChannelValues(shares_lists=True)
         self._added: dict[Place, Parent] = {}
         self._batch: list[NewEntry] = []
         self._batch_bytes = 0

@@ -1,7 +1,4 @@
-"""Reads the current items below a prefix, without the index.
-
-The server finds them. For version 0.3.0, which cannot, all versions are read.
-"""
+"""Reads the current items below a prefix, without the index."""
 
 import logging
 from collections.abc import Awaitable, Callable, Mapping, Sequence
@@ -11,12 +8,10 @@ from typing import Any
 
 from converge_ledger import AsyncLedger, Entry, LedgerError
 from converge_ledger._adapters.concurrently import concurrently
-from converge_ledger._adapters.erase import ERASURE_KEY
 from converge_ledger._errors import client_error
 from converge_ledger._parsed_sentences import is_silent_nodes_gap
 
 from ._expiry import past_deadline
-from ._items import current_item
 from ._layout import ITEM_KINDS, STATE_KINDS, has_kind, namespace_of
 
 _STATES = {"meta.kind": STATE_KINDS}
@@ -36,25 +31,6 @@ class ItemSelection:
 
     async def read(self, offset: int = 0, limit: int | None = None) -> list[Entry]:
         """Returns the newest first."""
-        try:
-            return await self._from_server(offset, limit)
-        except LedgerError as error:
-            if error.code != "UNIMPLEMENTED":
-                raise
-        return (await self._from_versions(None if limit is None else offset + limit))[offset:]
-
-    async def are_fewer(self, count: int) -> bool:
-        """Tells if the server knows that fewer than `count` items are to be read."""
-        with suppress(LedgerError):
-            return not await self._latest(offset=count - 1, limit=1, payloads=False)
-        return False
-
-    async def if_wanted(self, item: Entry | None) -> Entry | None:
-        if item is None or not has_kind(item, ITEM_KINDS) or not namespace_of(self.store_prefix, item.context):
-            return None
-        return item if await self.passes(item) else None
-
-    async def _from_server(self, offset: int, limit: int | None) -> list[Entry]:
         # The server can pass over items only if none of them may fail here.
         may_skip = offset > 0 and self.where is None
         skips = may_skip and not await self._latest(where=past_deadline(), limit=1, payloads=False)
@@ -71,38 +47,21 @@ class ItemSelection:
                 return found[offset - skipped :]
             count *= 16
 
+    async def are_fewer(self, count: int) -> bool:
+        """Tells if the server knows that fewer than `count` items are to be read."""
+        with suppress(LedgerError):
+            return not await self._latest(offset=count - 1, limit=1, payloads=False)
+        return False
+
+    async def if_wanted(self, item: Entry | None) -> Entry | None:
+        if item is None or not has_kind(item, ITEM_KINDS) or not namespace_of(self.store_prefix, item.context):
+            return None
+        return item if await self.passes(item) else None
+
     async def _latest(self, **options: Any) -> list[Entry]:
         options.setdefault("where", {"meta.kind": ITEM_KINDS, **(self.where or {})})
         page = await self.ledger.latest(prefix=self.prefix, among=_STATES, newest_first=True, on_gap=_on_gap, **options)
         return page.entries
-
-    async def _from_versions(self, wanted: int | None) -> list[Entry]:
-        current: dict[tuple[str, str], Entry] = {}
-        last_sequences: dict[str, int] = {}
-        async for entry in self.ledger.scan(prefix=self.prefix, where=_STATES, keep_parts=True, on_gap=_on_gap):
-            last_sequences[entry.context] = entry.sequence
-            current[entry.context, entry.key] = entry
-        erasures: dict[str, list[Entry]] = {}
-
-        async def later_erasures(context: str) -> list[Entry]:
-            return await self.ledger.last(context, key=ERASURE_KEY, after=last_sequences[context], limit=1)
-
-        async def confirm(item: Entry) -> Entry | None:
-            if not erasures[item.context]:
-                return item
-            return await self.if_wanted(await current_item(self.ledger, item.context, item.key))
-
-        async def check(some: Sequence[Entry]) -> list[Entry | None]:
-            """A deletion can erase a newer version after an older one was read.
-
-            Its record then follows all that was read of the context.
-            """
-            items = list(filter(None, await concurrently(some, self.if_wanted)))
-            contexts = list({item.context for item in items} - erasures.keys())
-            erasures.update(zip(contexts, await concurrently(contexts, later_erasures), strict=True))
-            return await concurrently(items, confirm)
-
-        return await _first(_newest_first(current), wanted, check)
 
 
 def recency_of(entry: Entry) -> tuple[int, str, int]:
