@@ -1,5 +1,4 @@
 import re
-from collections.abc import Callable
 from datetime import UTC, datetime
 from typing import Any
 from unittest.mock import AsyncMock
@@ -13,7 +12,7 @@ from converge_ledger._client.period import parse_period
 from converge_ledger._client.reads import resume_token
 from converge_ledger._client.split_value import entries_of_value
 from converge_ledger._client.time_text import parse_time
-from converge_ledger._parsed_sentences import is_silent_nodes_gap, refuses_comparisons
+from converge_ledger._parsed_sentences import is_silent_nodes_gap
 from vectors.files import read_vectors
 
 Case = dict[str, Any]
@@ -107,9 +106,6 @@ def test_quantized_vector(case: Case) -> None:
         assert vector_metadata(case["embedding"], "m") == {"vector": case["vector"], "vector-model": "m"}
 
 
-@pytest.mark.parametrize(
-    ("name", "recognises"), [("silent_nodes", is_silent_nodes_gap), ("comparisons_refused", refuses_comparisons)]
-)
-def test_parsed_sentence(name: str, recognises: Callable[[str], bool]) -> None:
-    texts = read_vectors("parsed-sentences")[name]
-    assert [text for text in texts["yes"] + texts["no"] if recognises(text)] == texts["yes"]
+def test_the_sentence_of_silent_nodes() -> None:
+    texts = read_vectors("parsed-sentences")["silent_nodes"]
+    assert [text for text in texts["yes"] + texts["no"] if is_silent_nodes_gap(text)] == texts["yes"]

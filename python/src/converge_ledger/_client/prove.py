@@ -22,7 +22,6 @@ _SERVICE = "/converge.ledger.v1.IntegrityService/"
 WITNESS_WAIT_SECONDS = 130.0
 _WITNESS_POLL_SECONDS = 0.5
 # The node has no witnesses, or is of a version without them.
-_LACKS_WITNESSES = ("WITNESSES_OFF", "PATH_UNKNOWN", "FORWARD_UNKNOWN")
 
 
 async def prove(
@@ -76,7 +75,7 @@ async def when_cosigned(transport: Transport, request: Message, deadline: float)
         try:
             return await transport.call(_SERVICE + "ProveCosigned", request)
         except LedgerError as error:
-            if error.reason in _LACKS_WITNESSES:
+            if error.reason == "WITNESSES_OFF":
                 return None
             seconds_left = deadline - time.monotonic()
             if error.reason != "NOT_COSIGNED_YET" or seconds_left <= 0:
