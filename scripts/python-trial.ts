@@ -86,7 +86,7 @@ async function tryInterpreter(interpreter: string): Promise<void> {
     for (const name of folders) {
       const cases = await runPytest(python, [`tests/${name}`], {
         cwd,
-        env: activated(environment),
+        env: { ...activated(environment), CONVERGE_LEDGER_TEST_RELEASE: "1" },
         timeoutMs,
       });
       const failures = cases.filter(({ outcome }) => outcome === "failed");

@@ -1,5 +1,4 @@
 import gc
-import os
 import uuid
 from collections.abc import Callable, Iterator
 
@@ -7,18 +6,28 @@ import pytest
 from hypothesis import HealthCheck, settings
 
 from converge_ledger import AsyncLedger, Ledger
+from support.samples import IS_LONG, IS_RELEASE_TIER
 from support.server import Server
 
-_is_long = os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1"
 settings.register_profile(
     "ledger",
-    max_examples=2000 if _is_long else 50,
-    derandomize=not _is_long,
+    max_examples=2000 if IS_LONG else 50,
+    derandomize=not IS_LONG,
     database=None,
     deadline=None,
     suppress_health_check=list(HealthCheck),
 )
 settings.load_profile("ledger")
+
+
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Of the tests of moves, those without the mark `every_run` belong to the release tier."""
+    if not IS_RELEASE_TIER:
+        items[:] = [
+            item
+            for item in items
+            if not item.path.parent.name.startswith("move_") or item.get_closest_marker("every_run")
+        ]
 
 
 def pytest_collection_finish() -> None:

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { cp } from "node:fs/promises";
 import { basename } from "node:path";
+import { writeClientWheel } from "../../scripts/steps/client-wheel.ts";
 import { manifest } from "../../scripts/steps/manifest.ts";
 import { bun, projectRoot } from "../../scripts/steps/project.ts";
 import {
@@ -61,43 +62,10 @@ function filesIn(folder: string): string[] {
 }
 
 describe.skipIf(!hasPython)(`the built wheels (${needsPython})`, () => {
-  const dist = `${directory.path}/dist`;
   let client = "";
 
   beforeAll(async () => {
-    await builtExecutable();
-    [client = ""] = (await outputOf([bun, "scripts/wheels.ts", "--out", dist])).split("\n");
-  });
-
-  test("install with pip, and the installed server stores an entry and stops on SIGTERM", async () => {
-    const environment = await emptyEnvironment("wheels");
-    await outputOf([
-      ...(await installer("uv", environment)),
-      "--constraints",
-      lockFile("quick"),
-      "httptools",
-    ]);
-    await outputOf([
-      ...(await installer("pip", environment)),
-      "--no-index",
-      "--find-links",
-      dist,
-      `${client}[server]`,
-    ]);
-
-    const executable = programOf(environment, "converge-ledger");
-    expect(statSync(executable).size).toBe(statSync(await builtExecutable()).size);
-    expect(existsSync(`${environment}/share/doc/converge-ledger/docs/guide/python.md`)).toBeTrue();
-    await using server = await startServerProcess({ executable });
-    const program = `
-import sys
-from converge_ledger import Ledger
-with Ledger(sys.argv[1]) as ledger:
-    ledger.append("demo", "facts", {"from": "a wheel"})
-    print([(entry.sequence, entry.json()) for entry in ledger.get("demo")])`;
-    expect(await runPython(environment, program, server.url)).toBe("[(1, {'from': 'a wheel'})]\n");
-    server.signal("SIGTERM");
-    expect(await server.exited).toBe(0);
+    client = await writeClientWheel(`${directory.path}/client`);
   });
 
   const whileUnclaimed = test.skipIf(manifest.config.registryNamesClaimed);
@@ -128,13 +96,55 @@ with Ledger(sys.argv[1]) as ledger:
     ]);
     expect(statSync(client).size).toBeLessThan(1_000_000);
   });
-
-  test("fit the limit of 100 MiB that registries set for a file", () => {
-    const sizes = readdirSync(dist).map((name) => statSync(`${dist}/${name}`).size);
-    expect(sizes).toHaveLength(2);
-    expect(Math.max(...sizes)).toBeLessThan(100 * 2 ** 20);
-  });
 });
+
+if (isReleaseTier)
+  describe.skipIf(!hasPython)(`both wheels of a release (${needsPython})`, () => {
+    const dist = `${directory.path}/dist`;
+    let client = "";
+
+    beforeAll(async () => {
+      await builtExecutable();
+      [client = ""] = (await outputOf([bun, "scripts/wheels.ts", "--out", dist])).split("\n");
+    });
+
+    test("install with pip, and the installed server stores an entry and stops on SIGTERM", async () => {
+      const environment = await emptyEnvironment("wheels");
+      await outputOf([
+        ...(await installer("uv", environment)),
+        "--constraints",
+        lockFile("quick"),
+        "httptools",
+      ]);
+      await outputOf([
+        ...(await installer("pip", environment)),
+        "--no-index",
+        "--find-links",
+        dist,
+        `${client}[server]`,
+      ]);
+
+      const executable = programOf(environment, "converge-ledger");
+      expect(statSync(executable).size).toBe(statSync(await builtExecutable()).size);
+      expect(existsSync(`${environment}/share/doc/converge-ledger/docs/guide/python.md`)).toBeTrue();
+      await using server = await startServerProcess({ executable });
+      const program = `
+import sys
+from converge_ledger import Ledger
+with Ledger(sys.argv[1]) as ledger:
+    ledger.append("demo", "facts", {"from": "a wheel"})
+    print([(entry.sequence, entry.json()) for entry in ledger.get("demo")])`;
+      expect(await runPython(environment, program, server.url)).toBe("[(1, {'from': 'a wheel'})]\n");
+      server.signal("SIGTERM");
+      expect(await server.exited).toBe(0);
+    });
+
+    test("fit the limit of 100 MiB that registries set for a file", () => {
+      const sizes = readdirSync(dist).map((name) => statSync(`${dist}/${name}`).size);
+      expect(sizes).toHaveLength(2);
+      expect(Math.max(...sizes)).toBeLessThan(100 * 2 ** 20);
+    });
+  });
 
 describe.skipIf(!hasPython)(`writeServerWheel() (${needsPython})`, () => {
   test.each(

@@ -1,7 +1,6 @@
 """Random operations get the same answers from the ledger as from ADK's own services."""
 
 import itertools
-import os
 import random
 from collections import Counter
 
@@ -18,8 +17,8 @@ from google.adk.sessions.sqlite_session_service import SqliteSessionService
 from pydantic import BaseModel
 
 from adk_services.agent import USER, event, noting_agent, say
+from support.samples import IS_LONG, with_repeats
 
-IS_LONG = os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1"
 SEEDS, STEPS = (range(10), 300) if IS_LONG else (range(1), 110)
 NAMES = ["a", "b", "app:a", "app:", "user:a", "user:b/ü", "temp:a"]
 VALUES = [None, 0, -1.5, True, "", "ünï", [], [1, None], {"a": None}, {"b": {"c": 2**53 + 1}}]
@@ -43,7 +42,7 @@ async def recorded():
     return await say(runner, "hello", run_config=RunConfig(streaming_mode=StreamingMode.SSE))
 
 
-@pytest.fixture(params=["memory", "sqlite", "database"])
+@pytest.fixture(params=with_repeats(["sqlite"], ["memory", "database"]))
 async def reference(request, tmp_path):
     if request.param == "memory":
         yield InMemorySessionService()

@@ -85,6 +85,7 @@ async def add(service, session_id="session", text="hello", **state):
 
 @pytest.mark.filterwarnings("ignore::UserWarning")
 @pytest.mark.parametrize("database", SCHEMES, indirect=True)
+@pytest.mark.every_run
 async def test_a_confirmation_is_answered_after_each_move(database, own, logged, move_in, move_back):
     agent = LlmAgent(name="noter", model=StandInModel(), tools=[FunctionTool(note, require_confirmation=True)])
 
@@ -253,6 +254,7 @@ async def test_a_value_that_is_set_during_the_copy_stays(file, own, logged, move
     assert await logged.get_user_state(**USER) == {"plan": "new", "name": "n"}
 
 
+@pytest.mark.every_run
 async def test_a_forgotten_user_does_not_come_back(file, own, logged, move_in, async_ledger, prefix):
     await add(own(file), user_name="n")
     await move_in(file)
@@ -263,6 +265,7 @@ async def test_a_forgotten_user_does_not_come_back(file, own, logged, move_in, a
 
 
 @pytest.mark.parametrize("begins_in_ledger", [False, True])
+@pytest.mark.every_run
 async def test_a_forgotten_users_state_is_named_and_deleted_only_if_asked(
     begins_in_ledger, database, own, logged, move_in, move_back, async_ledger, prefix
 ):
@@ -278,6 +281,7 @@ async def test_a_forgotten_users_state_is_named_and_deleted_only_if_asked(
     assert (await load(stored)).state == {"app:plan": "p", "user:town": "t"}
 
 
+@pytest.mark.every_run
 async def test_a_state_that_is_newer_than_its_erasure_stays(file, own, move_in, move_back, async_ledger, prefix):
     await add(own(file), user_name="n")
     await move_in(file)

@@ -56,6 +56,7 @@ def move_back(url, prefix):
 
 
 @pytest.mark.parametrize("database", SCHEMES, indirect=True)
+@pytest.mark.every_run
 async def test_an_item_keeps_the_time_of_its_row(database, own, logged, move_in, async_ledger):
     start = int(time.time())
     await own(database).add_items(items("Hello"))
@@ -71,6 +72,7 @@ def cut() -> str:
 
 
 @pytest.mark.parametrize("database", SCHEMES, indirect=True)
+@pytest.mark.every_run
 async def test_an_approval_is_answered_after_each_move(database, own, logged, move_in, move_back):
     turns = [[[function_call("cut", {}, call_id=n)], [assistant_message("Done", item_id=n)]] for n in "12"]
     agent = Agent(name="gardener", model=(model := ScriptedModel([*turns[0], *turns[1]])), tools=[cut])
@@ -142,6 +144,7 @@ async def test_a_changed_target_is_overwritten_only_if_asked(
     assert await target.get_items() == items("same") * 3
 
 
+@pytest.mark.every_run
 async def test_deleted_sessions_do_not_come_back(file, own, logged, move_in, move_back, async_ledger):
     for name in "cleared", "erased", "partly":
         await own(file, name).add_items(items("one", "secret"))

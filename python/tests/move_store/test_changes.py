@@ -44,6 +44,7 @@ def test_each_change_and_deletion_on_either_side(sides, first, direction):
 
 @pytest.mark.parametrize("first", ["in", "back"])
 @pytest.mark.parametrize("how", ["namespace", "entry", "marker"])
+@pytest.mark.every_run
 def test_what_was_erased_in_the_ledger_does_not_come_back(file, ledger, first, how):
     file.ends(first)[0].put(_USER, "address", {"n": 1})
     file.move(first)

@@ -45,6 +45,7 @@ def test_a_database_with_only_threads_and_then_with_both(file, capsys):
     assert [line.partition(":")[0] for line in capsys.readouterr().out.splitlines()] == ["threads", "items"]
 
 
+@pytest.mark.every_run
 def test_a_file_name_with_a_question_mark(file, tmp_path):
     file.address = str(tmp_path / "which?.db")
     file.ledger.put(("users", "7"), "k", {"n": 1})

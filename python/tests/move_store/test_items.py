@@ -28,6 +28,7 @@ def _deadline(sides, key):
 
 
 @pytest.mark.parametrize(("first", "second"), [("sqlite", "postgres"), ("postgres", "sqlite")])
+@pytest.mark.every_run
 def test_items_go_in_and_on_to_the_other_database(new_sides, first, second):
     old, new = new_sides(first), new_sides(second)
     names = [(namespace, "k") for namespace in _NAMESPACES] + [(("keys",), key) for key in _KEYS]

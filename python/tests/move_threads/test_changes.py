@@ -50,6 +50,7 @@ def test_a_thread_that_has_gone_on_in_both_is_left_alone(sides, move):
     assert asking(target.saver, "").get_state(on("t")).values["log"][-1] == "answer yes"
 
 
+@pytest.mark.every_run
 def test_a_thread_that_was_deleted_in_the_target_stays_deleted(sides, move):
     source, target = sides
     delta(source.saver, "one").invoke({"log": []}, on("t"))
@@ -116,6 +117,7 @@ def test_what_was_pruned_in_the_ledger_stays_away_and_the_rest_moves_back(databa
     assert talk(in_ledger, "four") == ["one", "two", "three", "four"]
 
 
+@pytest.mark.every_run
 def test_a_prune_in_the_ledger_hides_nothing_that_was_never_copied(database, in_ledger, move):
     talk(database, "one")
     move(database, in_ledger)
@@ -127,6 +129,7 @@ def test_a_prune_in_the_ledger_hides_nothing_that_was_never_copied(database, in_
     assert "it has gone on in the target, so" in move.errors
 
 
+@pytest.mark.every_run
 def test_one_thread_is_restored_and_the_others_stay_deleted(sides, move):
     source, target = sides
     for thread in "t", "erased":
@@ -162,6 +165,7 @@ def test_the_comparison_finds_a_changed_value(database, in_ledger, move):
 
 
 @pytest.mark.parametrize(("other", "is_found"), [(SecretStr("b"), True), (SecretStr("a"), False)])
+@pytest.mark.every_run
 def test_the_comparison_looks_into_values_that_print_alike(other, is_found):
     assert bool(difference([float("nan"), SecretStr("a")], [float("nan"), other], False)) == is_found
 

@@ -14,6 +14,7 @@ COPIED = {"copied": 1, "same": 1}
 
 @on_both_databases
 @there_and_back
+@pytest.mark.every_run
 def test_a_chat_moves_goes_on_and_moves_back(sides, move):
     first, second = sides
     agent(first.saver).invoke(said("Oslo"), on("t"))
@@ -62,6 +63,7 @@ def failing(saver, error):
     return StateGraph(Log).add_node(work).add_edge(START, "work").compile(checkpointer=saver)
 
 
+@pytest.mark.every_run
 def test_a_failed_node_runs_again_after_the_move(sides, move):
     source, target = sides
     with pytest.raises(KeyError):

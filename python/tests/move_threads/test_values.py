@@ -59,6 +59,7 @@ def held(side):
     return holding(side).get_state(on("t")).values["value"]
 
 
+@pytest.mark.every_run
 def test_objects_keep_their_classes(sides, move):
     source, target = sides
     standard = [datetime(2026, 1, 2, tzinfo=UTC), Decimal("1.50"), UUID(int=7), {1, 2}, b"\0", Path("a/b")]
@@ -103,6 +104,7 @@ def test_a_model_that_langgraph_flattens_is_reported(database, in_ledger, move):
     assert move(in_ledger, database, "--allow-plain") == {"same": 1}
 
 
+@pytest.mark.every_run
 def test_a_flattened_model_in_a_waiting_question_is_reported(database, in_ledger, move):
     graph = StateGraph(Held).add_node("ask", lambda _: interrupt(Order(lines=[], note=Line(size=Size.SMALL))))
     graph.add_edge(START, "ask").compile(checkpointer=in_ledger.saver).invoke({"value": 1}, on("t"))
@@ -110,12 +112,14 @@ def test_a_flattened_model_in_a_waiting_question_is_reported(database, in_ledger
     assert move(in_ledger, database, "--allow-plain") == {"same": 1}
 
 
+@pytest.mark.every_run
 def test_stored_data_builds_no_class_that_holds_no_data():
     named = ormsgpack.Ext(EXT_CONSTRUCTOR_SINGLE_ARG, ormsgpack.packb(["builtins", "range", 3]))
     with pytest.raises(MoveError, match=r"the class builtins\.range is unknown"):
         StrictSerializer(False).loads_typed(("msgpack", ormsgpack.packb(named)))
 
 
+@pytest.mark.every_run
 def test_a_serializer_that_pickles_loses_no_class_either(database, in_ledger, move, monkeypatch):
     monkeypatch.setitem(sys.modules, "keys", keys := ModuleType("keys"))
     keys.serde = database.saver.serde = in_ledger.saver.serde = JsonPlusSerializer(pickle_fallback=True)
@@ -174,11 +178,13 @@ def test_a_source_without_task_paths_is_only_read(database, kind, in_ledger, mov
         assert move(Side(address, None), in_ledger) == COPIED
 
 
+@pytest.mark.every_run
 def test_a_comparison_misses_no_threads_in_a_database_without_tables(new_database, kind, in_ledger, move):
     holding(in_ledger).invoke({"value": 1}, on("t"))
     assert move(in_ledger, new_database(kind), "--compare") == {"different": 1}
 
 
+@pytest.mark.every_run
 def test_an_empty_ledger_creates_no_database(in_ledger, move, tmp_path):
     assert move(in_ledger, Side(str(tmp_path / "new"), None)) == {}
     assert "name the source first" in move.errors
@@ -186,6 +192,7 @@ def test_an_empty_ledger_creates_no_database(in_ledger, move, tmp_path):
 
 
 @on_both_databases
+@pytest.mark.every_run
 def test_a_table_of_another_program_is_left_alone(new_database, kind, in_ledger, move):
     holding(in_ledger).invoke({"value": 1}, on("t"))
     other = new_database(kind)

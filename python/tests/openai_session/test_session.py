@@ -1,6 +1,5 @@
 import asyncio
 import json
-import os
 import random
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
@@ -12,13 +11,14 @@ from agents import SQLiteSession
 from converge_ledger import LedgerError, NewEntry
 from converge_ledger.openai_agents import LedgerSession, _writer
 from openai_session.items import entries_of, messages, numbered
+from support.samples import seeds
 from support.server import REPOSITORY
 
 VECTORS = json.loads(Path(REPOSITORY, "test/vectors/openai-session.json").read_text().replace("OWN", "python"))
-SEEDS = 100 if os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1" else 3
+SEEDS = seeds(1, release=3, long=100)
 
 
-@pytest.mark.parametrize("seed", range(SEEDS))
+@pytest.mark.parametrize("seed", SEEDS)
 async def test_random_calls_have_the_answers_of_sqlite_session(async_ledger, prefix, seed):
     draw = random.Random(seed)
     settings = [None, {"limit": 3}, {"limit": 0}][seed % 3]

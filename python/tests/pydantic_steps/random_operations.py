@@ -1,10 +1,9 @@
 """The inputs of the comparisons with the framework's own stores."""
 
-import os
-
 from pydantic_steps.agents import chat, gardener
+from support.samples import seeds
 
-SEEDS = range(40 if os.environ.get("CONVERGE_LEDGER_TEST_LONG") == "1" else 2)
+SEEDS = seeds(1, release=2, long=40)
 IDS = ["", "a", "a/b", "a%2Fb", "..", "蕨 🌿", "x" * 2000, "x" * 2000 + "y"]
 
 

@@ -4,12 +4,14 @@ import gzip
 import json
 from collections.abc import Callable, Iterator
 from functools import cache
+from itertools import product
 
 import pytest
 
 from converge_ledger import AsyncLedger
 from released.observe import latest_sequences, observe_read, observe_resume
 from released.scenarios import SCENARIOS
+from support.samples import with_repeats
 from support.server import REPOSITORY, Server
 
 DATA = REPOSITORY / "test/released/data"
@@ -21,13 +23,14 @@ EXPECTED = {
 }
 # The scenarios search only these contexts. test/released/adapters.test.ts indexes and scrubs all of the same data.
 FLAGS = ("--index", "adk/*", "--index", "langgraph-store/*", "--scrub-rate", "0")
-CASES = [
-    (version, writer, name)
-    for version, expected in EXPECTED.items()
-    for writer, results in expected.items()
-    for name in SCENARIOS
-    if name in results
-]
+
+
+def cases() -> Iterator[tuple[str, str, str]]:
+    """Every run has the oldest and the newest data of a scenario, and the release tier also those in between."""
+    for writer, name in product(("javascript", "python"), SCENARIOS):
+        versions = [version for version, expected in EXPECTED.items() if name in expected.get(writer, ())]
+        for version in with_repeats([*versions[:1], *versions[1:][-1:]], versions[1:-1]):
+            yield version, writer, name
 
 
 @pytest.fixture(scope="module")
@@ -51,7 +54,7 @@ def test_a_release_has_the_scenarios_that_it_can_run(version: str) -> None:
     assert EXPECTED[version].get("python", {}).keys() == runnable
 
 
-@pytest.mark.parametrize(("version", "writer", "name"), CASES)
+@pytest.mark.parametrize(("version", "writer", "name"), sorted(cases()))
 async def test_read_retried_and_continued(url_of: Callable[[str], str], version: str, writer: str, name: str) -> None:
     recorded = EXPECTED[version][writer][name]
     async with AsyncLedger(url_of(version)) as ledger:

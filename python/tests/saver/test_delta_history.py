@@ -17,6 +17,7 @@ from converge_ledger import AsyncLedger, Ledger
 from converge_ledger.langgraph import LedgerSaver, UnreadableThreadError
 from saver import graphs
 from saver.graphs import checkpoint_with, on
+from support.samples import with_repeats
 
 CHANNELS = ["log", "files", "never"]
 
@@ -198,7 +199,7 @@ def outcome_of(saver: LedgerSaver, config: Any, channels: list[str]) -> Any:
         return "unreadable"
 
 
-@pytest.mark.parametrize("seed", [0, 2])
+@pytest.mark.parametrize("seed", with_repeats([0], [2]))
 def test_random_operations(new: NewSaver, ledger: Ledger, prefix: str, seed: int) -> None:
     chance, savers = random.Random(seed), [new(), new()]
     lines = {name: [step(savers[0], on("t", checkpoint_ns=name), "first")] for name in ("", "subagent")}
