@@ -8,7 +8,7 @@ import { appendFileSync, closeSync, createReadStream, openSync, rmSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
-import { createZstdDecompress } from "node:zlib";
+import { constants, createZstdDecompress } from "node:zlib";
 import { Fields } from "../../readers/formats/record-fields.ts";
 import { itemsOf } from "../../core/json-scan.ts";
 import { limits } from "../../core/limits.ts";
@@ -36,8 +36,10 @@ export async function unpack(path: string): Promise<number> {
 }
 
 function decompressed(path: string): AsyncIterable<Buffer> {
+  // With this flush, a file that is cut off gives what it has.
+  const decoder = createZstdDecompress({ chunkSize: 256 * 1024, finishFlush: constants.ZSTD_e_flush });
   // The reader of the last stream gets the errors of both.
-  return pipeline(createReadStream(path), createZstdDecompress({ chunkSize: 256 * 1024 }), () => {});
+  return pipeline(createReadStream(path), decoder, () => {});
 }
 
 /** Yields the lines that a newer Gemini CLI would have written. The first stays the same while the chat grows. */
