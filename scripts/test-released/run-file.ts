@@ -9,7 +9,7 @@ type Variables = Readonly<Record<string, string | undefined>>;
 
 const fileTimeoutMs = 30 * 60_000;
 
-/** The name under which a file fails that does not load, crashes, or throws between its tests. */
+/** The name under which a file fails that crashes, or ends its process. */
 const outsideTests = "(outside its tests)";
 
 /** Returns the path of what a test file has printed in its latest run. */
@@ -47,6 +47,5 @@ async function runLogged(tree: string, file: string, env: Variables): Promise<Te
     ? resultsOf(await Bun.file(report).text()).map((test) => ({ ...test, file }))
     : [];
   const isExplained = exitCode === 0 ? hasReport : results.some(({ outcome }) => outcome === "failed");
-  const hasErrors = /^ \d+ errors?$/m.test(await Bun.file(log).text());
-  return isExplained && !hasErrors ? results : [...results, { file, name: outsideTests, outcome: "failed" }];
+  return isExplained ? results : [...results, { file, name: outsideTests, outcome: "failed" }];
 }

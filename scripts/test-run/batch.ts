@@ -36,7 +36,7 @@ export interface FileResult {
 
 interface Attempt {
   readonly results: FileResult[];
-  /** A failure that the report gives to no test, such as a crash or a file that does not load. */
+  /** A failure that the report gives to no test, such as a crash. */
   readonly fault: string | undefined;
   /** Empty if the output was printed as it came. */
   readonly printed: string;
@@ -104,9 +104,7 @@ async function attempt(files: readonly string[], settings: BatchSettings, isLive
   const durations = readTimings(timings);
   const results = files.map((file) => resultOf(file, tests ?? [], durations.get(file) ?? 0));
   const hasFinished = tests !== undefined && files.every((file) => durations.has(file));
-  const isExplained =
-    exitCode === 0 ||
-    (results.some(({ failed }) => failed.length > 0) && !printed.includes("Unhandled error between tests"));
+  const isExplained = exitCode === 0 || results.some(({ failed }) => failed.length > 0);
   const ending = child.signalCode ?? `exit code ${exitCode}`;
   if (!hasFinished) return { results, printed, fault: `a process ended early, with ${ending}` };
   return {

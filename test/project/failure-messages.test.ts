@@ -27,7 +27,7 @@ test("a run repeats the messages of both attempts before its counts, also when i
   expect(ending).toMatch(/\ndiffers\.test\.ts: fails\n {2}Error: attempt I\n +at .*differs\.test\.ts:\d+/);
   expect(ending).toContain("\nalone: differs.test.ts: fails\n  Error: attempt II\n");
   expect(ending.match(/hangs\.test\.ts: hangs\n {2}test timed out/g)).toHaveLength(1);
-  expect(ending).toContain("  error: does not load\n");
+  expect(ending).toContain("broken.test.ts: (unhandled error)\n  Error: does not load\n");
   expect(ending).toEndWith("\n0 passed, 4 failed, 0 skipped");
 });
 

@@ -59,11 +59,11 @@ test.each([
     `describe("d", () => { test("p", () => {}); test("f", () => { throw 1; }); }); test.skip("s", () => {});`,
     ["d > f: failed", "d > p: passed", "s: skipped"],
   ],
-  [`import "./missing.ts";`, ["(outside its tests): failed"]],
+  [`import "./missing.ts";`, ["(unhandled error): failed"]],
   [`test("p", () => process.exit(0));`, ["(outside its tests): failed"]],
   [
     `test("f", () => { throw 1; }); describe("d", () => { throw new Error("no tests"); });`,
-    ["(outside its tests): failed", "f: failed"],
+    ["(unhandled error): failed", "f: failed"],
   ],
 ])("the results of a file with %s", async (source, expected) => {
   using tree = temporaryDirectory();

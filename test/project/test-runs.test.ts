@@ -107,7 +107,7 @@ test("a file that passes alone is called flaky, and fails the run however often 
 });
 
 test.each([
-  ["does not load", 'throw new Error("wrong");', /^failed: 1\.test\.ts: a process failed outside/m],
+  ["does not load", 'throw new Error("wrong");', /^failed: 1\.test\.ts: \(unhandled error\)/m],
   ["exits with 0", "process.exit(0);", /^failed: 1\.test\.ts: a process ended early/m],
   [
     "crashes once",
@@ -118,7 +118,6 @@ test.each([
   const files = Object.fromEntries(Array.from({ length: 16 }, (_, at) => [`${at}.test.ts`, passing]));
   using project = await sampleProject({ ...files, "1.test.ts": text });
   const { exitCode, report } = await project.run([]);
-  expect(report).toContain("running each of its 2 files");
   expect(report).toMatch(named);
   expect(report).toEndWith("\n15 passed, 1 failed, 0 skipped");
   expect(exitCode).toBe(1);
