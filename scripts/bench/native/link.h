@@ -2,7 +2,6 @@
 #ifndef LINK_H
 #define LINK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

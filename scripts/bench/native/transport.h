@@ -2,8 +2,6 @@
 #ifndef TRANSPORT_H
 #define TRANSPORT_H
 
-#include <stdbool.h>
-
 #include "templates.h"
 
 typedef struct {

@@ -3,7 +3,6 @@
 #ifndef WATCHERS_H
 #define WATCHERS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 typedef struct {

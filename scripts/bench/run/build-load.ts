@@ -8,6 +8,7 @@ export async function buildLoad(scratch: string): Promise<string> {
   const files = await Array.fromAsync(new Bun.Glob("*.c").scan({ cwd: sources, absolute: true }));
   await runChild([
     "gcc",
+    "-std=c23",
     "-O2",
     "-Wall",
     "-Wextra",
