@@ -1,6 +1,7 @@
 /**
  * Installs the other programs that interoperability tests and benchmarks use. Only as root on
  * Debian or a system like it; elsewhere it says what is missing. Ends with 1 if a peer is still missing.
+ * Prints the versions of Node, Python, Go and GCC, which it does not install, and ends with 1 if one is too old.
  * `--release` adds the programs that only the release tier needs.
  *
  * @module
@@ -8,11 +9,12 @@
 
 import { installCondaPeers, installPgvector } from "./steps/conda-peers.ts";
 import { hasEmbeddingPeer, hasRerankPeer, installEmbeddingPeer } from "./steps/embedding-peer.ts";
-import { buildGoPrograms } from "./steps/go-programs.ts";
+import { buildGoPrograms, oldestGo } from "./steps/go-programs.ts";
 import { findPython, pythonEnvironment } from "./steps/python-environment.ts";
 import { writesBytecode } from "./steps/pytest.ts";
 import { capture, run } from "./steps/run.ts";
 import { installRuntimes } from "./steps/runtime-peers.ts";
+import { isNewEnough, toolchain } from "./steps/toolchain.ts";
 
 interface Peer {
   readonly debianPackage: string;
@@ -27,12 +29,11 @@ const peers: readonly Peer[] = [
   { debianPackage: "curl", probe: ["curl", "--version"] },
   { debianPackage: "etcd-server", probe: ["etcd", "--version"] },
   { debianPackage: "fish", probe: ["fish", "--version"] },
-  { debianPackage: "gcc", probe: ["gcc", "--version"] },
+  { debianPackage: "golang-1.19-go", probe: [oldestGo, "version"] },
   {
     debianPackage: "golang-github-hashicorp-memberlist-dev",
     probe: ["test", "-f", "/usr/share/gocode/src/github.com/hashicorp/memberlist/memberlist.go"],
   },
-  { debianPackage: "golang-go", probe: ["go", "version"] },
   {
     debianPackage: "golang-golang-x-mod-dev",
     probe: ["test", "-f", "/usr/share/gocode/src/golang.org/x/mod/sumdb/tlog/tlog.go"],
@@ -49,7 +50,6 @@ const peers: readonly Peer[] = [
   { debianPackage: "protobuf-compiler-grpc", probe: ["sh", "-c", "command -v grpc_python_plugin"] },
   { debianPackage: "python3-grpcio", probe: ["/usr/bin/python3", "-c", "import grpc"] },
   { debianPackage: "python3-hpack", probe: ["/usr/bin/python3", "-c", "import hpack"] },
-  { debianPackage: "python3-venv", probe: ["/usr/bin/python3", "-c", "import ensurepip"] },
   { debianPackage: "redis-server", probe: ["redis-server", "--version"] },
   { debianPackage: "serf", probe: ["serf", "version"] },
   { debianPackage: "strace", probe: ["strace", "--version"] },
@@ -72,14 +72,21 @@ if (missing.length > 0 && process.getuid?.() === 0 && Bun.which("apt-get") !== n
 }
 const goBuilt = buildGoPrograms();
 if (!hasEmbeddingPeer() || !hasRerankPeer()) await installEmbeddingPeer();
-if (!hasEmbeddingPeer()) missing.push("all-MiniLM-L6-v2 (from Hugging Face, with onnxruntime from PyPI)");
+if (!hasEmbeddingPeer())
+  missing.push(
+    "all-MiniLM-L6-v2 (from Hugging Face, with onnxruntime from PyPI and Python from conda-forge)",
+  );
 if (!hasRerankPeer()) missing.push("ms-marco-MiniLM-L6-v2 (from Hugging Face)");
-// The first attempt may have come before python3-venv.
-if (!(await pythonPrepared) && !(await preparePython()))
-  missing.push("the packages of python/requirements (from PyPI)");
+if (!(await pythonPrepared)) missing.push("the packages of python/requirements (from PyPI)");
 missing.push(...(await othersMissing));
 await goBuilt;
-console.log(missing.length === 0 ? "every peer is installed" : `not installed: ${missing.join(" ")}`);
+const tools = await toolchain();
+missing.push(
+  ...tools.filter((tool) => !isNewEnough(tool)).map(({ name, required }) => `${name} ${required} or later`),
+);
+const versions = tools.map(({ name, version = "none" }) => `${name} ${version}`);
+console.log(`versions: Bun ${Bun.version}, ${versions.join(", ")}`);
+console.log(missing.length === 0 ? "every peer is installed" : `not installed: ${missing.join(", ")}`);
 process.exit(missing.length === 0 ? 0 : 1);
 
 /** Installs the peers that need none of Debian's packages, and returns those that are still missing. */

@@ -9,8 +9,11 @@
 import { executable } from "./steps/executable.ts";
 import { isFresh } from "./steps/fresh.ts";
 import { isAlive, launchers } from "./steps/launchers.ts";
+import { requireNode } from "./steps/node-version.ts";
 import { bun } from "./steps/project.ts";
 import { mustRun } from "./steps/run.ts";
+
+requireNode();
 
 const watchMs = 250;
 const startedBy = launchers();

@@ -94,10 +94,9 @@ jobs:
     permissions:
       id-token: write
     steps:
-      # Node 24 brings an npm that knows trusted publishing.
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:

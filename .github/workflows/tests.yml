@@ -26,7 +26,7 @@ jobs:
     timeout-minutes: ${{ (github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 300 || 45 }}
     # `npm run setup:peers` needs Debian and root.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       # --init reaps the servers that tests kill. Temporary files are kept in /dev/shm if it is large and allows programs.
       # No test may be skipped, and some need mounts, network namespaces or IPv6.
       options: --init --privileged --sysctl net.ipv6.conf.all.disable_ipv6=0 --tmpfs /dev/shm:rw,exec,size=6g
@@ -42,6 +42,14 @@ jobs:
         with:
           init-shell: none
           generate-run-shell: false
+      - name: Install Python and GCC, which are too old in Debian
+        run: |
+          micromamba create --yes --quiet --prefix /opt/toolchain --channel conda-forge python=3.15 gcc=16
+          ln -s /opt/toolchain/bin/python3 /opt/toolchain/bin/gcc /usr/local/bin
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: "1.27"
+          cache: false
       - run: .ci/run --shard="$SHARD/3" "$TIER"
         env:
           SHARD: ${{ matrix.shard }}

@@ -23,8 +23,11 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
+        with:
+          python-version: "3.15"
       - id: bun
         name: Read the version of Bun
         run: echo "package=bun@$(jq -r .optionalDependencies.bun package.json)" >> "$GITHUB_OUTPUT"
@@ -63,7 +66,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
@@ -83,7 +86,7 @@ jobs:
       - name: Install and try in Alpine
         if: endsWith(matrix.target, '-musl')
         run: |
-          docker run --rm --init --env BUN_PACKAGE --volume "$PWD:/ledger" --workdir /ledger node:24-alpine sh -ec '
+          docker run --rm --init --env BUN_PACKAGE --volume "$PWD:/ledger" --workdir /ledger node:26-alpine sh -ec '
             sh dist/release/install.sh --from dist/release --to dist/installed
             npx --yes --ignore-scripts=false "$BUN_PACKAGE" scripts/platform-trial.ts dist/installed/converge-ledger
           '
@@ -105,8 +108,11 @@ jobs:
     steps:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
+      - uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97 # v7.0.0
+        with:
+          python-version: "3.15"
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           name: release

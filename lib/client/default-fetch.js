@@ -11,17 +11,17 @@ export function defaultFetchCheck(load) {
     }
     const isNodeFetch = lastResult(isFetchOfNode);
     const isDefault = lastResult(isDefaultDispatcher);
-    const isOlderDefault = lastResult((older) => isDefaultDispatcher(older) || isCompatibilityWrapper(older));
     let requests;
     return () => {
         if (!isNodeFetch(globals.fetch))
             return false;
         requests ??= load("node:diagnostics_channel").channel("undici:request:create");
         // Node makes the dispatcher when a class of fetch is first used.
-        if (globals[olderDispatcherKey] === undefined && typeof Headers !== "function")
+        if (globals[dispatcherKey] === undefined && typeof Headers !== "function")
             return false;
-        const older = globals[olderDispatcherKey];
-        return !requests.hasSubscribers && isDefault(globals[dispatcherKey] ?? older) && isOlderDefault(older);
+        return (!requests.hasSubscribers &&
+            isDefault(globals[dispatcherKey]) &&
+            isCompatibilityWrapper(globals[olderDispatcherKey]));
     };
 }
 function isFetchOfBun(fetch) {
@@ -43,10 +43,8 @@ function isDefaultDispatcher(dispatcher) {
     const [options, factory] = [fields.get("options"), fields.get("factory")];
     if (typeof options !== "object" || options === null || typeof factory !== "function")
         return false;
-    const interceptors = fields.get("dispatch interceptors");
     return (factory.name === "defaultFactory" &&
-        Object.values(options).every((value) => value === undefined || value === Infinity) &&
-        (!Array.isArray(interceptors) || interceptors.length <= 1));
+        Object.values(options).every((value) => value === undefined || value === Infinity));
 }
 function isCompatibilityWrapper(dispatcher) {
     return isInstanceOf(dispatcher, "Dispatcher1Wrapper");

@@ -45,7 +45,7 @@ export function pgvectorPrograms(): string | null {
 /** Installs PostgreSQL with pgvector if micromamba is there. Tells whether it is installed. */
 export async function installPgvector(): Promise<boolean> {
   if (pgvectorPrograms() === null && Bun.which("micromamba") !== null)
-    await install(["postgresql", "pgvector"], pgvectorPrefix);
+    await installWithConda(["postgresql", "pgvector"], pgvectorPrefix);
   return pgvectorPrograms() !== null;
 }
 
@@ -55,8 +55,8 @@ export async function installCondaPeers(isForRelease: boolean): Promise<string[]
   if (Bun.which("micromamba") === null) return missingPackages();
   const missing = missingPackages();
   // One package that is not offered must not cost the others.
-  if (missing.length > 0 && !(await install(missing)))
-    for (const name of missingPackages()) await install([name]);
+  if (missing.length > 0 && !(await installWithConda(missing)))
+    for (const name of missingPackages()) await installWithConda([name]);
   return missingPackages();
 }
 
@@ -66,7 +66,8 @@ function missingOf(wanted: Readonly<Record<string, string>>): string[] {
     .map(([, name]) => name);
 }
 
-async function install(names: readonly string[], prefix = condaPrefix): Promise<boolean> {
+/** Tells whether micromamba has installed these packages. */
+export async function installWithConda(names: readonly string[], prefix = condaPrefix): Promise<boolean> {
   const action = existsSync(join(prefix, "conda-meta")) ? "install" : "create";
   const options = ["--yes", "--quiet", "--prefix", prefix, "--channel", "conda-forge"];
   return (await run(["micromamba", action, ...options, ...names])) === 0;

@@ -5,12 +5,16 @@
  */
 
 import { existsSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { installWithConda } from "./conda-peers.ts";
 import { run } from "./run.ts";
 
 const folder = join(homedir(), ".cache", "converge-ledger", "embedding-peer");
-const packages = ["onnxruntime==1.32.0", "tokenizers==1.0.1", "numpy==2.4.6", "huggingface_hub==2.8.0"];
+/** onnxruntime has no build for a later one. */
+const python = "python=3.14";
+const packages = ["onnxruntime==1.32.0", "tokenizers==1.0.1", "numpy==2.6.0", "huggingface_hub==2.10.0"];
 const repository = "Xenova/all-MiniLM-L6-v2";
 const revision = "751bff37182d3f1213fa05d7196b954e230abad9";
 const modelFiles = ["tokenizer.json", "onnx/model.onnx"];
@@ -32,10 +36,11 @@ export function hasRerankPeer(): boolean {
 
 /** Stops at the first step that fails. The reranker comes last, so `hasRerankPeer` tells if all have succeeded. */
 export async function installEmbeddingPeer(): Promise<void> {
-  if (Bun.which("python3") === null) return;
+  if (Bun.which("micromamba") === null) return;
+  await rm(folder, { recursive: true, force: true });
+  if (!(await installWithConda([python, "pip"], folder))) return;
   const download = [join(folder, "bin", "hf"), "download"];
   const steps = [
-    ["python3", "-m", "venv", folder],
     [embeddingPython, "-m", "pip", "install", "--quiet", "--no-compile", ...packages],
     [...download, repository, ...modelFiles, "--revision", revision, "--local-dir", embeddingModelFolder],
     [
@@ -48,5 +53,7 @@ export async function installEmbeddingPeer(): Promise<void> {
       rerankModelFolder,
     ],
   ];
-  for (const step of steps) if ((await run(step)) !== 0) return;
+  // A timeout of weeks, as some machines set it, overflows in the downloader.
+  const env = { HF_HUB_ETAG_TIMEOUT: "300" };
+  for (const step of steps) if ((await run(step, { env })) !== 0) return;
 }

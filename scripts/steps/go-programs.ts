@@ -14,7 +14,10 @@ const folder = `${projectRoot}/dist/test`;
 /** Where Debian installs the sources of Go packages. */
 export const goPackages = "/usr/share/gocode";
 
-/** Since version 1.20, Go compiles its standard library on first use. With these variables, all Go programs of the tests share that work. */
+/** The oldest Go that the checker of an export must build with, where Debian installs it. */
+export const oldestGo = "/usr/lib/go-1.19/bin/go";
+
+/** Go compiles its standard library on first use. With these variables, all Go programs of the tests share that work. */
 export const goCache = { GOCACHE: `${folder}/go-cache`, CGO_ENABLED: "0" } as const;
 
 const sources = {

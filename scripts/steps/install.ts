@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { requireNode } from "./node-version.ts";
 import { bun, projectRoot } from "./project.ts";
 import { capture, run } from "./run.ts";
 
@@ -7,6 +8,7 @@ import { capture, run } from "./run.ts";
  * new process runs this script from its beginning, and this one ends as that does: Bun looks for packages once in a process.
  */
 export async function installDependencies(): Promise<void> {
+  requireNode();
   const isFirst = !existsSync(`${projectRoot}/node_modules`);
   if (isFirst) console.error("installing packages");
   await install(projectRoot);

@@ -14,6 +14,7 @@ export interface Manifest {
     /** True once the project owns its names on npm and PyPI. Until then, no package may make an installer fetch those names. */
     readonly registryNamesClaimed: boolean;
   };
+  readonly engines: { readonly node: string };
   readonly dependencies: Readonly<Record<string, string>>;
   readonly optionalDependencies: Readonly<Record<string, string>>;
 }

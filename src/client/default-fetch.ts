@@ -9,7 +9,7 @@
 import { lastResult } from "../core/last-result.ts";
 import type { LoadModule } from "./node-modules.ts";
 
-/** Where undici keeps the dispatcher of fetch: from its version 8 on, and before. */
+/** Where undici keeps the dispatcher of fetch. An application's own undici before version 8 sets only the second. */
 const dispatcherKey = Symbol.for("undici.globalDispatcher.2");
 const olderDispatcherKey = Symbol.for("undici.globalDispatcher.1");
 /** These change the fetch of Bun, also when a running program sets them. */
@@ -25,15 +25,17 @@ export function defaultFetchCheck(load: LoadModule): () => boolean {
   }
   const isNodeFetch = lastResult(isFetchOfNode);
   const isDefault = lastResult(isDefaultDispatcher);
-  const isOlderDefault = lastResult((older) => isDefaultDispatcher(older) || isCompatibilityWrapper(older));
   let requests: { readonly hasSubscribers: boolean } | undefined;
   return () => {
     if (!isNodeFetch(globals.fetch)) return false;
     requests ??= load("node:diagnostics_channel").channel("undici:request:create");
     // Node makes the dispatcher when a class of fetch is first used.
-    if (globals[olderDispatcherKey] === undefined && typeof Headers !== "function") return false;
-    const older = globals[olderDispatcherKey];
-    return !requests.hasSubscribers && isDefault(globals[dispatcherKey] ?? older) && isOlderDefault(older);
+    if (globals[dispatcherKey] === undefined && typeof Headers !== "function") return false;
+    return (
+      !requests.hasSubscribers &&
+      isDefault(globals[dispatcherKey]) &&
+      isCompatibilityWrapper(globals[olderDispatcherKey])
+    );
   };
 }
 
@@ -60,15 +62,13 @@ function isDefaultDispatcher(dispatcher: unknown): boolean {
   );
   const [options, factory] = [fields.get("options"), fields.get("factory")];
   if (typeof options !== "object" || options === null || typeof factory !== "function") return false;
-  const interceptors = fields.get("dispatch interceptors");
   return (
     factory.name === "defaultFactory" &&
-    Object.values(options).every((value) => value === undefined || value === Infinity) &&
-    (!Array.isArray(interceptors) || interceptors.length <= 1)
+    Object.values(options).every((value) => value === undefined || value === Infinity)
   );
 }
 
-/** Version 8 of undici keeps its dispatcher under the older key too, in this wrapper. */
+/** Node keeps its dispatcher under the older key too, in this wrapper. */
 function isCompatibilityWrapper(dispatcher: unknown): boolean {
   return isInstanceOf(dispatcher, "Dispatcher1Wrapper");
 }

@@ -34,4 +34,4 @@ const signatureBytes = 64;
 const noSubtleCrypto =
   "signatures cannot be checked here: this runtime has no WebCrypto; open the page over https or from localhost";
 const noEd25519 =
-  "signatures cannot be checked here: the WebCrypto of this runtime has no Ed25519; use Bun, Node 20 or a browser of 2025 or later";
+  "signatures cannot be checked here: the WebCrypto of this runtime has no Ed25519; use Bun, Node or a browser of 2025 or later";

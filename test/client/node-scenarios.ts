@@ -171,12 +171,10 @@ function comparedWithFetch(
 type Dispatcher = { dispatch(...given: unknown[]): unknown };
 const dispatchers = globalThis as unknown as Record<symbol, Dispatcher | undefined>;
 
-function replaceDispatcher(replace: (standard: Dispatcher) => Dispatcher): () => void {
-  const key = [2, 1]
-    .map((version) => Symbol.for(`undici.globalDispatcher.${version}`))
-    .find((each) => each in dispatchers);
-  const standard = key && dispatchers[key];
-  assert(key !== undefined && standard !== undefined);
+function replaceDispatcher(replace: (standard: Dispatcher) => Dispatcher, version = 2): () => void {
+  const key = Symbol.for(`undici.globalDispatcher.${version}`);
+  const standard = dispatchers[key];
+  assert(standard !== undefined);
   dispatchers[key] = replace(standard);
   return () => void (dispatchers[key] = standard);
 }
@@ -198,6 +196,8 @@ const changes: Readonly<Record<string, () => () => void>> = {
 const changesOfNode: typeof changes = {
   "a dispatcher of another class": () =>
     replaceDispatcher((standard) => ({ dispatch: (...given) => standard.dispatch(...given) })),
+  "a dispatcher that an undici before version 8 has set": () =>
+    replaceDispatcher((standard) => ({ dispatch: (...given) => standard.dispatch(...given) }), 1),
   "a dispatcher with options for TLS": () =>
     replaceDispatcher(
       (standard) => Reflect.construct(standard.constructor, [{ connect: { ca: "" } }]) as Dispatcher,

@@ -23,10 +23,7 @@ async function runIn(runtime: string, code: string, env: Record<string, string>)
   return JSON.parse(printed);
 }
 
-const nodeFlags =
-  Bun.which("node") === null ? undefined : Bun.spawnSync(["node", "--help"]).stdout.toString();
-
-describe.skipIf(nodeFlags === undefined)("under Node (needs node)", () => testRuntime("node"));
+describe.skipIf(Bun.which("node") === null)("under Node (needs node)", () => testRuntime("node"));
 describe("under Bun", () => testRuntime("bun"));
 
 function testRuntime(runtime: "node" | "bun"): void {
@@ -80,27 +77,22 @@ function testRuntime(runtime: "node" | "bun"): void {
     expect(String(await run(code))).toContain("is not trusted");
   });
 
-  test.skipIf(runtime === "node" && nodeFlags?.includes("--use-env-proxy") !== true)(
-    runtime === "node"
-      ? "NODE_USE_ENV_PROXY sends calls to the proxy (needs Node 22.21)"
-      : "HTTP_PROXY sends calls to the proxy",
-    async () => {
-      const firstLines: string[] = [];
-      using proxy = Bun.listen({
-        hostname: "127.0.0.1",
-        port: 0,
-        socket: {
-          data(socket, bytes) {
-            firstLines.push(bytes.toString().split("\r\n", 1).join());
-            socket.end("HTTP/1.1 403 Forbidden\r\ncontent-length: 0\r\nconnection: close\r\n\r\n");
-          },
+  test("HTTP_PROXY sends calls to the proxy", async () => {
+    const firstLines: string[] = [];
+    using proxy = Bun.listen({
+      hostname: "127.0.0.1",
+      port: 0,
+      socket: {
+        data(socket, bytes) {
+          firstLines.push(bytes.toString().split("\r\n", 1).join());
+          socket.end("HTTP/1.1 403 Forbidden\r\ncontent-length: 0\r\nconnection: close\r\n\r\n");
         },
-      });
-      const env = { NODE_USE_ENV_PROXY: "1", HTTP_PROXY: `http://127.0.0.1:${proxy.port}` };
-      expect(await run(appendTwice(url), env)).not.toContain("ok");
-      expect(firstLines[0]).toContain(`127.0.0.1:${server.httpPort}`);
-    },
-  );
+      },
+    });
+    const env = { NODE_USE_ENV_PROXY: "1", HTTP_PROXY: `http://127.0.0.1:${proxy.port}` };
+    expect(await run(appendTwice(url), env)).not.toContain("ok");
+    expect(firstLines[0]).toContain(`127.0.0.1:${server.httpPort}`);
+  });
 }
 
 const emptyAnswer = (): Response => new Response("", { headers: { "content-type": "application/proto" } });

@@ -1,5 +1,6 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { bun, projectRoot } from "../../scripts/steps/project.ts";
+import { capture } from "../../scripts/steps/run.ts";
 import { lines } from "../support/lines.ts";
 import { isReleaseTier } from "../support/release-tier.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
@@ -12,6 +13,15 @@ test("the start script ends with the exit code of the server", async () => {
   const child = Bun.spawn(["sh", "-c", `${start} --no-such-flag`], { cwd: projectRoot, stderr: "pipe" });
   expect(await child.stderr.text()).toContain("unknown option '--no-such-flag'");
   expect(await child.exited).toBe(2);
+});
+
+test("npm under an old Node gets one sentence with the version that is needed", async () => {
+  const env = { npm_config_user_agent: "npm/10.8.2 node/v20.20.2 linux x64 workspaces/false" };
+  for (const script of ["start", "test", "build"])
+    expect(await capture([bun, `scripts/${script}.ts`], { env })).toMatchObject({
+      exitCode: 1,
+      report: "Converge Ledger needs Node 26 or later, and this is Node 20.20.2.",
+    });
 });
 
 if (isReleaseTier)

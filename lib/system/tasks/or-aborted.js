@@ -1,12 +1,11 @@
 export async function orAborted(work, signal) {
-    let abort = () => { };
-    // Node 20, where the client runs, has no Promise.withResolvers.
-    const aborted = new Promise((_, reject) => (abort = () => reject(signal.reason)));
+    const aborted = Promise.withResolvers();
+    const abort = () => aborted.reject(signal.reason);
     signal.addEventListener("abort", abort);
     if (signal.aborted)
         abort();
     try {
-        return await Promise.race([aborted, work]);
+        return await Promise.race([aborted.promise, work]);
     }
     finally {
         signal.removeEventListener("abort", abort);

@@ -67,7 +67,7 @@ test.each([
   expect(existsSync(`${home}/.converge-ledger`)).toBe(false);
 });
 
-// The suite needs Node 22, or Bun. docs/reference/mcp.md names the scenarios that do not apply.
+// docs/reference/mcp.md names the scenarios that do not apply.
 test.each([
   "server-initialize",
   "ping",

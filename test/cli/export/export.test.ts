@@ -1,5 +1,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { oldestGo } from "../../../scripts/steps/go-programs.ts";
 import { createLedgerClient } from "../../../src/client/ledger-client.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { releaseTest } from "../../support/release-tier.ts";
@@ -282,6 +284,17 @@ describe.skipIf(!hasGo || !hasOpenssl)("a folder with a witness and a stamp (nee
       return existsSync(`${folder}/stamp.tsr`);
     });
   });
+
+  test.skipIf(!existsSync(oldestGo))(
+    "passes its script with the oldest Go that it names (needs Go 1.19)",
+    async () => {
+      const path = `PATH=${dirname(oldestGo)}:${process.env["PATH"]}`;
+      expect(readFileSync(`${folder}/README.txt`, "utf8")).toContain("Go 1.19 or later");
+      expect(await run(["env", "-u", "GOROOT", path, "sh", "check.sh", "."], folder)).toEqual(
+        said(0, "checker is the folder's own"),
+      );
+    },
+  );
 
   test("passes its script, which says whose policy and checker were used", async () => {
     const alone = await run(["sh", "check.sh", "."], folder);
