@@ -4,7 +4,6 @@ import gzip
 import json
 from collections.abc import Callable, Iterator
 from functools import cache
-from itertools import product
 
 import pytest
 
@@ -26,11 +25,11 @@ FLAGS = ("--index", "adk/*", "--index", "langgraph-store/*", "--scrub-rate", "0"
 
 
 def cases() -> Iterator[tuple[str, str, str]]:
-    """Every run has the oldest and the newest data of a scenario, and the release tier also those in between."""
-    for writer, name in product(("javascript", "python"), SCENARIOS):
-        versions = [version for version, expected in EXPECTED.items() if name in expected.get(writer, ())]
-        for version in with_repeats([*versions[:1], *versions[1:][-1:]], versions[1:-1]):
-            yield version, writer, name
+    """Every run has the oldest and the newest data of each language, and the release tier also those in between."""
+    for writer in ("javascript", "python"):
+        oldest, *between, newest = (version for version, expected in EXPECTED.items() if writer in expected)
+        for version in with_repeats([oldest, newest], between):
+            yield from ((version, writer, name) for name in SCENARIOS if name in EXPECTED[version][writer])
 
 
 @pytest.fixture(scope="module")
