@@ -10,8 +10,8 @@ import { recordedMs } from "./test-timings.ts";
 
 export type Tier = "quick" | "long" | "release";
 
-/** The sum of the quick tier's recorded durations: 3 minutes for each of four processes. */
-export const quickTierMs = 720_000;
+/** The sum of the quick tier's recorded durations: 2.5 minutes for each of four processes. The builds come before that. */
+export const quickTierMs = 600_000;
 
 /** The heart of the product, and the guards that any change can trip. */
 const essentialFiles = [
@@ -54,6 +54,14 @@ const releaseFiles = [
   // These repeat interop/memberlist/in-process, with real processes and their longer waits.
   "interop/memberlist/executable",
   "interop/serf",
+  // These repeat stories of sim/ledger with real processes.
+  "e2e/{leave,minority-dead}",
+  // This repeats console/labels and console/chat-input on the demo's data.
+  "console/bad-release",
+  // This repeats the deletions at once of conversations/servers/erase-call, with less memory and beside running chats.
+  "conversations/servers/erase-crowd",
+  // This repeats adapters/ai-sdk/chat-routes/cut-list with the library itself, in a browser.
+  "adapters/ai-sdk/providers/assistant-ui",
   // These install and run other vendors' programs. The long tier replays their recordings.
   "coding-agents/claude-code",
   "coding-agents/real-programs",

@@ -9,6 +9,7 @@ import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { contextsOfChat, conversationIdOf, historyForms } from "../conversations/long-chat.ts";
 import { loadRecording } from "../recordings/recordings.ts";
 import { entriesOf, ledgerWorld } from "../support/ledger-world.ts";
+import { casesOfTier } from "../support/release-tier.ts";
 import { sized, sizedLimitMs } from "../support/sized.ts";
 import { type CatalogCall, catalogWorld } from "./catalog-world.ts";
 import { appendEntries, freshRows, rowsIn, viewOf } from "./fresh-reading.ts";
@@ -111,10 +112,13 @@ async function play(
   }
 }
 
-const cases = chats.flatMap(([name, chat]) => [
-  [name, chat, undefined] as const,
-  [`${name} on threads`, chat, twoThreads] as const,
-]);
+/** In every run each chat is read in one way, and the ways take turns. */
+const cases = chats.flatMap(([name, chat], nth) =>
+  casesOfTier(
+    [[name, chat, undefined] as const, [`${name} on threads`, chat, twoThreads] as const],
+    (_, way) => way === nth % 2,
+  ),
+);
 
 test.each(cases)(
   "a kept reading of %s equals a fresh one",
@@ -124,7 +128,7 @@ test.each(cases)(
       Object.assign(shares, { smallReadBytes: isScarce ? 20_000 : 2 ** 23 });
       await play(chat, hears, all, threads);
     });
-    await fc.assert(property, { numRuns: sized(3, 30) });
+    await fc.assert(property, { numRuns: sized(2, 30) });
   },
   sizedLimitMs(120_000),
 );

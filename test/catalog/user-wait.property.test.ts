@@ -78,7 +78,7 @@ test(
   "the narrow wait gives the rows of a full reading",
   async () => {
     let comparisons = 0;
-    for (let seed = 0; seed < sized(1, 3) * files.length; seed += sized(7, 1)) {
+    for (let seed = 0; seed < sized(1, 3) * files.length; seed += sized(13, 1)) {
       const file = files[seed % files.length] ?? expect.unreachable();
       comparisons += await talk(loadRecording(file).contexts, new SeededRandom(seed)).catch(
         (cause: unknown) => {

@@ -8,6 +8,7 @@ import { describePostgres } from "../postgres/with-postgres.ts";
 import { workerUrl } from "../store/sample-rows.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
+import { isReleaseTier } from "../support/release-tier.ts";
 import { patienceMs, until } from "../support/until.ts";
 
 setDefaultTimeout(4 * patienceMs);
@@ -104,15 +105,16 @@ test("causes that the prover may not read, or that a restore has lost, are unpro
   );
 });
 
-describePostgres("on two servers with one database", (database) => {
-  test("a chain is proven", async () => {
-    using folder = temporaryDirectory();
-    const store = { store: await database().newDatabase(), keyFile: `${folder.path}/key` };
-    await using first = await startInProcessServer(workerUrl, store);
-    await using second = await startInProcessServer(workerUrl, store);
-    await provenLine([createLedgerClient({ url: first.url }), createLedgerClient({ url: second.url })]);
+if (isReleaseTier)
+  describePostgres("on two servers with one database", (database) => {
+    test("a chain is proven", async () => {
+      using folder = temporaryDirectory();
+      const store = { store: await database().newDatabase(), keyFile: `${folder.path}/key` };
+      await using first = await startInProcessServer(workerUrl, store);
+      await using second = await startInProcessServer(workerUrl, store);
+      await provenLine([createLedgerClient({ url: first.url }), createLedgerClient({ url: second.url })]);
+    });
   });
-});
 
 test("in a cluster, each context is signed by a node that stores it", async () => {
   const settings = { gossip: "127.0.0.1:0", gossipTiming: "local", replicas: "1" };

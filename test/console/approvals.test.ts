@@ -6,6 +6,7 @@ import { storedChat } from "../adapters/ai-sdk/chats/stored-chat.ts";
 import { integrationsOf, sendSpans, startTracing } from "../adapters/ai-sdk/chats/tracing.ts";
 import { twelveChats } from "../adapters/ai-sdk/chats/twelve-chats.ts";
 import { loadRecording } from "../recordings/recordings.ts";
+import { withRepeats } from "../support/release-tier.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
 import { replay } from "./replay.ts";
@@ -39,31 +40,34 @@ const approved = `pay(7) approved Approval requested Approved ${invoice} Result 
 const rejected = `pay(7) rejected Approval requested Rejected reason Too expensive. ${invoice}`;
 
 describe.skipIf(lacksChromium)("a call that needs an approval is one block (needs Chromium)", () => {
-  test.each(["without", "with"])("while it waits, and after either decision, %s traces", async (traces) => {
-    using tracing = startTracing();
-    const integrations = traces === "with" ? integrationsOf.current() : [];
-    for (const [isApproved, block] of [
-      [true, approved],
-      [false, rejected],
-    ] as const) {
-      const chat = storedChat(store, { integrations });
-      const asking = await twelveChats.wait.play(chat);
-      await sendSpans(url, await tracing.take());
-      await using tab = await open(pageOf(await chat.store.contextOf(chat.id)));
-      await shows(tab.page, "user assistant", waiting);
+  test.each(withRepeats(["with"], ["without"]))(
+    "while it waits, and after either decision, %s traces",
+    async (traces) => {
+      using tracing = startTracing();
+      const integrations = traces === "with" ? integrationsOf.current() : [];
+      for (const [isApproved, block] of [
+        [true, approved],
+        [false, rejected],
+      ] as const) {
+        const chat = storedChat(store, { integrations });
+        const asking = await twelveChats.wait.play(chat);
+        await sendSpans(url, await tracing.take());
+        await using tab = await open(pageOf(await chat.store.contextOf(chat.id)));
+        await shows(tab.page, "user assistant", waiting);
 
-      chat.assistant.willReply(["Done."]);
-      await asking.decide(isApproved, isApproved ? undefined : "Too expensive.");
-      await sendSpans(url, await tracing.take());
-      await chat.store.vote(chat.id, asking.lastMessage?.id ?? "", "down");
-      await shows(tab.page, "user assistant assistant", block);
+        chat.assistant.willReply(["Done."]);
+        await asking.decide(isApproved, isApproved ? undefined : "Too expensive.");
+        await sendSpans(url, await tracing.take());
+        await chat.store.vote(chat.id, asking.lastMessage?.id ?? "", "down");
+        await shows(tab.page, "user assistant assistant", block);
 
-      // The answer shares its entry with the result, which has moved.
-      await tab.page.reload();
-      await tab.page.locator(".message", { hasText: "Done." }).getByText("from the user").waitFor();
-      if (traces === "with" && !isApproved) await expectAccessible(tab.page, "approval");
-    }
-  });
+        // The answer shares its entry with the result, which has moved.
+        await tab.page.reload();
+        await tab.page.locator(".message", { hasText: "Done." }).getByText("from the user").waitFor();
+        if (traces === "with" && !isApproved) await expectAccessible(tab.page, "approval");
+      }
+    },
+  );
 
   test("each of two calls has its own decision", async () => {
     const chat = storedChat(store);
@@ -100,7 +104,7 @@ describe.skipIf(lacksChromium)("a call that needs an approval is one block (need
     expect(await block.innerText()).not.toContain("The run");
   });
 
-  test.each(["adk", "pydantic-ai"])("in the store of %s", async (name) => {
+  test.each(withRepeats(["adk"], ["pydantic-ai"]))("in the store of %s", async (name) => {
     const wanted = { scenario: "nursery", name, prefix: "", hoursAgo: 1 };
     await using tab = await open(pageOf(await replay(client, wanted)));
     const blocks = tab.page.locator(".tool-line:has(.approval)");

@@ -55,7 +55,8 @@ export function useChromium(): (url: string) => Promise<Tab> {
 export async function expectAccessible(page: Page, name: string): Promise<void> {
   const folder = process.env["CONVERGE_LEDGER_TEST_SCREENSHOTS"];
   if (await page.evaluate<boolean>(`typeof axe === "undefined"`)) await page.evaluate(await axeScript.text());
-  for (const look of ["phone", "dark", "light"] as const) {
+  const hasDark = isReleaseTier || folder !== undefined;
+  for (const look of hasDark ? ["phone", "dark", "light"] : ["phone", "light"]) {
     await page.emulateMedia({ colorScheme: look === "dark" ? "dark" : "light" });
     await page.setViewportSize(look === "phone" ? phone : desktop);
     if (folder !== undefined)

@@ -3,6 +3,7 @@ import type { Page } from "playwright-core";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { sampleOf, storeSample } from "../recordings/samples.ts";
 import { startServerProcess } from "../support/server-process.ts";
+import { sized } from "../support/sized.ts";
 import { lacksChromium, until, useChromium } from "./browser.ts";
 import { trustOfferedKey } from "./chat-menus.ts";
 import { traceIdOf, turnSpan } from "./long-chat.ts";
@@ -12,6 +13,9 @@ const open = useChromium();
 const server = await startServerProcess();
 afterAll(() => server[Symbol.asyncDispose]());
 const client = createLedgerClient({ url: server.url });
+
+/** More messages than the page shows at once. Each span repeats the earlier turns, so the work grows with the square. */
+const turns = sized(70, 200);
 
 const pageOf = (id: string): string => `${server.url}/console/c/${encodeURIComponent(id)}`;
 
@@ -32,8 +36,8 @@ async function countDownloads(page: Page): Promise<(call?: string) => number> {
 }
 
 describe.skipIf(lacksChromium)("what the page of a conversation downloads (needs Chromium)", () => {
-  test("200 traced turns cost their transcript, one more its own size, and an erased one leaves", async () => {
-    for (let turn = 1; turn <= 200; turn += 1) await send(server.url, [turnSpan("long", turn)]);
+  test(`${turns} traced turns cost their transcript, one more its own size, and an erased one leaves`, async () => {
+    for (let turn = 1; turn <= turns; turn += 1) await send(server.url, [turnSpan("long", turn)]);
     await using tab = await open(`${server.url}/console/more`);
     const { page } = tab;
     const bytesOf = await countDownloads(page);
@@ -41,18 +45,18 @@ describe.skipIf(lacksChromium)("what the page of a conversation downloads (needs
     await page.locator(".message", { hasText: "Question 1." }).waitFor();
     await page.getByRole("button", { name: "Later messages" }).waitFor();
     const first = bytesOf();
-    expect(first).toBeGreaterThan(380_000);
-    expect(first).toBeLessThan(600_000);
+    expect(first).toBeGreaterThan(1900 * turns);
+    expect(first).toBeLessThan(3000 * turns);
 
     await page.getByRole("button", { name: "the end" }).press("Enter");
-    await send(server.url, [turnSpan("long", 201)]);
-    await page.locator(".message", { hasText: "Answer 201." }).waitFor();
+    await send(server.url, [turnSpan("long", turns + 1)]);
+    await page.locator(".message", { hasText: `Answer ${turns + 1}.` }).waitFor();
     expect(bytesOf() - first).toBeLessThan(12_000);
     expect([bytesOf("/Get"), bytesOf("/Watch")]).toEqual([0, 0]);
 
-    await client.erase(`otel/traces/${traceIdOf(201)}`, 1);
+    await client.erase(`otel/traces/${traceIdOf(turns + 1)}`, 1);
     await page.getByText("Erased, with the messages in them: 1 entry.").waitFor();
-    expect(await page.getByText("Answer 201.").count()).toBe(0);
+    expect(await page.getByText(`Answer ${turns + 1}.`).count()).toBe(0);
   });
 
   test("a stored and traced chat needs no entry until a key is trusted", async () => {

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import type { Locator, Page } from "playwright-core";
 import { counted } from "../../console/shell/format.ts";
 import { entriesWith } from "../conversations/erasing.ts";
+import { releaseTest, withRepeats } from "../support/release-tier.ts";
 import { lacksChromium, type Tab, until, useChromium } from "./browser.ts";
 import { type Hands, Keyboard, Mouse } from "./hands.ts";
 import { replay } from "./replay.ts";
@@ -68,11 +69,13 @@ async function returnToFirstScreen(): Promise<void> {
   await page.getByRole("link").first().focus();
 }
 
-const readers = [
-  { name: "with the mouse", hands: new Mouse(), seesAll: true },
-  { name: "with the keyboard alone", hands: new Keyboard(), seesAll: true },
-  { name: "with a token that may only read a part", hands: new Mouse(), seesAll: false },
-];
+const readers = withRepeats(
+  [
+    { name: "with the keyboard alone", hands: new Keyboard(), seesAll: true },
+    { name: "with a token that may only read a part", hands: new Mouse(), seesAll: false },
+  ],
+  [{ name: "with the mouse", hands: new Mouse(), seesAll: true }],
+);
 
 describe.skipIf(lacksChromium).each(readers)("$name", ({ hands, seesAll }) => {
   let tab: Tab;
@@ -178,7 +181,7 @@ describe.skipIf(lacksChromium)("on recorded data", () => {
     await expectRows([kettle]);
   });
 
-  test("Claude Code's edit is a diff, and Codex's command has its output", async () => {
+  releaseTest("Claude Code's edit is a diff, and Codex's command has its output", async () => {
     const ferry = { scenario: "ferry", prefix: "coding/", hoursAgo: 1 };
     const claude = await replay(admin, { ...ferry, name: "claude" });
     const codex = await replay(admin, { ...ferry, name: "codex" });

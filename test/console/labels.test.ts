@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import type { Locator, Page } from "playwright-core";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
+import { withRepeats } from "../support/release-tier.ts";
 import { expectAccessible, lacksChromium, type Tab, until, useChromium } from "./browser.ts";
 import { sendChats } from "./labelled-chats.ts";
 
@@ -202,7 +203,7 @@ describe.skipIf(lacksChromium)("labels in the console (needs Chromium)", () => {
     await expectConversations(7);
   });
 
-  test.each(["usage", "conversations", "search"])(
+  test.each(withRepeats(["usage"], ["conversations", "search"]))(
     "%s refuses a label without a value's sign",
     async (name) => {
       await using _ = await open(`${name}?label=release`);

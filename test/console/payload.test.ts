@@ -3,6 +3,7 @@ import type { Page } from "playwright-core";
 import type { Payload } from "../../src/client/entry.ts";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import { startServerProcess } from "../support/server-process.ts";
+import { sized } from "../support/sized.ts";
 import { conversation, span, trace } from "./agent-run.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
 import { trustOfferedKey } from "./chat-menus.ts";
@@ -61,7 +62,7 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
   });
 
   test("large values are shown in parts, also 200 at once", async () => {
-    const half = 2 * 1024 * 1024;
+    const half = sized(256, 2048) * 1024;
     await store("large", [
       '{"id":12345678901234567890123,"pay":1,"pay":1000,"plants":["rose","fern"]}',
       `[${"0,".repeat(half - 9)}"last"]`,
@@ -82,7 +83,7 @@ describe.skipIf(lacksChromium)("payloads in the console (needs Chromium)", () =>
     for (const [at, end] of [
       [2, '"last"'],
       [4, "the end"],
-      [5, "3ffff0 fefe"],
+      [5, `${(2 * half - 16).toString(16)} fefe`],
     ] as const) {
       await page.goto(entryPage("large", at));
       await press(page, "Next part");

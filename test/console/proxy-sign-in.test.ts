@@ -2,6 +2,7 @@
 
 import { afterAll, describe, expect, test } from "bun:test";
 import type { Page } from "playwright-core";
+import { withRepeats } from "../support/release-tier.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
 import { startTeamLedger } from "./team-ledger.ts";
 
@@ -49,12 +50,14 @@ async function expectEnded(page: Page): Promise<void> {
 const expiredAgo = (seconds: number): Promise<string> =>
   provider.sign("support", { exp: Date.now() / 1000 - seconds });
 const loginPage = { "content-type": "text/html" };
-const endings: [string, Treatment][] = [
-  ["forwards a token that has just expired", await expiredAgo(1)],
-  ["answers 401", () => Response.json({}, { status: 401 })],
-  ["answers 403", () => new Response("<form>", { status: 403, headers: loginPage })],
-  ["redirects to the provider", () => Response.redirect(`${provider.issuer}/authorize`)],
-];
+const endings: [string, Treatment][] = withRepeats<[string, Treatment], [string, Treatment]>(
+  [
+    ["forwards a token that has just expired", await expiredAgo(1)],
+    ["answers 403", () => new Response("<form>", { status: 403, headers: loginPage })],
+    ["redirects to the provider", () => Response.redirect(`${provider.issuer}/authorize`)],
+  ],
+  [["answers 401", () => Response.json({}, { status: 401 })]],
+);
 
 describe.skipIf(lacksChromium)("behind a proxy that signs people in (needs Chromium)", () => {
   test.each(endings)("the sign-in has ended, also after a reload, if the proxy %s", async (_, ending) => {

@@ -2,6 +2,7 @@ import { afterAll, expect, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
 import type { NewValue } from "../../src/client/split-value.ts";
 import { reservedMetadataPrefix } from "../../src/core/entry.ts";
+import { casesOfTier } from "../support/release-tier.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { lacksChromium, until, useChromium } from "./browser.ts";
 import { allRecordings, type Recording } from "./recording.ts";
@@ -30,7 +31,9 @@ async function store({ name, entries }: Recording): Promise<void> {
 test.skipIf(lacksChromium)(
   "the page of each recording has the texts, calls and failures that the framework reports",
   async () => {
-    const recordings = allRecordings();
+    const recordings = casesOfTier(allRecordings(), ({ name }) =>
+      ["claude", "langgraph", "plain-imported"].includes(name),
+    );
     await Promise.all(recordings.map(store));
     await using tab = await open(`${server.url}/console/`);
     const { page } = tab;

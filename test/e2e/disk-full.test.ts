@@ -10,6 +10,7 @@ import { eventSource, type SentEvent } from "../support/event-source.ts";
 import { fetchClient } from "../support/fetch-client.ts";
 import { answerOf, errorOf, type InteropClient, type Json } from "../support/interop-client.ts";
 import { Journal } from "../support/journal.ts";
+import { withRepeats } from "../support/release-tier.ts";
 import { type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { patienceMs, until, within } from "../support/until.ts";
 
@@ -163,12 +164,18 @@ test.skipIf(!canMount).each([
   },
 );
 
-test.skipIf(!canMount).each([
-  ["is read-only", "alone", alone, "UNAVAILABLE", "mount it writable"],
-  ["is read-only", "the only one of its cluster", gossiping, "UNAVAILABLE", "mount it writable"],
-  ["has no inode left", "alone", alone, "RESOURCE_EXHAUSTED", "disk is full"],
-  ["has no inode left", "the only one of its cluster", gossiping, "RESOURCE_EXHAUSTED", "disk is full"],
-] as const)(
+test.skipIf(!canMount).each(
+  withRepeats(
+    [
+      ["is read-only", "alone", alone, "UNAVAILABLE", "mount it writable"],
+      ["has no inode left", "the only one of its cluster", gossiping, "RESOURCE_EXHAUSTED", "disk is full"],
+    ],
+    [
+      ["is read-only", "the only one of its cluster", gossiping, "UNAVAILABLE", "mount it writable"],
+      ["has no inode left", "alone", alone, "RESOURCE_EXHAUSTED", "disk is full"],
+    ],
+  ),
+)(
   "a ledger whose file system %s is served to be read by a server, %s, until something can be written (needs the right to mount)",
   async (hindrance, _, flags, code, reason) => {
     using tmpfs = mountTmpfs(16 * 1024);

@@ -9,6 +9,7 @@ import { create, toBinary, toJsonString } from "@bufbuild/protobuf";
 import { GetRequestSchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { builtExecutable } from "../support/built-executable.ts";
+import { withRepeats } from "../support/release-tier.ts";
 import { canSign, selfSigned } from "../support/self-signed.ts";
 import { type ServerProcess, startServerProcess } from "../support/server-process.ts";
 import { patienceMs, until } from "../support/until.ts";
@@ -117,7 +118,7 @@ class Scarce implements AsyncDisposable {
 }
 
 describe.skipIf(process.platform !== "linux" || !canSign)("the HTTP port (needs Linux, openssl)", () => {
-  test.each<Security>(["plain", "TLS", "client certificates"])(
+  test.each<Security>(withRepeats(["plain", "client certificates"], ["TLS"]))(
     "with %s closes idle and half-sent connections, and goes on with watches, reads, probes and appends",
     async (security) => {
       await using server = await Scarce.start(security);

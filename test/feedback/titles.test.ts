@@ -14,6 +14,7 @@ import { loadRecording, recordingFiles } from "../recordings/recordings.ts";
 import { sampleOf, storeSample } from "../recordings/samples.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { callTool } from "../support/mcp-call.ts";
+import { casesOfTier } from "../support/release-tier.ts";
 
 const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url), {});
 afterAll(() => server[Symbol.asyncDispose]());
@@ -32,22 +33,25 @@ const oneOfEachFormat = [...Map.groupBy(recordingFiles(), ({ path }) => dirname(
   (files) => files.slice(-1),
 );
 
-test.each(oneOfEachFormat)("$scenario $name takes a title, which changes nothing else", async (file) => {
-  const [id, sample] = sampleOf(file);
-  await storeSample(url, sample);
-  const [rows, transcript] = [await rowsOf(id), await client.conversation(id)];
-  const title = `Numbat${Bun.hash.crc32(id)} report`;
-  await client.setTitle(id, "An earlier title");
-  expect(await client.setTitle(id, title)).toEqual({ conversationId: id, title });
-  expect(await rowsOf(id)).toEqual(rows.map((row) => (row.id === id ? { ...row, title } : row)));
-  expect(await client.conversation(id)).toEqual({ ...transcript, title });
-  expect(await found(title)).toMatchObject([{ id, match: { role: "title", excerpt: title } }]);
-  expect(await found('"earlier title"')).toEqual([]);
-  expect((await client.setTitle(id, "")).title).toBe(transcript.title);
-  expect(await rowsOf(id)).toEqual(rows);
-  await client.eraseConversation(id);
-  expect(await entriesWith(client, title)).toBe(0);
-});
+test.each(casesOfTier(oneOfEachFormat, (_, at) => at % 3 === 0))(
+  "$scenario $name takes a title, which changes nothing else",
+  async (file) => {
+    const [id, sample] = sampleOf(file);
+    await storeSample(url, sample);
+    const [rows, transcript] = [await rowsOf(id), await client.conversation(id)];
+    const title = `Numbat${Bun.hash.crc32(id)} report`;
+    await client.setTitle(id, "An earlier title");
+    expect(await client.setTitle(id, title)).toEqual({ conversationId: id, title });
+    expect(await rowsOf(id)).toEqual(rows.map((row) => (row.id === id ? { ...row, title } : row)));
+    expect(await client.conversation(id)).toEqual({ ...transcript, title });
+    expect(await found(title)).toMatchObject([{ id, match: { role: "title", excerpt: title } }]);
+    expect(await found('"earlier title"')).toEqual([]);
+    expect((await client.setTitle(id, "")).title).toBe(transcript.title);
+    expect(await rowsOf(id)).toEqual(rows);
+    await client.eraseConversation(id);
+    expect(await entriesWith(client, title)).toBe(0);
+  },
+);
 
 test("the newest title of a stored and traced chat wins, whichever half has it", async () => {
   const { head, contexts } = loadRecording({ scenario: "twins", name: "langchain+openinference" });

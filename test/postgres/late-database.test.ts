@@ -17,6 +17,7 @@ import {
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { freePort } from "../support/free-port.ts";
 import { startPostgres } from "../support/postgres-server.ts";
+import { withRepeats } from "../support/release-tier.ts";
 import { canSign, selfSigned } from "../support/self-signed.ts";
 import { runExecutable, spawnExecutable, startServerProcess } from "../support/server-process.ts";
 import { patienceMs, until, within } from "../support/until.ts";
@@ -192,7 +193,7 @@ describePostgres("a server whose database starts late", (database) => {
     },
   );
 
-  test.each(["SIGTERM", "SIGINT"] as const)("ends in order at %s", async (signal) => {
+  test.each(withRepeats(["SIGTERM"], ["SIGINT"]))("ends in order at %s", async (signal) => {
     await using server = await startWaiting(store);
     server.process.kill(signal);
     expect(await within("it ends", server.process.exited)).toBe(0);

@@ -1,12 +1,12 @@
 import { describe } from "bun:test";
 import { outputOf } from "../../scripts/steps/run.ts";
-import { versionsSince } from "../released/releases.ts";
+import { versionsOfTier, versionsSince } from "../released/releases.ts";
 import { testServedLedger } from "../released/served-ledger.ts";
 import { postgresPrograms } from "../support/postgres-server.ts";
 import { describePostgres } from "./with-postgres.ts";
 
 describePostgres("databases of releases", (server) => {
-  describe.each(versionsSince("0.2.0"))("the dump of %s", (version) => {
+  describe.each(versionsOfTier(versionsSince("0.2.0")))("the dump of %s", (version) => {
     testServedLedger(version, {
       part: "postgres",
       async open(folder) {

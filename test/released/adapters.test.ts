@@ -11,12 +11,12 @@ import { scenarios } from "../adapters/released/scenarios.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { builtExecutable } from "../support/built-executable.ts";
 import { startServerProcess } from "../support/server-process.ts";
-import { versionsSince } from "./releases.ts";
+import { versionsOfTier, versionsSince } from "./releases.ts";
 
 const executable = await builtExecutable();
 const timeoutMs = 120_000;
 
-for (const version of versionsSince("0.2.0")) {
+for (const version of versionsOfTier(versionsSince("0.2.0"))) {
   const folder = `${dataFolder}/${version}/adapters`;
   const packed = await Bun.file(`${folder}/expected.json.gz`).bytes();
   const expected = JSON.parse(new TextDecoder().decode(Bun.gunzipSync(packed))) as Expected;

@@ -4,7 +4,7 @@ import { cpSync } from "node:fs";
 import { parseDigest } from "../../src/record/store/heap/digest.ts";
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { expectSuccess } from "./expectations.ts";
-import { filesOf, versions, versionsSince } from "./releases.ts";
+import { filesOf, versions, versionsOfTier, versionsSince } from "./releases.ts";
 import { type OpenedSource, testServedLedger } from "./served-ledger.ts";
 
 /** Reads a copy, because closing the last connection would empty the WAL of a killed server. */
@@ -24,8 +24,9 @@ function directory(data: string): OpenedSource {
   };
 }
 
-for (const state of ["stopped", "killed"])
-  describe.each([...versions])(`the ${state} directory of %s`, (version) => {
+// Every release's directory is opened in every run.
+for (const [state, opened] of Object.entries({ stopped: [...versions], killed: versionsOfTier(versions) }))
+  describe.each(opened)(`the ${state} directory of %s`, (version) => {
     testServedLedger(version, {
       part: "directory",
       async open(folder) {
@@ -36,7 +37,7 @@ for (const state of ["stopped", "killed"])
     });
   });
 
-describe.each(versionsSince("0.2.0"))("the restored backup of %s", (version) => {
+describe.each(versionsOfTier(versionsSince("0.2.0")))("the restored backup of %s", (version) => {
   testServedLedger(version, {
     part: "directory",
     isRestored: true,

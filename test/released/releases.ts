@@ -7,6 +7,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { dataFolder, unpack } from "../../scripts/record-release/recording.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../store/temporary-directory.ts";
+import { casesOfTier } from "../support/release-tier.ts";
 
 /** Oldest first. */
 export const versions: readonly string[] = readdirSync(dataFolder, { withFileTypes: true })
@@ -19,6 +20,11 @@ export const oldestIndexInUse = "0.3.0";
 
 export function versionsSince(first: string): string[] {
   return versions.filter((version) => Bun.semver.order(version, first) >= 0);
+}
+
+/** Returns the oldest and the newest of these versions, and in the release tier those in between too. */
+export function versionsOfTier(all: readonly string[]): string[] {
+  return casesOfTier(all, (_, at) => at === 0 || at === all.length - 1);
 }
 
 /** Returns a copy of the server's files of a release. */

@@ -13,6 +13,16 @@ export function withRepeats<const Case, const Repeat>(
   return isReleaseTier ? [...cases, ...repeats] : [...cases];
 }
 
+/** Returns all cases in the release tier, and otherwise the usual ones. Throws if none is usual, as after a change of their names. */
+export function casesOfTier<Case>(
+  cases: readonly Case[],
+  isUsual: (each: Case, at: number) => boolean,
+): Case[] {
+  const usual = cases.filter(isUsual);
+  if (usual.length === 0) throw new Error("None of the cases would run outside the release tier.");
+  return isReleaseTier ? [...cases] : usual;
+}
+
 /** Takes every call and modifier of `test`, and declares nothing. A skipped test would fail `--forbid-skips`. */
 const undeclared: object = new Proxy(() => undeclared, { get: () => undeclared });
 

@@ -15,6 +15,7 @@ import { traceContext } from "../conversations/written-traces.ts";
 import { loadRecording } from "../recordings/recordings.ts";
 import { selection } from "../search/scan/scanning.ts";
 import { append } from "../support/ledger-world.ts";
+import { withRepeats } from "../support/release-tier.ts";
 import { sized } from "../support/sized.ts";
 import { recordedWorld, reportOf } from "./reporting.ts";
 import { type Call, exchange, refundChat, responseId, said, send, sendSpan, spanOf } from "./told-calls.ts";
@@ -100,7 +101,7 @@ async function figuresOf(
   return stored ?? expect.unreachable();
 }
 
-test.each(["anthropic-sdk+langsmith", "anthropic-sdk+openinference", "anthropic-sdk+logfire"])(
+test.each(withRepeats(["anthropic-sdk+langsmith"], ["anthropic-sdk+openinference", "anthropic-sdk+logfire"]))(
   "the recorded calls of %s count once",
   async (name) => {
     const recording = { scenario: "refunds", name };
@@ -121,7 +122,7 @@ test("tellings count once in any order of arrival, with the gateway's bill", asy
       cost: 0.5,
     });
   });
-  await fc.assert(property, { numRuns: sized(10, 200) });
+  await fc.assert(property, { numRuns: sized(4, 200) });
 });
 
 test.each<[string, Call, Call]>([

@@ -10,6 +10,7 @@ import { BaseCheckpointSaver, emptyCheckpoint } from "@langchain/langgraph-check
 import { LedgerSaver } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
 import { SeededRandom } from "../../../src/server/demo/random.ts";
+import { withRepeats } from "../../support/release-tier.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { patienceMs } from "../../support/until.ts";
 import { withoutIndex } from "../without-index.ts";
@@ -228,7 +229,7 @@ const erasures = new Map([
   [100, "prune"],
 ]);
 
-test.each([1, 2])("random operations with seed %d", async (seed) => {
+test.each(withRepeats([1], [2]))("random operations with seed %d", async (seed) => {
   const source = new SeededRandom(String(seed));
   const random = (): number => source.fraction();
   const pick = <T>(items: readonly T[]): T | undefined => items[Math.floor(random() * items.length)];

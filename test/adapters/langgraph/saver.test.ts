@@ -5,7 +5,7 @@ import { type CheckpointMetadata, emptyCheckpoint, MemorySaver } from "@langchai
 import * as fc from "fast-check";
 import { LedgerSaver, type LedgerSaverOptions } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
-import { withRepeats } from "../../support/release-tier.ts";
+import { isReleaseTier, withRepeats } from "../../support/release-tier.ts";
 import { runExecutable, startServerProcess } from "../../support/server-process.ts";
 import { sizedLimitMs } from "../../support/sized.ts";
 import { chatGraph, countingGraph, onThread } from "./graphs.ts";
@@ -123,7 +123,10 @@ test("savers read what a new one reads, after any checkpoints and writes of thei
         expect(await first.getTuple(inRoot(thread_id))).toEqual(await newSaver().getTuple(inRoot(thread_id)));
       }
     }),
-    { numRuns: 25, examples: examples.map((steps): [(typeof put)[]] => [steps]) as never },
+    {
+      numRuns: isReleaseTier ? 25 : 10,
+      examples: examples.map((steps): [(typeof put)[]] => [steps]) as never,
+    },
   );
 });
 

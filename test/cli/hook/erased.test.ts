@@ -16,6 +16,7 @@ import { cli } from "../../conversations/erasing.ts";
 import { loadRecording } from "../../recordings/recordings.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
+import { casesOfTier } from "../../support/release-tier.ts";
 import { patienceMs } from "../../support/until.ts";
 
 setDefaultTimeout(4 * patienceMs);
@@ -124,7 +125,7 @@ function twoTurns({ lines }: Transcript): number {
 }
 
 describe.each(["claude", "codex", "gemini"] as const)("%s", (agent) => {
-  test.each(["hook", "import"])(
+  test.each(casesOfTier(["hook", "import"], (door) => door === "hook" || agent === "claude"))(
     "the %s keeps erased prompts out of a compaction and a fork",
     async (door) => {
       const home = new Home(agent, door);

@@ -10,6 +10,7 @@ import { damageMiddleLeaf } from "../../store/damaged-leaf.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { filesWith } from "../../support/file-contents.ts";
 import { type ServerProcess, startServerProcess } from "../../support/server-process.ts";
+import { sized } from "../../support/sized.ts";
 import { testSeed } from "../../support/test-seed.ts";
 import { patienceMs } from "../../support/until.ts";
 import { cli, turnOf } from "../erasing.ts";
@@ -17,7 +18,7 @@ import { contextsOfChat, conversationIdOf, type LongChat, turnsOfChat } from "..
 
 setDefaultTimeout(4 * patienceMs);
 
-const rounds = 12;
+const rounds = sized(8, 12);
 
 /** `show` reads the entries, whatever the catalog has. */
 async function expectFresh(url: string): Promise<void> {

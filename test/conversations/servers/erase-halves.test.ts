@@ -9,7 +9,7 @@ import { ServerErasurePort } from "../../../src/answers/erasure/server-port.ts";
 import { halvesContextId } from "../../../src/core/own-contexts.ts";
 import { refused } from "../../../src/core/reasons.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
-import { withRepeats } from "../../support/release-tier.ts";
+import { casesOfTier, withRepeats } from "../../support/release-tier.ts";
 import { patienceMs } from "../../support/until.ts";
 import { erasedBy } from "../erasure-events.ts";
 
@@ -169,7 +169,14 @@ test.each(requests)(
   },
 );
 
-test.each(requests)(
+const interrupted = [
+  "the stored id",
+  "the traced id",
+  "the stored user with the traced prefix",
+  "the traced user with the stored prefix",
+];
+
+test.each(casesOfTier(requests, ({ name }) => interrupted.includes(name)))(
   "the erasure of $name can be interrupted after each context",
   async ({ userIn, requestOf }) => {
     const { prototype } = ServerErasurePort;

@@ -5,6 +5,7 @@ import { LedgerStore } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient, type ErasureReport, type LedgerClient } from "../../../src/client/index.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
 import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
+import { releaseTest } from "../../support/release-tier.ts";
 import { patienceMs } from "../../support/until.ts";
 import { cli } from "../erasing.ts";
 
@@ -87,12 +88,15 @@ test.each(Object.entries(ways))("exactly the declared places go, by %s", async (
   await expectExactErasure(client, tenant, erase);
 });
 
-test.skipIf(lacksPostgres)("exactly the declared places go on PostgreSQL (needs postgres)", async () => {
-  await using postgres = await startPostgres();
-  await using onPostgres = await startInProcessServer(worker, { store: await postgres.newDatabase() });
-  const ledger = createLedgerClient({ url: onPostgres.url });
-  await expectExactErasure(ledger, "acme", byClient(ledger));
-});
+releaseTest.skipIf(lacksPostgres)(
+  "exactly the declared places go on PostgreSQL (needs postgres)",
+  async () => {
+    await using postgres = await startPostgres();
+    await using onPostgres = await startInProcessServer(worker, { store: await postgres.newDatabase() });
+    const ledger = createLedgerClient({ url: onPostgres.url });
+    await expectExactErasure(ledger, "acme", byClient(ledger));
+  },
+);
 
 test("a look-alike points to the option, and with it an undeclared place is named and not erased", async () => {
   const store = "guess/langgraph-store/";

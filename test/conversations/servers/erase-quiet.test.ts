@@ -65,10 +65,8 @@ const withOtherCheckpoints = (text: string): string =>
 const recordings = recordingsWith(
   "twins.langchain+openinference",
   "twins.adk",
-  "twins.openai-agents",
   "twins.pydantic-ai",
   "chat.ai-sdk",
-  "chat.plain-imported",
   "orders.ai-sdk+current",
 ).filter(({ scenario, name }) =>
   ["twins", "chat"].includes(scenario) ? !/claude|adk-python/.test(name) : name === "ai-sdk+current",

@@ -6,6 +6,7 @@ import { describePostgres } from "../../postgres/with-postgres.ts";
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { freePort } from "../../support/free-port.ts";
+import { isReleaseTier } from "../../support/release-tier.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { sized, sizedLimitMs } from "../../support/sized.ts";
 import { testSeed } from "../../support/test-seed.ts";
@@ -62,13 +63,14 @@ async function forgetRandomUsers(seed: number, storeFlags: (folder: string) => s
 
 test(`on the file, ${title}`, () => forgetRandomUsers(testSeed(1), () => []), limitMs);
 
-describePostgres("on PostgreSQL", (database) => {
-  test(
-    title,
-    async () => {
-      const url = await database().newDatabase();
-      await forgetRandomUsers(testSeed(2), (folder) => ["--store", url, "--key-file", `${folder}/key`]);
-    },
-    limitMs,
-  );
-});
+if (isReleaseTier)
+  describePostgres("on PostgreSQL", (database) => {
+    test(
+      title,
+      async () => {
+        const url = await database().newDatabase();
+        await forgetRandomUsers(testSeed(2), (folder) => ["--store", url, "--key-file", `${folder}/key`]);
+      },
+      limitMs,
+    );
+  });

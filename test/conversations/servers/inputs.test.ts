@@ -4,6 +4,7 @@ import { expect, test } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
 import { outcome } from "../../access/guarded-server.ts";
 import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
+import { releaseTest } from "../../support/release-tier.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { until } from "../../support/until.ts";
 import { traceContext } from "../erasing.ts";
@@ -46,7 +47,7 @@ test("every node of a cluster gives an input, within the rights of a token", asy
   expect(JSON.stringify(await ofLastTrace.input(id))).not.toMatch(/4711|Ask for the number/);
 });
 
-test.skipIf(lacksPostgres)("a server on PostgreSQL gives an input (needs postgres)", async () => {
+releaseTest.skipIf(lacksPostgres)("a server on PostgreSQL gives an input (needs postgres)", async () => {
   await using postgres = await startPostgres();
   await using server = await startServerProcess({ flags: ["--store", await postgres.newDatabase()] });
   await expectBadInput(

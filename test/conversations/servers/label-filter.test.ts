@@ -5,6 +5,7 @@ import { createLedgerClient, type LedgerClient } from "../../../src/client/index
 import { clientOf, startGuarded } from "../../access/guarded-server.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
+import { releaseTest } from "../../support/release-tier.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { until } from "../../support/until.ts";
 import {
@@ -66,7 +67,7 @@ test("an erasure takes the labels of a chat out of every answer", async () => {
   await eraseStaging(server.url);
 });
 
-test("so it is at every node of a cluster", async () => {
+releaseTest("so it is at every node of a cluster", async () => {
   const flags = ["--gossip", "127.0.0.1:0", "--replicas", "1"];
   await using first = await startServerProcess({ flags });
   const seed = /gossip.* (127\.0\.0\.1:\d+)/.exec(first.stdout())?.[1] ?? "";

@@ -4,6 +4,7 @@ import { expect, test } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
+import { isReleaseTier } from "../../support/release-tier.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { until } from "../../support/until.ts";
 import { type Call, said, spanOf } from "../../usage/told-calls.ts";
@@ -61,12 +62,13 @@ test("so it is at every node of a cluster", async () => {
   await eraseToldChat(first.url, second.url);
 });
 
-describePostgres("on PostgreSQL", (postgres) => {
-  test("so it is at each of two servers", async () => {
-    using directory = temporaryDirectory();
-    const flags = ["--store", await postgres().newDatabase(), "--key-file", `${directory.path}/key`];
-    await using first = await startServerProcess({ flags });
-    await using second = await startServerProcess({ flags });
-    await eraseToldChat(first.url, second.url);
+if (isReleaseTier)
+  describePostgres("on PostgreSQL", (postgres) => {
+    test("so it is at each of two servers", async () => {
+      using directory = temporaryDirectory();
+      const flags = ["--store", await postgres().newDatabase(), "--key-file", `${directory.path}/key`];
+      await using first = await startServerProcess({ flags });
+      await using second = await startServerProcess({ flags });
+      await eraseToldChat(first.url, second.url);
+    });
   });
-});

@@ -6,6 +6,7 @@ import { partListType, splitValue } from "../../../src/client/split-value.ts";
 import { shares } from "../../../src/core/memory-shares.ts";
 import { allRecordings } from "../../console/recording.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
+import { casesOfTier } from "../../support/release-tier.ts";
 import { patienceMs } from "../../support/until.ts";
 import { cli, traceContext } from "../erasing.ts";
 import { sendSpan } from "../expiring-traces.ts";
@@ -118,7 +119,10 @@ test("a user's erasure is incomplete beside a chat whose user could not be read"
 });
 
 // The others name entries by their sequences, which the parts would move.
-const recordings = allRecordings().filter(({ name }) => !/compacted|pruned/.test(name));
+const recordings = casesOfTier(
+  allRecordings().filter(({ name }) => !/compacted|pruned/.test(name)),
+  ({ name }) => ["claude", "langgraph", "plain-imported"].includes(name),
+);
 
 test.each(recordings.map((recording) => [recording.name, recording] as const))(
   "%s is read the same if all its values are split",

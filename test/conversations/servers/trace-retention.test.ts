@@ -5,6 +5,7 @@ import { createLedgerClient, type LedgerClient } from "../../../src/client/index
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { filesWith } from "../../support/file-contents.ts";
 import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
+import { releaseTest } from "../../support/release-tier.ts";
 import { type ServerProcess, startServerProcess } from "../../support/server-process.ts";
 import { patienceMs, until } from "../../support/until.ts";
 import { cli, traceContext } from "../erasing.ts";
@@ -62,7 +63,7 @@ test("a server that is killed during its rounds erases the rest, also from its f
   expect((await cli(server.url, ["status"])).out).not.toContain("retention");
 });
 
-test.skipIf(lacksPostgres)("two servers on one database apply the rule (needs postgres)", async () => {
+releaseTest.skipIf(lacksPostgres)("two servers on one database apply the rule (needs postgres)", async () => {
   using folder = temporaryDirectory();
   await using postgres = await startPostgres();
   const flags = ["--store", await postgres.newDatabase(), "--key-file", `${folder.path}/key`, ...rule];

@@ -2,13 +2,14 @@ import { describe, expect, test } from "bun:test";
 import { lacksChromium, until, useChromium } from "../../console/browser.ts";
 import { startCliServer } from "../../support/cli-server.ts";
 import { freePort } from "../../support/free-port.ts";
+import { releaseTest } from "../../support/release-tier.ts";
 import { copyExample, lacksNode, startApplication } from "./application.ts";
 import { ask, press, requestsOf, secondTab, shows } from "./tabs.ts";
 
 const open = useChromium();
 
 describe.skipIf(lacksChromium || lacksNode)("the chat example (needs Chromium and node)", () => {
-  test("an answer continues through kill -9 of the ledger, and a question waits for it", async () => {
+  releaseTest("an answer continues through kill -9 of the ledger, and a question waits for it", async () => {
     await using ledger = await startCliServer();
     await copyExample(ledger.folder);
     await using application = await startApplication(ledger.folder, { LEDGER_URL: ledger.url });

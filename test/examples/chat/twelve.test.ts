@@ -3,6 +3,7 @@ import type { Page } from "playwright-core";
 import { expectAccessible, lacksChromium, type Tab, until, useChromium } from "../../console/browser.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { fileContents } from "../../support/file-contents.ts";
+import { releaseTest, withRepeats } from "../../support/release-tier.ts";
 import { type Application, copyExample, lacksNode, startApplication } from "./application.ts";
 import { ask, press, requestsOf, secondTab, setHidden, shows } from "./tabs.ts";
 
@@ -57,7 +58,7 @@ describe.skipIf(lacksChromium || lacksNode)(
       expect(tabs.calls()).toBe(3);
     });
 
-    test("a server's tool", async () => {
+    releaseTest("a server's tool", async () => {
       await using tabs = await openTabs();
       await ask(tabs.page, "weather in Rome");
       await shows(tabs.both, "ready", /Rome/, /"celsius":12.*\|It is sunny in Rome, at 12 °C\.$/);
@@ -86,7 +87,7 @@ describe.skipIf(lacksChromium || lacksNode)(
       expect([otherRequests, tabs.calls()]).toEqual([[], 2]);
     });
 
-    test("a page's tool runs after a reload that lost the call", async () => {
+    releaseTest("a page's tool runs after a reload that lost the call", async () => {
       await using tabs = await openTabs();
       const otherRequests = requestsOf(tabs.other);
       await tabs.page.route("**/api/chat", (route) => route.fetch().then(() => {}), { times: 1 });
@@ -126,14 +127,14 @@ describe.skipIf(lacksChromium || lacksNode)(
       expect(tabs.calls()).toBe(2);
     });
 
-    test("deny", async () => {
+    releaseTest("deny", async () => {
       await using tabs = await openTabs();
       await ask(tabs.page, "refund 42");
       await press(tabs.page, "Deny");
       await shows(tabs.both, "ready", "refund 42", "Denied|Understood. I have refunded nothing.");
     });
 
-    test("wait: an approval, and then its continuation, outlast a reload", async () => {
+    releaseTest("wait: an approval, and then its continuation, outlast a reload", async () => {
       await using tabs = await openTabs();
       await ask(tabs.page, "refund 3");
       await shows(tabs.both, "ready", "refund 3", "Approve");
@@ -161,7 +162,7 @@ describe.skipIf(lacksChromium || lacksNode)(
       await shows(tabs.both, "ready", "hello", first);
     });
 
-    test("edit, and switch back", async () => {
+    releaseTest("edit, and switch back", async () => {
       await using tabs = await openTabs();
       await ask(tabs.page, "one");
       await shows(tabs.page, "ready", "one", /one/);
@@ -175,7 +176,7 @@ describe.skipIf(lacksChromium || lacksNode)(
       await shows(tabs.both, "ready", "one", /one/, "two", /two/);
     });
 
-    test.each(["page", "other"] as const)("stop in the tab %p stops the model", async (name) => {
+    test.each(withRepeats(["other"], ["page"]))("stop in the tab %p stops the model", async (name) => {
       await using tabs = await openTabs();
       const before = application.count("aborted");
       await ask(tabs.page, "count to 5");
@@ -203,7 +204,7 @@ describe.skipIf(lacksChromium || lacksNode)(
       await shows(tabs.both, "ready", "count to 5", "1 2");
     });
 
-    test("image", async () => {
+    releaseTest("image", async () => {
       await using tabs = await openTabs();
       const file = { name: "dot.png", mimeType: "image/png", buffer: Buffer.from(pixel, "base64") };
       await tabs.page.locator("[type=file]").setInputFiles(file);
@@ -213,7 +214,7 @@ describe.skipIf(lacksChromium || lacksNode)(
       expect(await tabs.other.locator("article img").getAttribute("src")).toEndWith(pixel);
     });
 
-    test("error: both tabs show it, also after a reload, without its cause", async () => {
+    releaseTest("error: both tabs show it, also after a reload, without its cause", async () => {
       await using tabs = await openTabs();
       await ask(tabs.page, "fail");
       await shows(tabs.both, "error", "fail", "This will not");

@@ -5,6 +5,7 @@ import { createLedgerClient } from "../../../../src/client/index.ts";
 import { temporaryDirectory } from "../../../store/temporary-directory.ts";
 import { filesWith } from "../../../support/file-contents.ts";
 import { lacksPostgres, startPostgres } from "../../../support/postgres-server.ts";
+import { isReleaseTier } from "../../../support/release-tier.ts";
 import { runExecutable, startServerProcess } from "../../../support/server-process.ts";
 import { patienceMs, until } from "../../../support/until.ts";
 import { expectChatAcross } from "./across-servers.ts";
@@ -37,7 +38,7 @@ test.skipIf(lacksPostgres)("a chat at two servers of one database (needs postgre
   await using one = await startServerProcess({ flags });
   await using other = await startServerProcess({ flags });
   await expectChatAcross([one.url, other.url, other.url]);
-  await expectChatAcross([one.url, one.url, other.url]);
+  if (isReleaseTier) await expectChatAcross([one.url, one.url, other.url]);
   await expectTypedSearch(one.url, other.url);
   await expectAllowedStop(one.url, other.url);
 });
@@ -51,7 +52,7 @@ test("a chat at three nodes of a cluster, whose files keep no word of it", async
   for (const { url } of [a, b, c])
     await until("all have it", () => createLedgerClient({ url }).append("ready", "k", "v", { minCopies: 3 }));
   await expectChatAcross([a.url, b.url, c.url]);
-  await expectChatAcross([b.url, c.url, a.url]);
+  if (isReleaseTier) await expectChatAcross([b.url, c.url, a.url]);
   await expectTypedSearch(a.url, c.url);
   await expectAllowedStop(a.url, c.url);
   expect([a, b, c].flatMap(({ data }) => filesWith(data, "Where is Faro", "And Beja"))).toEqual([]);

@@ -16,7 +16,7 @@ afterAll(() => server[Symbol.asyncDispose]());
 const { url } = server;
 const ledger = createLedgerClient({ url });
 
-describe.each(["result", "stream with tokens"] as const)("without traces, from a %s", (gives) => {
+describe.each(withRepeats(["stream with tokens"], ["result"]))("without traces, from a %s", (gives) => {
   test.each(Object.entries<ScriptedChat>(twelveChats))("%s", async (_, script) => {
     const since = await nextMoment();
     const chat = storedChat({ url, userId: generateId() }, { gives });

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, test } from "bun:test";
 import { createLedgerClient } from "../../../../src/client/index.ts";
+import { isReleaseTier } from "../../../support/release-tier.ts";
 import { startServerProcess } from "../../../support/server-process.ts";
 import { sized, sizedLimitMs } from "../../../support/sized.ts";
 import { testSeed } from "../../../support/test-seed.ts";
@@ -10,7 +11,7 @@ const server = await startServerProcess(withoutIndex);
 afterAll(() => server[Symbol.asyncDispose]());
 const ledger = createLedgerClient({ url: server.url });
 const firstSeed = testSeed(1);
-const seeds = Array.from({ length: sized(30, 300) }, (_, at) => firstSeed + at);
+const seeds = Array.from({ length: sized(isReleaseTier ? 30 : 8, 300) }, (_, at) => firstSeed + at);
 const actions = 12;
 
 // The SDK warns of each part that it leaves out after a change of the provider.

@@ -6,6 +6,7 @@ import { convertToModelMessages, generateId, generateText, streamText, type UIMe
 import { createChatStore } from "../../../../src/adapters/ai-sdk/index.ts";
 import { createLedgerClient } from "../../../../src/client/index.ts";
 import { startInProcessServer } from "../../../support/in-process-server.ts";
+import { withRepeats } from "../../../support/release-tier.ts";
 import { integrationsOf, sendSpans, service, startTracing } from "../chats/tracing.ts";
 import { claudeStandIn, textBlock } from "./claude-stand-in.ts";
 
@@ -75,12 +76,16 @@ const scripts: Record<string, Script> = {
   },
 };
 
-const setups: Setup[] = [
-  { isStored: true, integration: "current", hasRouteSpan: true, order: "beside" },
-  { isStored: true, integration: "legacy", hasRouteSpan: false, order: "after" },
-  { isStored: false, integration: "current", hasRouteSpan: false, order: "before" },
-  { isStored: false, integration: "both", hasRouteSpan: true, order: "after" },
-];
+const setups = withRepeats<Setup, Setup>(
+  [
+    { isStored: true, integration: "current", hasRouteSpan: true, order: "beside" },
+    { isStored: false, integration: "current", hasRouteSpan: false, order: "before" },
+  ],
+  [
+    { isStored: true, integration: "legacy", hasRouteSpan: false, order: "after" },
+    { isStored: false, integration: "both", hasRouteSpan: true, order: "after" },
+  ],
+);
 
 describe.each(setups)("%j", (setup) => {
   test.each(Object.entries(scripts))("%s", (_, script) => expectTitleApart(setup, script));
