@@ -13,6 +13,7 @@ const { provider } = ledger;
 
 /** The token that the proxy adds to a call, or the proxy's own answer. */
 type Treatment = string | (() => Response);
+type Ending = [name: string, Treatment];
 
 /** Passes the console's own files whatever `treat` says, as if the browser had them in its cache. */
 function startProxy(treat: (path: string) => Treatment | Promise<Treatment>): Bun.Server<undefined> {
@@ -50,7 +51,7 @@ async function expectEnded(page: Page): Promise<void> {
 const expiredAgo = (seconds: number): Promise<string> =>
   provider.sign("support", { exp: Date.now() / 1000 - seconds });
 const loginPage = { "content-type": "text/html" };
-const endings: [string, Treatment][] = withRepeats<[string, Treatment], [string, Treatment]>(
+const endings = withRepeats<Ending, Ending>(
   [
     ["forwards a token that has just expired", await expiredAgo(1)],
     ["answers 403", () => new Response("<form>", { status: 403, headers: loginPage })],
