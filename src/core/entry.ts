@@ -73,13 +73,18 @@ export function recordOf(contextId: string, entry: Entry, hasher: Hasher): Uint8
   return scratch.copy();
 }
 
+/** Returns 0x00 ‖ record: what is hashed of an entry. Whoever has several gives them to `sha256Many` together. */
+export function leafInput(contextId: string, entry: Entry, hasher: Hasher): Uint8Array {
+  writeRecord(scratch.reset().u8(0), contextId, entry, hasher.sha256(entry.payload));
+  return scratch.copy();
+}
+
 /**
  * Returns SHA-256(0x00 ‖ record): the entry's hash and its leaf hash.
  * [RFC 6962, section 2.1](https://www.rfc-editor.org/rfc/rfc6962#section-2.1)
  */
 export function contentHash(contextId: string, entry: Entry, hasher: Hasher): Hash {
-  writeRecord(scratch.reset().u8(0), contextId, entry, hasher.sha256(entry.payload));
-  return hasher.sha256(scratch.view());
+  return hasher.sha256Many([leafInput(contextId, entry, hasher)]);
 }
 
 /** Compares two well-formed texts as their UTF-8 bytes would be compared. */

@@ -28,7 +28,7 @@ export interface Frontier {
  * SingleHasher. Results are fresh arrays; inputs of any length are taken, in bounded memory beside the result.
  */
 export interface Hasher extends SingleHasher {
-  /** Returns the packed digests of `messages`, in their order. */
+  /** Returns the packed digests of `messages`, in their order. It is for leaves, which the Merkle core hashes four at a time. */
   sha256Many(messages: readonly Uint8Array[]): Uint8Array;
   /**
    * Returns the packed parents of the packed nodes of one level. A last node without a sibling has no
@@ -56,6 +56,11 @@ export function packHashes(hashes: readonly Hash[]): Uint8Array {
   const packed = new Uint8Array(hashBytes * hashes.length);
   for (let index = 0; index < hashes.length; index += 1) packed.set(hashes[index] as Hash, hashBytes * index);
   return packed;
+}
+
+/** Returns a copy of one of the hashes that stand side by side. Unlike a view, it does not keep the others in memory. */
+export function copyOfHash(packed: Uint8Array, index: number): Hash {
+  return packed.slice(hashBytes * index, hashBytes * (index + 1));
 }
 
 /** Returns views of the hashes that stand side by side. */

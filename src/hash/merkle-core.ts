@@ -17,7 +17,7 @@ export interface MerkleCore extends Omit<Hasher, "stream"> {
   nodesHashed(): number;
 }
 
-export type CoreBuild = "simd" | "scalar";
+type CoreBuild = "simd" | "scalar";
 
 /** What wasm/module.ts exports. */
 interface CoreExports {
@@ -37,7 +37,7 @@ interface CoreExports {
 const profileCodes: Readonly<Record<ProfileName, number>> = { seed: 0, rfc6962: 1 };
 
 /** Returns the build that is fastest here: with vectors of four words wherever the runtime has them. */
-export function fittingBuild(): CoreBuild {
+function fittingBuild(): CoreBuild {
   return WebAssembly.validate(simdProbe) ? "simd" : "scalar";
 }
 
@@ -185,5 +185,5 @@ function nodesAbove(leaves: number): number {
 }
 
 function moduleBytes(build: CoreBuild): Uint8Array<ArrayBuffer> {
-  return Uint8Array.from(atob(build === "simd" ? simdCore : scalarCore), (char) => char.charCodeAt(0));
+  return Uint8Array.fromBase64(build === "simd" ? simdCore : scalarCore);
 }

@@ -1,27 +1,28 @@
 import type { Hasher } from "../core/hasher.ts";
 import { createJavaScriptHasher } from "./javascript.ts";
-import { loadMerkleCore } from "./merkle-core.ts";
-import { selfCheck, selfCheckBatches } from "./self-check.ts";
+import { loadMerkleCore, type MerkleCore } from "./merkle-core.ts";
+import { checked } from "./self-check.ts";
 import { loadWasmHasher } from "./wasm.ts";
+
+/** A hasher whose trees are those of the Merkle core. */
+export type CoreHasher = Hasher & Pick<MerkleCore, "nodesHashed">;
 
 /**
  * Loads SHA-256 for any runtime: in WebAssembly, or in JavaScript where compiling WebAssembly is forbidden, as in workerd and under a
  * strict Content-Security-Policy. Rejects if its digests are wrong here.
  */
 export async function loadPortableHasher(): Promise<Hasher> {
-  const hasher = await loadWasmPair().catch(createJavaScriptHasher);
-  const fault = selfCheck(hasher) ?? selfCheckBatches(hasher);
-  if (fault !== undefined) throw new Error(`no trustworthy SHA-256: ${fault}`);
-  return hasher;
+  return checked(await loadWasmPair().catch(createJavaScriptHasher));
 }
 
 /** The Merkle core hashes short messages and trees, and hash-wasm long messages. */
-async function loadWasmPair(): Promise<Hasher> {
+export async function loadWasmPair(): Promise<CoreHasher> {
   // One after the other, so that a policy reports one violation.
   const core = await loadMerkleCore();
   const long = await loadWasmHasher();
-  const { messageBytesMax, parents, pyramid, extend } = core;
+  const { messageBytesMax, nodesHashed, parents, pyramid, extend } = core;
   return {
+    nodesHashed,
     parents,
     pyramid,
     extend,

@@ -5,6 +5,13 @@ import { encodeUtf8 } from "../core/utf8.ts";
 import { batchHashing } from "../core/merkle/batch-hashing.ts";
 import { emptyFrontier } from "../core/merkle/frontier.ts";
 
+/** Returns `hasher`. Throws if a digest or a tree of it is wrong on this machine. */
+export function checked<Checked extends Hasher>(hasher: Checked): Checked {
+  const fault = selfCheck(hasher) ?? selfCheckBatches(hasher);
+  if (fault !== undefined) throw new Error(`no trustworthy SHA-256: ${fault}`);
+  return hasher;
+}
+
 /**
  * Returns what `hasher` does wrong, or undefined if all its digests are right: published examples,
  * every length of up to two blocks (so every padding), an input of many blocks, and streams in odd

@@ -9,7 +9,7 @@ import { formatHostPort, type ServerConfig } from "../system/config.ts";
 import type { Hasher } from "../core/hasher.ts";
 import type { Log } from "../core/log.ts";
 import type { Clock } from "../core/ports.ts";
-import { chooseHasher, type HasherChoice } from "../hash/load-hasher.ts";
+import { loadHasher } from "../hash/load-hasher.ts";
 import { OverdueJobs } from "../record/erasure/overdue-jobs.ts";
 import type { ChangeFeed, LedgerApi, StoredKeys } from "../record/ledger/ledger-api.ts";
 import { Ledger } from "../record/ledger/ledger.ts";
@@ -75,7 +75,7 @@ export interface Foundation extends FoundationOptions, ServerLinks {
   readonly foreground: Foreground;
   readonly extension: Extension | undefined;
   readonly witnessing: Witnessing | undefined;
-  readonly nodesHashed: HasherChoice["nodesHashed"];
+  readonly nodesHashed: () => number;
 }
 
 /** Opens nothing yet. Rejects with ConfigError if a file that a setting names cannot be used. */
@@ -86,7 +86,7 @@ export async function createFoundation(options: FoundationOptions, links: Server
   const overdue = new OverdueJobs(clock);
   const storage = new ReplaceableStore();
   const readerThread = createReaderThread(clock, log);
-  const { hasher, nodesHashed } = await chooseHasher();
+  const hasher = await loadHasher();
   const { data: directory, keyFile, logName, nodeName } = config;
   const isShared = postgres !== undefined;
   const signer = new NodeSigner({
@@ -168,7 +168,7 @@ export async function createFoundation(options: FoundationOptions, links: Server
     foreground: new Foreground(),
     extension,
     witnessing,
-    nodesHashed,
+    nodesHashed: hasher.nodesHashed,
   };
 }
 

@@ -1,18 +1,15 @@
 import { describe, expect, test } from "bun:test";
 import * as fc from "fast-check";
 
-import { assert as invariant } from "../../src/core/assert.ts";
 import type { Hasher } from "../../src/core/hasher.ts";
 import { hex } from "../../src/core/hex.ts";
 import { createJavaScriptHasher } from "../../src/hash/javascript.ts";
-import { createNativeHasher } from "../../src/hash/native.ts";
+import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { loadWasmHasher } from "../../src/hash/wasm.ts";
 import { referenceHasher } from "./reference-hasher.ts";
 
-const native = createNativeHasher();
-invariant(native !== undefined, "these tests run on Bun");
 const implementations: [name: string, hasher: Hasher][] = [
-  ["native", native],
+  ["native", await loadHasher()],
   ["hash-wasm", await loadWasmHasher()],
   ["JavaScript", createJavaScriptHasher()],
   ["node:crypto", referenceHasher],

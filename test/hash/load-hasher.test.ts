@@ -1,24 +1,33 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 
+import { contentHash } from "../../src/core/entry.ts";
 import { hex } from "../../src/core/hex.ts";
-import { chooseHasher, loadHasher } from "../../src/hash/load-hasher.ts";
+import { leafHash } from "../../src/core/tlog/evidence.ts";
+import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { referenceHasher } from "./reference-hasher.ts";
 
 const message = new TextEncoder().encode("chosen");
 
-test("chooseHasher() takes the native one and says that it passed", async () => {
-  const { name, reason } = await chooseHasher();
-  expect({ name, reason }).toEqual({ name: "native", reason: "the native SHA-256 passed its self-check" });
+test("loadHasher() hashes leaves in WebAssembly, and payloads natively", async () => {
+  const hasher = await loadHasher();
+  const entry = {
+    id: "i",
+    key: "k",
+    payload: message,
+    sequence: 1,
+    appendedAtNs: 1n,
+    metadata: [],
+    lamport: 1n,
+  };
+  using native = spyOn(Bun.SHA256, "hash");
+  expect(contentHash("c", entry, hasher)).toEqual(contentHash("c", entry, referenceHasher));
+  expect(leafHash(new Uint8Array(9), hasher)).toEqual(leafHash(new Uint8Array(9), referenceHasher));
+  expect(native.mock.calls.map(([bytes]) => bytes)).toEqual([message]);
 });
 
-test("chooseHasher() falls back to hash-wasm if the native one is wrong, and says how", async () => {
-  const broken = { ...referenceHasher, sha256: () => new Uint8Array(32) };
-  const { hasher, name, reason } = await chooseHasher(broken);
-  expect({ name, reason }).toEqual({
-    name: "hash-wasm",
-    reason: "the native SHA-256 failed its self-check: wrong digest of 0 published bytes",
-  });
-  expect(hex(hasher.sha256(message))).toBe(hex(referenceHasher.sha256(message)));
+test("loadHasher() hashes a batch with a message that is too long for the core", async () => {
+  const messages = [message, new Uint8Array(1024 * 1024)];
+  expect((await loadHasher()).sha256Many(messages)).toEqual(referenceHasher.sha256Many(messages));
 });
 
 test("loadHasher() compiles and checks only once", async () => {

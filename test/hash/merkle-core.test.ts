@@ -2,11 +2,10 @@ import { describe, expect, test } from "bun:test";
 import * as fc from "fast-check";
 import { hashBytes, type Hasher } from "../../src/core/hasher.ts";
 import { hex } from "../../src/core/hex.ts";
-import { chooseHasher } from "../../src/hash/load-hasher.ts";
-import { loadMerkleCore, loadMerkleCoreSync, type MerkleCore } from "../../src/hash/merkle-core.ts";
+import { loadHasher } from "../../src/hash/load-hasher.ts";
+import { loadMerkleCore, loadMerkleCoreSync } from "../../src/hash/merkle-core.ts";
 import { loadPortableHasher } from "../../src/hash/portable.ts";
-import { selfCheckBatches } from "../../src/hash/self-check.ts";
-import { loadTreeHasher } from "../../src/hash/tree-hasher.ts";
+import { checked, selfCheckBatches } from "../../src/hash/self-check.ts";
 import { emptyFrontier, frontierRoot } from "../../src/core/merkle/frontier.ts";
 import { referenceHasher } from "./reference-hasher.ts";
 
@@ -16,7 +15,7 @@ const implementations: [name: string, hasher: Batches][] = [
   ["the core with vectors", await loadMerkleCore("simd")],
   ["the core without vectors", loadMerkleCoreSync("scalar")],
   ["the portable hasher", await loadPortableHasher()],
-  ["the chosen hasher", (await chooseHasher()).hasher],
+  ["the executable's hasher", await loadHasher()],
 ];
 const profiles = ["rfc6962", "seed"] as const;
 /** What the core takes in one call. */
@@ -114,22 +113,12 @@ describe.each(implementations)("%s", (_name, hasher) => {
   });
 });
 
-test("chooseHasher() takes the native one for messages and the core for trees", async () => {
-  const { name, trees, reason } = await chooseHasher();
-  expect({ name, trees, reason }).toEqual({
-    name: "native",
-    trees: "simd",
-    reason: "the native SHA-256 passed its self-check",
-  });
-});
-
-test("the chosen hasher has the core hash every node of a tree, and the core counts them", async () => {
-  const core = loadMerkleCoreSync();
-  const { hasher } = await chooseHasher(undefined, () => Promise.resolve(core));
+test("the executable's hasher has the core hash every node of a tree, and counts them", async () => {
+  const hasher = await loadHasher();
   const counted = (work: () => unknown): number => {
-    const before = core.nodesHashed();
+    const before = hasher.nodesHashed();
     work();
-    return core.nodesHashed() - before;
+    return hasher.nodesHashed() - before;
   };
   const frontier = referenceHasher.extend(emptyFrontier, hashes(7), "rfc6962");
   expect(counted(() => hasher.extend(frontier, hashes(249), "rfc6962"))).toBe(251);
@@ -139,56 +128,15 @@ test("the chosen hasher has the core hash every node of a tree, and the core cou
   expect(counted(() => frontierRoot(frontier, "rfc6962", hasher))).toBe(2);
 });
 
-describe("chooseHasher() hashes nodes one by one", () => {
-  const broken: [what: string, core: (core: MerkleCore) => MerkleCore][] = [
-    ["parents", (core) => ({ ...core, parents: (level) => new Uint8Array(level.length / 2) })],
-    ["frontier", (core) => ({ ...core, extend: (frontier) => frontier })],
-  ];
-  test.each(broken)("if the core is wrong about %s, and says so", async (what, change) => {
-    const single = {
-      sha256: (bytes: Uint8Array) => referenceHasher.sha256(bytes),
-      stream: () => referenceHasher.stream(),
-    };
-    const { trees, reason, hasher } = await chooseHasher(single, async () =>
-      change(await loadMerkleCore("simd")),
-    );
-    expect(trees).toBe("one by one");
-    expect(reason).toContain(what);
-    const leaves = hashes(5);
-    const root = (each: Hasher): string =>
-      hex(frontierRoot(each.extend(emptyFrontier, leaves, "rfc6962"), "rfc6962", each));
-    expect(root(hasher)).toBe(root(referenceHasher));
-  });
-
-  test("if the core cannot be loaded", async () => {
-    const { trees, reason } = await chooseHasher(referenceHasher, () =>
-      Promise.reject(new Error("forbidden")),
-    );
-    expect({ trees, reason }).toEqual({
-      trees: "one by one",
-      reason: "the native SHA-256 passed its self-check; the Merkle core cannot be loaded: Error: forbidden",
-    });
-  });
-});
-
-const cores: [name: string, load: () => MerkleCore, counted: number][] = [
-  ["works", loadMerkleCoreSync, 4],
-  ["is wrong", () => ({ ...loadMerkleCoreSync(), extend: (frontier) => frontier }), 0],
-  [
-    "cannot be loaded",
-    () => {
-      throw new Error("forbidden");
-    },
-    0,
-  ],
-];
-test.each(cores)("loadTreeHasher() hashes correctly if the core %s", (_name, load, counted) => {
-  const trees = loadTreeHasher(load);
-  const leaves = hashes(6);
-  expect(trees.extend(emptyFrontier, leaves, "rfc6962")).toEqual(
-    referenceHasher.extend(emptyFrontier, leaves, "rfc6962"),
+test.each<[what: string, fault: Partial<Hasher>]>([
+  ["digests of a batch", { sha256Many: (messages) => new Uint8Array(hashBytes * messages.length) }],
+  ["parents", { parents: (level) => new Uint8Array(level.length / 2) }],
+  ["frontier", { extend: (frontier) => frontier }],
+  ["digest of 0 published bytes", { sha256: () => new Uint8Array(hashBytes) }],
+])("checked() refuses a hasher with the wrong %s", (what, fault) => {
+  expect(() => checked({ ...referenceHasher, ...fault })).toThrow(
+    new RegExp(`no trustworthy SHA-256: .*${what}`),
   );
-  expect(trees.nodesHashed()).toBe(counted);
 });
 
 test("selfCheckBatches() finds nothing wrong with the reference", () => {

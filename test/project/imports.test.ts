@@ -61,18 +61,18 @@ const packageUsers: Readonly<Record<string, string>> = {
 /** Folders that may use less than all layers below them, with all that they may use. Both are paths from src/. */
 const narrowFolders: Readonly<Record<string, readonly string[]>> = {
   // The client runs in browsers too.
-  client: ["gen", "core", "hash/portable.ts", "system/tasks/{or-aborted,serial}.ts"],
+  client: ["gen", "core", "hash/portable.ts", "system/{in-lanes,tasks/or-aborted,tasks/serial}.ts"],
   // Adapters reach the ledger through what the package exports, like any program. They share its helpers.
   adapters: [
     "core/{backoff,errors,hex,json-scan,label-list,labels,limits,metadata-labels,parsed-sentences,same-bytes,title,unless-thrown,user-vote,utf8}.ts",
-    "system/tasks/{or-aborted,serial}.ts",
+    "system/{in-lanes,tasks/or-aborted,tasks/serial}.ts",
     "core/ui-message",
     "client/{addresses,entry,index,ledger-client,option-names,pause,read-pages,split-value,unknown-options}.ts",
   ],
   // The engines know the ports that they implement, and none of their callers.
   "record/store": [
     "core",
-    "hash/tree-hasher.ts",
+    "hash/merkle-core.ts",
     "system/{file-access,libc,replace-file,tasks/same-turn,tasks/serial,tasks/share}.ts",
     "record/{consumers/consumer-table,groups/journal-port,ledger/store-port}.ts",
   ],
@@ -133,7 +133,7 @@ describe("the check itself sees", () => {
       "src/readers/formats/a.ts",
       'import { b } from "../../indexes/search/documents/b.ts";',
     ],
-    ["native hashing in the client", "src/client/a.ts", 'import { b } from "../hash/native.ts";'],
+    ["native hashing in the client", "src/client/a.ts", 'import { b } from "../hash/load-hasher.ts";'],
   ])("%s", (_, path, text) => {
     expect(violations(path, text)).toHaveLength(1);
   });

@@ -208,9 +208,14 @@ function pathFault(file: EvidenceFile, { size, root }: Checkpoint, hasher: Hashe
 
 /** Returns SHA-256(0x00 ‖ record). [RFC 6962, section 2.1](https://www.rfc-editor.org/rfc/rfc6962#section-2.1) */
 export function leafHash(record: Uint8Array, hasher: Hasher): Hash {
+  return hasher.sha256Many([asLeafInput(record)]);
+}
+
+/** Returns 0x00 ‖ record. */
+export function asLeafInput(record: Uint8Array): Uint8Array {
   const prefixed = new Uint8Array(1 + record.length);
   prefixed.set(record, 1);
-  return hasher.sha256(prefixed);
+  return prefixed;
 }
 
 export function payloadFault(

@@ -5,11 +5,11 @@
  */
 
 import { entryOf, hasChecksum, storedId } from "../../core/erasure.ts";
-import { ByteWriter } from "../../core/byte-writer.ts";
-import { type Entry, entryBytes, type ErasedMark, writeRecord } from "../../core/entry.ts";
-import { type Hash, hashBytes, type Hasher } from "../../core/hasher.ts";
+import { type Entry, entryBytes, type ErasedMark, leafInput } from "../../core/entry.ts";
+import { copyOfHash, type Hash, hashBytes, type Hasher } from "../../core/hasher.ts";
 import { limits } from "../../core/limits.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
+import { asLeafInput } from "../../core/tlog/evidence.ts";
 import { type Head, nodeLogId, type StoredEntry } from "../ledger/store-port.ts";
 import { readHeadRecord } from "./read-head-record.ts";
 
@@ -46,8 +46,6 @@ interface Readable {
 
 export const noHash: Hash = new Uint8Array(hashBytes);
 
-const scratch = new ByteWriter(1024);
-
 /** Returns a verdict on each row of a log; rows are as the store gives them, of damaged ones nothing is taken for granted. */
 export function judgeRows(contextId: string, rows: readonly StoredEntry[], hasher: Hasher): Verdict[] {
   const messages: Uint8Array[] = [];
@@ -60,7 +58,7 @@ export function judgeRows(contextId: string, rows: readonly StoredEntry[], hashe
     const stored = isHash(row.contentHash) ? row.contentHash : noHash;
     const isErased =
       readable[i]?.content.erased !== undefined && stored !== noHash && hasChecksum(row, hasher);
-    const actual = isErased ? stored : hashes.slice(hashBytes * i, hashBytes * (i + 1));
+    const actual = isErased ? stored : copyOfHash(hashes, i);
     const problem = problemOf(row, readable[i], actual);
     return { sequence: row.sequence, stored, actual, problem, content: readable[i]?.content };
   });
@@ -92,16 +90,13 @@ function readEntries(
   messages: Uint8Array[],
   hasher: Hasher,
 ): (Readable | undefined)[] {
-  const entries = rows.map(readEntry);
-  const payloads = hasher.sha256Many(entries.map((entry) => entry?.payload ?? noHash));
-  return entries.map((entry, i) => {
+  return rows.map((row) => {
+    const entry = readEntry(row);
     if (entry === undefined) {
-      messages.push(asLeaf(rows[i]?.wire));
+      messages.push(asLeaf(row.wire));
       return undefined;
     }
-    const payloadHash = payloads.slice(hashBytes * i, hashBytes * (i + 1));
-    writeRecord(scratch.reset().u8(0), contextId, entry, payloadHash);
-    messages.push(scratch.copy());
+    messages.push(leafInput(contextId, entry, hasher));
     const { sequence, key, lamport, appendedAtNs, erased } = entry;
     return {
       sequence,
@@ -130,7 +125,7 @@ function readHeadRecords(rows: readonly StoredEntry[], messages: Uint8Array[]): 
 
 /** [RFC 6962, section 2.1](https://www.rfc-editor.org/rfc/rfc6962#section-2.1) */
 function asLeaf(record: unknown): Uint8Array {
-  return record instanceof Uint8Array ? scratch.reset().u8(0).raw(record).copy() : noHash;
+  return record instanceof Uint8Array ? asLeafInput(record) : noHash;
 }
 
 /** What the head of a context says of its entries, computed from them. */

@@ -7,8 +7,8 @@
 import { refused } from "../../core/reasons.ts";
 import { mayBeKnown, uuidV7 } from "../../core/entry-id.ts";
 import { encodeEntry } from "../../core/entry-wire.ts";
-import { contentHash, type Entry, saltMetadataName, sortMetadata } from "../../core/entry.ts";
-import type { Hasher } from "../../core/hasher.ts";
+import { type Entry, leafInput, saltMetadataName, sortMetadata } from "../../core/entry.ts";
+import { copyOfHash, type Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
 import { receive, tick } from "../../core/lamport.ts";
 import { limits } from "../../core/limits.ts";
@@ -41,7 +41,7 @@ export function planEntries(
   const nowNs = origin.clock.nowNs();
   const before = state.planned;
   let { latest, lamport, appendedAtNs, bytes } = before ?? noHead;
-  const entries: (PlannedEntry & { log: number })[] = [];
+  const entries: Entry[] = [];
   for (const input of inputs) {
     latest += 1;
     if (latest > limits.sequenceMax)
@@ -55,24 +55,12 @@ export function planEntries(
     bytes += input.bytes;
     const id = input.id ?? origin.ids.next(appendedAtNs);
     const { key, payload, metadata } = input;
-    const entry: Entry = { id, key, payload, sequence: latest, appendedAtNs, metadata, lamport };
-    const hash = contentHash(state.id, entry, origin.hasher);
-    const wire = encodeEntry(entry);
-    entries.push({
-      log: 0,
-      sequence: latest,
-      id,
-      key,
-      appendedAtNs,
-      lamport,
-      contentHash: hash,
-      wire,
-      findableId: input.id,
-    });
+    entries.push({ id, key, payload, sequence: latest, appendedAtNs, metadata, lamport });
   }
+  const { hasher } = origin;
+  const hashes = hasher.sha256Many(entries.map((entry) => leafInput(state.id, entry, hasher)));
   // Only now, so that a refusal uses up no log number.
   const log = before?.log ?? origin.newLog();
-  for (const entry of entries) entry.log = log;
   state.planned = {
     log,
     latest,
@@ -81,7 +69,17 @@ export function planEntries(
     bytes,
     createdAtNs: before?.createdAtNs ?? nowNs,
   };
-  return entries;
+  return entries.map((entry, index) => ({
+    log,
+    sequence: entry.sequence,
+    id: entry.id,
+    key: entry.key,
+    appendedAtNs: entry.appendedAtNs,
+    lamport: entry.lamport,
+    contentHash: copyOfHash(hashes, index),
+    wire: encodeEntry(entry),
+    findableId: inputs[index]?.id,
+  }));
 }
 
 const noHead = { latest: 0, lamport: 0n, appendedAtNs: 0n, bytes: 0 };

@@ -6,13 +6,13 @@
  */
 
 import { LedgerError } from "../../core/errors.ts";
-import { type Frontier, type Hash, hashBytes, type Hasher } from "../../core/hasher.ts";
+import { copyOfHash, type Frontier, type Hash, hashBytes, type Hasher } from "../../core/hasher.ts";
 import type { Clock } from "../../core/ports.ts";
 import type { ContextTable } from "../ledger/context-state.ts";
 import { nodeLogId, type Store, type UnloggedContext } from "../ledger/store-port.ts";
 import { frontierRoots } from "../../core/merkle/frontier-roots.ts";
 import { growTrees, type TreeGrowth } from "../../core/merkle/grow-trees.ts";
-import { leafHash } from "../../core/tlog/evidence.ts";
+import { asLeafInput } from "../../core/tlog/evidence.ts";
 import { firstGeneration } from "../../core/tlog/origin.ts";
 import { headRecord } from "../../core/tlog/records.ts";
 import type { Trees } from "./trees.ts";
@@ -80,11 +80,13 @@ export async function headLeaves(
   const ready = candidates.filter(isReady);
   const trees = ready.map(({ tree }) => tree);
   const roots = frontierRoots(await frontiersOf(parts, trees), hasher);
-  return ready.map(({ contextId, log, generation, size }, i) => {
+  const heads = ready.map(({ contextId, log, generation, size }, i) => {
     const root = roots.subarray(hashBytes * i, hashBytes * (i + 1));
     const record = headRecord({ contextId, generation: Math.max(least, generation), size, root });
-    return { contextId, log, size, record, contentHash: leafHash(record, hasher) };
+    return { contextId, log, size, record };
   });
+  const hashes = hasher.sha256Many(heads.map(({ record }) => asLeafInput(record)));
+  return heads.map((head, i) => ({ ...head, contentHash: copyOfHash(hashes, i) }));
 }
 
 async function candidatesOf(

@@ -217,7 +217,7 @@ function entryRecord(contextId: string, entry: StoredEntry, hasher: Hasher): Uin
     const decoded = decodeUnerased(entry);
     writeRecord(leaf, contextId, decoded, hasher.sha256(decoded.payload));
   }
-  if (!sameBytes(hasher.sha256(leaf.view()), entry.contentHash)) throw entryDamaged(entry.sequence);
+  if (!sameBytes(hasher.sha256Many([leaf.view()]), entry.contentHash)) throw entryDamaged(entry.sequence);
   return leaf.copy().subarray(1);
 }
 

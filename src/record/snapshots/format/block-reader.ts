@@ -1,7 +1,7 @@
 import { ByteWriter } from "../../../core/byte-writer.ts";
 import { recordHeader } from "../../../core/entry.ts";
 import { entryOf, erasureKey, hasChecksum, isTombstone, storedId } from "../../../core/erasure.ts";
-import { hashBytes, type Hasher } from "../../../core/hasher.ts";
+import { copyOfHash, hashBytes, type Hasher } from "../../../core/hasher.ts";
 import { limits } from "../../../core/limits.ts";
 import { decodeUtf8 } from "../../../core/utf8.ts";
 import {
@@ -15,7 +15,7 @@ import {
   writeWire,
 } from "./record-wire.ts";
 import type { SeenIds } from "./seen-ids.ts";
-import type { EntryCopier, LoadedEntry } from "./snapshot-entry.ts";
+import type { CopiedEntry, EntryCopier, LoadedEntry } from "./snapshot-entry.ts";
 import { damagedSnapshot, oversizedSnapshot } from "./snapshot-error.ts";
 import { OpenErasures } from "./open-erasures.ts";
 import { erasedHeader } from "./snapshot-format.ts";
@@ -65,10 +65,10 @@ export class BlockReader {
   /** Returns the next entries of the block, at most `max`; none at its end. */
   entries(max: number): LoadedEntry[] {
     const entries: LoadedEntry[] = [];
-    while (entries.length < max && this.#at < this.#bytes.length)
-      entries.push(
-        isAt(this.#bytes, this.#at + 4, erasedHeader) ? this.#erased() : this.#verified(this.#entry()),
-      );
+    while (entries.length < max && this.#at < this.#bytes.length) {
+      if (this.#isAtErased) entries.push(this.#erased());
+      else entries.push(...this.#run(max - entries.length));
+    }
     return entries;
   }
 
@@ -132,21 +132,42 @@ export class BlockReader {
     return entry;
   }
 
-  /** Hashes an entry and compares its payload with its record. */
-  #verified(entry: ReadEntry): LoadedEntry {
-    const { hasher, tally } = this.#context;
-    const { recordAt, recordEnd, payload } = entry;
+  get #isAtErased(): boolean {
+    return isAt(this.#bytes, this.#at + 4, erasedHeader);
+  }
+
+  /** Returns at most `max` entries, up to the next erased one. Their leaves are hashed together. */
+  #run(max: number): LoadedEntry[] {
+    const { hasher, tally, copier } = this.#context;
+    const entries: ReadEntry[] = [];
+    const leaves: Uint8Array[] = [];
+    const copies: CopiedEntry[] = [];
+    while (entries.length < max && this.#at < this.#bytes.length && !this.#isAtErased) {
+      const entry = this.#entry();
+      const leaf = this.#leaf(entry);
+      entries.push(entry);
+      leaves.push(leaf);
+      if (copier !== undefined) copies.push(copier.copy(entry.sequence, leaf));
+    }
+    const hashes = hasher.sha256Many(leaves);
+    const copyHashes = hasher.sha256Many(copies.map(({ leaf }) => leaf));
+    return entries.map((entry, index) => {
+      const [contentHash, copy] = [copyOfHash(hashes, index), copies[index]];
+      const loaded = this.#loaded(entry, copy ? copyOfHash(copyHashes, index) : contentHash, copy);
+      if (loaded.key === erasureKey) this.#erasures.add(entryOf(loaded));
+      tally.add(contentHash, this.#seedLeaf(entry), loaded.lamport);
+      return loaded;
+    });
+  }
+
+  /** Compares the payload of an entry with its record, and returns what is hashed of the entry. */
+  #leaf({ recordAt, recordEnd, payload }: ReadEntry): Uint8Array {
     const bytes = this.#bytes;
-    if (!isAt(bytes, recordEnd - hashBytes, hasher.sha256(payload)))
+    if (!isAt(bytes, recordEnd - hashBytes, this.#context.hasher.sha256(payload)))
       throw this.#damaged("has a payload of another hash");
     // The zero byte that is hashed in front of a record takes the place of the last byte of its length.
     bytes[recordAt - 1] = 0;
-    const hashed = bytes.subarray(recordAt - 1, recordEnd);
-    const contentHash = hasher.sha256(hashed);
-    const loaded = this.#loaded(entry, contentHash, hashed);
-    if (loaded.key === erasureKey) this.#erasures.add(entryOf(loaded));
-    tally.add(contentHash, this.#seedLeaf(entry), loaded.lamport);
-    return loaded;
+    return bytes.subarray(recordAt - 1, recordEnd);
   }
 
   #seedLeaf({ key, payload, numbersAt }: ReadEntry): Uint8Array {
@@ -158,18 +179,16 @@ export class BlockReader {
     });
   }
 
-  #loaded(entry: ReadEntry, contentHash: Uint8Array, hashed: Uint8Array): LoadedEntry {
+  #loaded(entry: ReadEntry, contentHash: Uint8Array, copy: CopiedEntry | undefined): LoadedEntry {
     const { sequence, idAt, idBytes, key, keyBytes, numbersAt, payload } = entry;
-    const { copier } = this.#context;
-    const copy = copier?.copy(sequence, hashed);
-    const id = copier?.idBytes ?? this.#bytes.subarray(idAt, idAt + idBytes);
+    const id = copy?.idBytes ?? this.#bytes.subarray(idAt, idAt + idBytes);
     return {
       sequence,
       id: copy?.id ?? decodeUtf8(id),
       key: key.text,
       appendedAtNs: readU64(this.#bytes, numbersAt + 8),
       lamport: readU64(this.#bytes, numbersAt + 16),
-      contentHash: copy?.contentHash ?? contentHash,
+      contentHash,
       wire: this.#wire(entry, id),
       bytes: payload.length + keyBytes + entry.metadataTextBytes,
     };

@@ -15,9 +15,8 @@
 
 import { ByteWriter } from "../../../core/byte-writer.ts";
 import { encodeEntry } from "../../../core/entry-wire.ts";
-import { type Entry, entryBytes, writeRecord } from "../../../core/entry.ts";
+import { entryBytes, leafInput } from "../../../core/entry.ts";
 import { asError, type LedgerError, quote } from "../../../core/errors.ts";
-import type { Hasher } from "../../../core/hasher.ts";
 import { hex } from "../../../core/hex.ts";
 import { limits } from "../../../core/limits.ts";
 import type { Inflate } from "../../../core/ports.ts";
@@ -92,14 +91,18 @@ export class FirstImplementationReader {
       term.subject = `entry ${sequence}`;
       const { entry, idBytes, storedHash } = readFirstImplementationEntry(term, { sequence, contextIdBytes });
       if (!ids.add(idBytes, 0, idBytes.length)) throw term.damaged("has the id of an entry before it");
-      const hashed = hashedOf(contextId, entry, hasher);
-      const contentHash = hasher.sha256(hashed);
+      const hashed = leafInput(contextId, entry, hasher);
+      const contentHash = hasher.sha256Many([hashed]);
       const leaf = legacyLeaf(contextId, entry, hasher);
       tally.add(contentHash, leaf, entry.lamport);
       if (storedHash !== undefined && !sameBytes(storedHash, leaf))
         throw term.damaged(`has the content_hash of another entry, ${hex(storedHash.subarray(0, 32))}`);
       const { key, appendedAtNs, lamport } = entry;
-      const named = copier?.copy(sequence, hashed) ?? { id: entry.id, contentHash };
+      const copy = copier?.copy(sequence, hashed);
+      const named = {
+        id: copy?.id ?? entry.id,
+        contentHash: copy ? hasher.sha256Many([copy.leaf]) : contentHash,
+      };
       const wire = encodeEntry({ ...entry, id: named.id });
       batch.push({ sequence, key, appendedAtNs, lamport, wire, bytes: entryBytes(entry), ...named });
       batchBytes += entry.payload.length;
@@ -112,13 +115,6 @@ export class FirstImplementationReader {
     if (outer.count > 0) term.endOfList("entries");
     if (batch.length > 0) yield batch;
   }
-}
-
-/** Returns a zero byte and the record: what the content hash is of. */
-function hashedOf(contextId: string, entry: Entry, hasher: Hasher): Uint8Array {
-  const hashed = new ByteWriter(512).u8(0);
-  writeRecord(hashed, contextId, entry, hasher.sha256(entry.payload));
-  return hashed.copy();
 }
 
 /** Returns the term of a snapshot, unpacked. */

@@ -24,17 +24,25 @@ export interface LoadedEntry {
   readonly bytes: number;
 }
 
+/** An entry in another context. */
+export interface CopiedEntry {
+  readonly id: string;
+  readonly idBytes: Uint8Array;
+  /** A zero byte and its record. */
+  readonly leaf: Uint8Array;
+}
+
 const idDigits = 32;
 /** The two hexadecimal digits of each byte. */
 const digitPairs = new Uint16Array(
   encodeUtf8(hex(Uint8Array.from({ length: 256 }, (_, byte) => byte))).slice().buffer,
 );
 
-/** Gives the entries of one context the ids and hashes that they have in another. Erased entries stay as they are. */
+/** Gives the entries of one context the ids and records that they have in another. Erased entries stay as they are. */
 export class EntryCopier {
-  /** The UTF-8 of the id that `copy` gave last. */
-  readonly idBytes = new Uint8Array(idDigits);
-  readonly #digitPairs = new Uint16Array(this.idBytes.buffer);
+  /** The UTF-8 of the last new id. */
+  readonly #idBytes = new Uint8Array(idDigits);
+  readonly #digitPairs = new Uint16Array(this.#idBytes.buffer);
   readonly #to: string;
   readonly #idMessage: PrefixedMessage;
   readonly #record: PrefixedMessage;
@@ -58,7 +66,7 @@ export class EntryCopier {
   }
 
   /** Takes a zero byte and the record of an entry. Throws INVALID_ARGUMENT if the record becomes too large. */
-  copy(sequence: number, hashed: Uint8Array): Pick<LoadedEntry, "id" | "contentHash"> {
+  copy(sequence: number, hashed: Uint8Array): CopiedEntry {
     const idBytes = readU32(hashed, this.#idLengthAt);
     const restAt = this.#idLengthAt + 4 + idBytes;
     const restBytes = hashed.length - restAt;
@@ -73,8 +81,8 @@ export class EntryCopier {
     const record = this.#record.begin(idDigits + hashed.length);
     record.set(hashed, start);
     record.copyWithin(start + idDigits, start + restAt, start + hashed.length);
-    record.set(this.idBytes, start);
-    return { id, contentHash: this.#record.digest(1 + recordBytes) };
+    record.set(this.#idBytes, start);
+    return { id, idBytes: this.#idBytes.slice(), leaf: record.slice(0, 1 + recordBytes) };
   }
 
   #newId(hashed: Uint8Array, idBytes: number): string {

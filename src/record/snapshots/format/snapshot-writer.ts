@@ -2,7 +2,7 @@ import { assert } from "../../../core/assert.ts";
 import { ByteWriter } from "../../../core/byte-writer.ts";
 import { entryOf, hasChecksum, isTombstone } from "../../../core/erasure.ts";
 import { recordHeader } from "../../../core/entry.ts";
-import { hashBytes, type Hasher, type HashStream } from "../../../core/hasher.ts";
+import { copyOfHash, hashBytes, type Hasher, type HashStream } from "../../../core/hasher.ts";
 import { limits } from "../../../core/limits.ts";
 import { sameBytes } from "../../../core/same-bytes.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
@@ -94,6 +94,7 @@ export class SnapshotWriter {
   /** Takes the next entries, from sequence 1 on, and returns the blocks that they complete, not compressed, as arrays of their own. */
   add(rows: readonly StoredEntry[]): Uint8Array[] {
     const full: Uint8Array[] = [];
+    const [written, leaves]: [StoredEntry[], Uint8Array[]] = [[], []];
     for (const row of rows) {
       assert(row.sequence === this.#next, "entries of a snapshot ascend from 1 without gaps");
       this.#next += 1;
@@ -102,9 +103,17 @@ export class SnapshotWriter {
       const bytes = isErased ? 4 + erasedHeader.length + hashBytes + row.wire.length : this.#entryBytes();
       if (this.#at > 0 && this.#at + bytes > limits.snapshotBlockBytes) full.push(this.#take());
       if (isErased) this.#writeErased(row, bytes);
-      else this.#write(row);
+      else {
+        leaves.push(this.#write(row));
+        written.push(row);
+      }
       if (this.#at >= limits.snapshotBlockBytes) full.push(this.#take());
     }
+    const hashes = this.#options.hasher.sha256Many(leaves);
+    const changed = written.find(
+      ({ contentHash }, index) => !sameBytes(copyOfHash(hashes, index), contentHash),
+    );
+    if (changed !== undefined) throw this.#options.damaged(changed.sequence);
     return full;
   }
 
@@ -134,8 +143,8 @@ export class SnapshotWriter {
     return 4 + this.#recordBytes() + this.#scan.payloadBytes;
   }
 
-  /** Writes the entry that was read, and compares it with the hash that was stored with it. */
-  #write({ sequence, wire, contentHash }: StoredEntry): void {
+  /** Writes the entry that was read, and returns what is hashed of it. */
+  #write({ wire, contentHash }: StoredEntry): Uint8Array {
     const scan = this.#scan;
     const start = this.#at + 4;
     const end = start + this.#recordBytes();
@@ -165,14 +174,14 @@ export class SnapshotWriter {
     view.setUint32(at + 4, scan.payloadBytes);
     const payload = block.subarray(end, end + scan.payloadBytes);
     this.#at = end + scan.payloadBytes;
-    const { hasher, damaged } = this.#options;
-    block.set(hasher.sha256(payload), end - hashBytes);
+    block.set(this.#options.hasher.sha256(payload), end - hashBytes);
     // The zero byte that is hashed in front of a record stands where the last byte of its length will be.
     block[start - 1] = 0;
-    if (!sameBytes(hasher.sha256(block.subarray(start - 1, end)), contentHash)) throw damaged(sequence);
+    const leaf = block.slice(start - 1, end);
     view.setUint32(start - 4, end - start);
     this.#key = keyOf(this.#key, block, keyAt, scan.keyBytes);
     this.#tally.add(contentHash, this.#seedLeaves.of(this.#key, payload, scan), lamport);
+    return leaf;
   }
 
   #writeErased(row: StoredEntry, bytes: number): void {

@@ -7,7 +7,7 @@
 import type { Database } from "bun:sqlite";
 import { type Frontier, hashBytes } from "../../../core/hasher.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
-import { loadTreeHasher, type TreeHasher } from "../../../hash/tree-hasher.ts";
+import { loadMerkleCoreSync, type MerkleCore } from "../../../hash/merkle-core.ts";
 import { emptyFrontier, oneBits } from "../../../core/merkle/frontier.ts";
 import { growTrees } from "../../../core/merkle/grow-trees.ts";
 import { sealed, unsealed } from "../checksum.ts";
@@ -34,7 +34,7 @@ interface SplitPointers {
   readonly open: Uint8Array;
 }
 
-let core: TreeHasher | undefined;
+let core: MerkleCore | undefined;
 
 /** Returns how many tree nodes the merges of this thread have hashed in the Merkle core. */
 export function nodesMerged(): number {
@@ -168,7 +168,7 @@ export class LogMerger {
       const frontier = storedFrontier(log, stored, sealedFrontier) ?? this.#computeFrontier(log, stored);
       return frontier === undefined ? [] : { log, frontier, leaves: this.#heap.tail.hashesOf(records) };
     });
-    const frontiers = growTrees(trees, (core ??= loadTreeHasher()), (tree, level, first, roots) => {
+    const frontiers = growTrees(trees, (core ??= loadMerkleCoreSync()), (tree, level, first, roots) => {
       for (let at = 0; at < roots.length; at += hashBytes) {
         const root = roots.subarray(at, at + hashBytes);
         this.#sql.putSubtree.run(trees[tree]?.log, level / 8, first + at / hashBytes, root);
@@ -190,7 +190,7 @@ export class LogMerger {
           ? unlessThrown(() => this.#entries.contentHashes(log, nodes - count + 1, count), DamageError)
           : this.#facts.subtreeRoots(log, level, nodes - count, count);
       if (hashes?.length !== hashBytes * count) return undefined;
-      parts.push((core ??= loadTreeHasher()).extend(emptyFrontier, hashes, "rfc6962").subtrees);
+      parts.push((core ??= loadMerkleCoreSync()).extend(emptyFrontier, hashes, "rfc6962").subtrees);
     }
     return { size, subtrees: Bun.concatArrayBuffers(parts, Infinity, true) };
   }
