@@ -1,4 +1,4 @@
-import { describe, expect, test } from "bun:test";
+import { describe, expect, spyOn, test } from "bun:test";
 import { contentHash } from "../../src/core/entry.ts";
 import { limits } from "../../src/core/limits.ts";
 import { nextTurn, outcomeOf } from "../support/ledger-clock.ts";
@@ -15,6 +15,17 @@ import {
 } from "../support/ledger-world.ts";
 
 describe("append()", () => {
+  test("has the leaves of appends that share a commit hashed together", async () => {
+    const { ledger } = ledgerWorld();
+    await append(ledger, "c");
+    using sha256Many = spyOn(hasher, "sha256Many");
+    const all = await Promise.all(Array.from({ length: 70 }, () => append(ledger, "c")));
+    expect(sha256Many.mock.calls.map(([leaves]) => leaves.length)).toEqual([64, 6]);
+    expect(all.map((one) => one.contentHash)).toEqual(
+      all.map((one) => contentHash("c", decoded(one), hasher)),
+    );
+  });
+
   test("answers the entry as it is stored", async () => {
     const { ledger, clock } = ledgerWorld();
     const metadata = [

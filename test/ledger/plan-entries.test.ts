@@ -5,7 +5,7 @@ import { checkAppend } from "../../src/core/validate.ts";
 import { ContextState } from "../../src/record/ledger/context-state.ts";
 import { decodeStored } from "../../src/record/ledger/data-loss.ts";
 import { IdSource, planEntries } from "../../src/record/ledger/plan-entries.ts";
-import { systemClock, systemRandom } from "../../src/system/system-clock.ts";
+import { createSystemClock, systemRandom } from "../../src/system/system-clock.ts";
 import { referenceHasher } from "../hash/reference-hasher.ts";
 
 test("an id carries the millisecond of its entry, also after that of a context which is ahead", () => {
@@ -21,7 +21,7 @@ test("the leaves of one append are hashed by one call", () => {
   );
   const sha256Many = mock((leaves: readonly Uint8Array[]) => referenceHasher.sha256Many(leaves));
   const hasher = { ...referenceHasher, sha256Many };
-  const origin = { clock: systemClock, ids: new IdSource(systemRandom), hasher, newLog: () => 1 };
+  const origin = { clock: createSystemClock(), ids: new IdSource(systemRandom), hasher, newLog: () => 1 };
   const planned = planEntries(new ContextState("c", undefined), inputs, origin);
   expect(sha256Many.mock.calls.map(([leaves]) => leaves.length)).toEqual([3]);
   expect(planned.map((entry) => entry.contentHash)).toEqual(

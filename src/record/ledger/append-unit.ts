@@ -8,7 +8,8 @@ import type { CheckedInput } from "../../core/validate.ts";
 import { judgeRows } from "../damage/verification-rows.ts";
 import type { Unit } from "./commit-unit.ts";
 import type { ContextState, PlannedEntry, Reservation } from "./context-state.ts";
-import { type Origin, planEntries } from "./plan-entries.ts";
+import type { PendingLeaves } from "./pending-leaves.ts";
+import { type Origin, planUnhashed } from "./plan-entries.ts";
 import { decodeStored, entryDamaged } from "./data-loss.ts";
 import type { Head, NewRow, StoredEntry } from "./store-port.ts";
 
@@ -51,6 +52,7 @@ export class AppendUnit implements Unit {
   #inputs: readonly CheckedInput[];
   #slots: readonly Slot[] | undefined;
   readonly #origin: Origin;
+  readonly #leaves: PendingLeaves;
   readonly #resolve: (appended: Appended[]) => void;
   readonly #reject: (error: Error) => void;
   #reservations: Reservation[] | undefined;
@@ -62,6 +64,8 @@ export class AppendUnit implements Unit {
     inputs: readonly CheckedInput[];
     slots: readonly Slot[] | undefined;
     origin: Origin;
+    /** Shared by all units, so that the leaves of one commit are hashed together. */
+    leaves: PendingLeaves;
     resolve: (appended: Appended[]) => void;
     reject: (error: Error) => void;
   }) {
@@ -70,6 +74,7 @@ export class AppendUnit implements Unit {
     this.#slots = parts.slots && markRepeated(parts.slots);
     this.#inputs = this.#slots === undefined ? parts.inputs : newInputs(this.#slots);
     this.#origin = parts.origin;
+    this.#leaves = parts.leaves;
     this.#resolve = parts.resolve;
     this.#reject = parts.reject;
     this.entries = parts.inputs.length;
@@ -81,7 +86,7 @@ export class AppendUnit implements Unit {
   plan(): void {
     if (this.#slots !== undefined)
       for (const slot of this.#slots) if (slot.kind === "pending") checkPending(slot);
-    this.#planned = planEntries(this.state, this.#inputs, this.#origin);
+    this.#planned = planUnhashed(this.state, this.#inputs, this.#origin, this.#leaves);
     this.#after = this.#planned.length === 0 ? undefined : this.state.planned;
     const earlier = this.#reservations && new Map(this.#reservations.map((one) => [one.entry.id, one]));
     for (const entry of this.#planned) {
@@ -115,6 +120,7 @@ export class AppendUnit implements Unit {
   }
 
   rows(): readonly NewRow[] {
+    this.#leaves.flush();
     return this.#planned;
   }
 

@@ -13,6 +13,7 @@ import type { Holder } from "../../core/shared-pool.ts";
 import { type Appended, AppendUnit, type Slot, storedSlot, withCopies } from "./append-unit.ts";
 import type { Committer } from "./committer.ts";
 import type { ContextState, ContextTable, Reservation } from "./context-state.ts";
+import { PendingLeaves } from "./pending-leaves.ts";
 import type { Origin } from "./plan-entries.ts";
 import { isQueueCrowded, QueueShares } from "./queue-shares.ts";
 import { fromStoreError } from "./store-failure.ts";
@@ -29,6 +30,7 @@ export class Appender {
   readonly #committer: Committer;
   readonly #store: Store;
   readonly #origin: Origin;
+  readonly #leaves: PendingLeaves;
   /** By context, while the store is read for some of its appends: the later ones, oldest first. */
   readonly #waiting = new ChurnMap<string, Waiting[]>();
   /** What they hold of the queue's bounds. */
@@ -41,6 +43,7 @@ export class Appender {
     this.#committer = parts.committer;
     this.#store = parts.store;
     this.#origin = parts.origin;
+    this.#leaves = new PendingLeaves(parts.origin.hasher);
   }
 
   /**
@@ -178,7 +181,7 @@ export class Appender {
   ): void {
     try {
       this.#committer.enqueueAdmitted(
-        new AppendUnit({ state, inputs, slots, origin: this.#origin, resolve, reject }),
+        new AppendUnit({ state, inputs, slots, origin: this.#origin, leaves: this.#leaves, resolve, reject }),
       );
     } catch (error) {
       reject(fromStoreError(error));

@@ -8,13 +8,14 @@ import { refused } from "../../core/reasons.ts";
 import { mayBeKnown, uuidV7 } from "../../core/entry-id.ts";
 import { encodeEntry } from "../../core/entry-wire.ts";
 import { type Entry, leafInput, saltMetadataName, sortMetadata } from "../../core/entry.ts";
-import { copyOfHash, type Hasher } from "../../core/hasher.ts";
+import type { Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
 import { receive, tick } from "../../core/lamport.ts";
 import { limits } from "../../core/limits.ts";
 import type { Clock, Random } from "../../core/ports.ts";
 import type { CheckedInput } from "../../core/validate.ts";
 import type { ContextState, PlannedEntry } from "./context-state.ts";
+import { PendingLeaves } from "./pending-leaves.ts";
 import type { OtherWriters } from "./store-port.ts";
 
 /** What gives a planned entry its time, id, hash and log. */
@@ -36,12 +37,25 @@ export function planEntries(
   inputs: readonly CheckedInput[],
   origin: Origin,
 ): PlannedEntry[] {
+  const leaves = new PendingLeaves(origin.hasher);
+  const entries = planUnhashed(state, inputs, origin, leaves);
+  leaves.flush();
+  return entries;
+}
+
+/** As {@link planEntries}, but the entries have their hashes only once `leaves` is flushed. */
+export function planUnhashed(
+  state: ContextState,
+  inputs: readonly CheckedInput[],
+  origin: Origin,
+  leaves: PendingLeaves,
+): PlannedEntry[] {
   state.shared?.checkWritable();
   if (inputs.length === 0) return [];
   const nowNs = origin.clock.nowNs();
   const before = state.planned;
   let { latest, lamport, appendedAtNs, bytes } = before ?? noHead;
-  const entries: Entry[] = [];
+  const entries: (PlannedEntry & { log: number })[] = [];
   for (const input of inputs) {
     latest += 1;
     if (latest > limits.sequenceMax)
@@ -55,12 +69,24 @@ export function planEntries(
     bytes += input.bytes;
     const id = input.id ?? origin.ids.next(appendedAtNs);
     const { key, payload, metadata } = input;
-    entries.push({ id, key, payload, sequence: latest, appendedAtNs, metadata, lamport });
+    const entry: Entry = { id, key, payload, sequence: latest, appendedAtNs, metadata, lamport };
+    const hash = leaves.add(leafInput(state.id, entry, origin.hasher));
+    const wire = encodeEntry(entry);
+    entries.push({
+      log: 0,
+      sequence: latest,
+      id,
+      key,
+      appendedAtNs,
+      lamport,
+      contentHash: hash,
+      wire,
+      findableId: input.id,
+    });
   }
-  const { hasher } = origin;
-  const hashes = hasher.sha256Many(entries.map((entry) => leafInput(state.id, entry, hasher)));
   // Only now, so that a refusal uses up no log number.
   const log = before?.log ?? origin.newLog();
+  for (const entry of entries) entry.log = log;
   state.planned = {
     log,
     latest,
@@ -69,17 +95,7 @@ export function planEntries(
     bytes,
     createdAtNs: before?.createdAtNs ?? nowNs,
   };
-  return entries.map((entry, index) => ({
-    log,
-    sequence: entry.sequence,
-    id: entry.id,
-    key: entry.key,
-    appendedAtNs: entry.appendedAtNs,
-    lamport: entry.lamport,
-    contentHash: copyOfHash(hashes, index),
-    wire: encodeEntry(entry),
-    findableId: inputs[index]?.id,
-  }));
+  return entries;
 }
 
 const noHead = { latest: 0, lamport: 0n, appendedAtNs: 0n, bytes: 0 };
