@@ -5,29 +5,18 @@
  * @module
  */
 
-/** Few enough for the arguments of one call. */
-const pieceBytes = 8192;
+import { unlessThrown } from "./unless-thrown.ts";
 
-/** Returns bytes as base64. Node has no `toBase64` before its version 25. */
+/** Returns bytes as base64. */
 export function base64(bytes: Uint8Array): string {
-  let binary = "";
-  for (let at = 0; at < bytes.length; at += pieceBytes)
-    binary += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(at, at + pieceBytes));
-  return btoa(binary);
+  return bytes.toBase64();
 }
 
 /** Returns the bytes of base64, or undefined if `text` is not exactly what {@link base64} writes. */
 export function unbase64(text: string): Uint8Array | undefined {
-  try {
-    const binary = atob(text);
-    // `atob` also takes blanks, missing padding and bits that no byte has: other texts would give the same bytes.
-    if (btoa(binary) !== text) return undefined;
-    const bytes = new Uint8Array(binary.length);
-    for (let at = 0; at < bytes.length; at += 1) bytes[at] = binary.charCodeAt(at);
-    return bytes;
-  } catch {
-    return undefined;
-  }
+  const bytes = unlessThrown(() => Uint8Array.fromBase64(text));
+  // `fromBase64` also takes blanks, missing padding and bits that no byte has: other texts would give the same bytes.
+  return bytes?.toBase64() === text ? bytes : undefined;
 }
 
 /**
