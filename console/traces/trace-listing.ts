@@ -8,6 +8,7 @@ import type { LedgerClient } from "../../src/client/ledger-client.ts";
 import type { SearchHit, SearchOptions } from "../../src/client/search.ts";
 import { scalarText } from "../../src/core/json-values.ts";
 import { silentNodesGap } from "../../src/core/parsed-sentences.ts";
+import { inLanes } from "../../src/system/in-lanes.ts";
 import { segmentOf, tracePrefixOf } from "./links.ts";
 import { recordOf } from "./records.ts";
 import { costOf } from "./trace-cost.ts";
@@ -86,7 +87,7 @@ export async function* extend(
       effort += pageSize / 4;
     } else {
       const ids = listing.waiting.slice(0, Math.min(lacking(), batchSize));
-      const found = await inLanes(ids, (id) => summaryOf(ledger, id, signal));
+      const found = await inLanes(ids, lanes, (id) => summaryOf(ledger, id, signal));
       const traces = [...listing.traces, ...found.filter((trace) => hasStatus(trace, filter.status))];
       listing = { ...listing, traces, waiting: listing.waiting.slice(ids.length) };
       effort += ids.length;
@@ -96,7 +97,7 @@ export async function* extend(
   // A cost may have to wait for the catalog, and the rows should not.
   while (listing.costed < listing.traces.length) {
     const { traces, costed } = listing;
-    const batch = await inLanes(traces.slice(costed, costed + batchSize), async (trace) => {
+    const batch = await inLanes(traces.slice(costed, costed + batchSize), lanes, async (trace) => {
       const { cost, hasGaps } = await costOf(ledger, trace.contextId, signal);
       return { ...trace, cost, hasGaps: trace.hasGaps || hasGaps };
     });
@@ -107,19 +108,6 @@ export async function* extend(
     };
     yield listing;
   }
-}
-
-async function inLanes<Item>(
-  items: readonly Item[],
-  summarize: (item: Item) => Promise<TraceSummary>,
-): Promise<TraceSummary[]> {
-  const summaries: TraceSummary[] = [];
-  const work = items.entries();
-  const lane = async (): Promise<void> => {
-    for (const [at, item] of work) summaries[at] = await summarize(item);
-  };
-  await Promise.all(Array.from({ length: lanes }, lane));
-  return summaries;
 }
 
 function hasStatus({ spans, failed }: TraceSummary, status: string): boolean {

@@ -10,6 +10,7 @@ import { accountsFor, erasureKey, recordedErasure } from "../core/erasure.ts";
 import type { Hash } from "../core/hasher.ts";
 import { limits } from "../core/limits.ts";
 import { checkChainBound } from "../core/tlog/chain-file.ts";
+import { inLanes } from "../system/in-lanes.ts";
 import { type LedgerEntry, storedFields } from "./entry.ts";
 import type { LedgerClient } from "./ledger-client.ts";
 import type { Run } from "./run-paths.ts";
@@ -22,7 +23,7 @@ export interface ReadEntry extends Entry {
 
 /** Reading this many unrelated entries between two of the chain is cheaper than further calls. */
 const gapMax = 8;
-const callsMax = 8;
+export const callsMax = 8;
 
 export class ChainReader {
   readonly #client: Pick<LedgerClient, "get">;
@@ -41,7 +42,7 @@ export class ChainReader {
   }
 
   async read(references: readonly EntryReference[]): Promise<void> {
-    await inBatches(runsOf(references), async ({ contextId, first, last, wanted }) => {
+    await inLanes(runsOf(references), callsMax, async ({ contextId, first, last, wanted }) => {
       const run = { first, leaves: [] as Hash[] };
       const range = { after: BigInt(first - 1), limit: last - first + 1, signal: this.#signal };
       for await (const entry of this.#client.get(contextId, range)) {
@@ -107,9 +108,6 @@ function runsOf(references: readonly EntryReference[]): WantedRun[] {
 }
 
 /** Runs `work` on a few items at a time, and returns the results in order. */
-export async function inBatches<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<R[]> {
-  const results: R[] = [];
-  for (let at = 0; at < items.length; at += callsMax)
-    results.push(...(await Promise.all(items.slice(at, at + callsMax).map(work))));
-  return results;
+export function inBatches<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<R[]> {
+  return inLanes(items, callsMax, work);
 }

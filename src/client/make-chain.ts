@@ -13,8 +13,9 @@ import { refused } from "../core/reasons.ts";
 import { sameBytes } from "../core/same-bytes.ts";
 import { type Claim, formatChain, type UnprovenCause } from "../core/tlog/chain-file.ts";
 import { linkOf } from "../core/tlog/open-chain.ts";
+import { inLanes } from "../system/in-lanes.ts";
 import type { EntryReference } from "./causes.ts";
-import { ChainReader, inBatches, type ReadEntry } from "./chain-reader.ts";
+import { callsMax, ChainReader, type ReadEntry } from "./chain-reader.ts";
 import { provenChain, type ProvenChain, treeOf } from "./chain.ts";
 import type { LedgerClient } from "./ledger-client.ts";
 import type { Source } from "./make-evidence.ts";
@@ -64,7 +65,7 @@ export async function proveChain(
   for (const { contextId, sequence } of entries)
     newest.set(contextId, Math.max(sequence, newest.get(contextId) ?? 0));
   // Evidence in two steps also without witnesses, so that one key of each node verifies all contexts.
-  const made = await inBatches([...newest], ([contextId, sequence]) =>
+  const made = await inLanes([...newest], callsMax, ([contextId, sequence]) =>
     twoStepEvidence(source, { contextId, sequence: BigInt(sequence) }, options),
   );
   const contexts = made.map(({ proven }) => proven);
@@ -147,7 +148,7 @@ async function pathsOf(
 ): Promise<(entry: ReadEntry) => readonly Hash[]> {
   const runs = new Map(entries.map(({ run, contextId }) => [run, contextId]));
   const paths = new Map<Run, (sequence: number) => Hash[]>();
-  await inBatches([...runs], async ([run, contextId]) => {
+  await inLanes([...runs], callsMax, async ([run, contextId]) => {
     const size = sizes.get(contextId) ?? 0;
     const ask = async (sequence: number): Promise<readonly Hash[]> => {
       const request = { sequence: BigInt(sequence), treeSize: BigInt(size) };

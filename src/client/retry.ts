@@ -1,5 +1,5 @@
 import { ConnectError } from "@connectrpc/connect";
-import { type Backoff, backoffMs } from "./backoff.ts";
+import { type Backoff, backoffMs } from "../core/backoff.ts";
 import { Failover, type Nodes } from "./failover.ts";
 import { type Failure, readFailure } from "./failure.ts";
 import { pause } from "./pause.ts";
@@ -82,7 +82,7 @@ export async function withRetries<T>(
         policy.onRetry(failure, 0);
         continue;
       }
-      const delayMs = backoffMs(policy.backoff, attempt, failure.retryAfterMs, policy.random);
+      const delayMs = Math.max(failure.retryAfterMs, backoffMs(policy.backoff, attempt, policy.random));
       // One that takes as long would be cut off, and nobody would know any more why it fails.
       const nowMs = performance.now();
       const isLast =
@@ -101,7 +101,7 @@ export async function waitBefore(
   failure: Failure,
   attempt: number,
 ): Promise<void> {
-  const delayMs = backoffMs(policy.backoff, attempt, failure.retryAfterMs, policy.random);
+  const delayMs = Math.max(failure.retryAfterMs, backoffMs(policy.backoff, attempt, policy.random));
   policy.onRetry(failure, delayMs);
   await pause(delayMs, signal);
 }

@@ -1,6 +1,6 @@
 /**
- * Runs `work` on all items in their order, at most `lanes` at a time, and returns the results in order. If one fails, its lane
- * ends and the others go on; rejects with the first error once all lanes have ended.
+ * Runs `work` on all items in their order, at most `lanes` at a time, and returns the results in order. After a failure nothing
+ * more is begun, and the first error is thrown once the work under way has ended.
  */
 export async function inLanes<T, R>(
   items: readonly T[],
@@ -8,11 +8,19 @@ export async function inLanes<T, R>(
   work: (item: T) => Promise<R>,
 ): Promise<R[]> {
   const results: R[] = [];
+  const errors: unknown[] = [];
   const rest = items.entries();
   const lane = async (): Promise<void> => {
-    for (const [index, item] of rest) results[index] = await work(item);
+    for (const [index, item] of rest) {
+      if (errors.length > 0) return;
+      try {
+        results[index] = await work(item);
+      } catch (error) {
+        errors.push(error);
+      }
+    }
   };
-  const ends = await Promise.allSettled(Array.from({ length: Math.min(items.length, lanes) }, lane));
-  for (const end of ends) if (end.status === "rejected") throw end.reason;
+  await Promise.all(Array.from({ length: Math.min(items.length, lanes) }, lane));
+  if (errors.length > 0) throw errors[0];
   return results;
 }

@@ -20,7 +20,7 @@ describe("inLanes()", () => {
     expect(await inLanes([], 2, async () => 1)).toEqual([]);
   });
 
-  test("rejects with the first error when the others have ended", async () => {
+  test("begins nothing after a failure, and rejects with it when the work under way has ended", async () => {
     const ended: number[] = [];
     const work = inLanes([1, 2, 3], 2, async (item) => {
       if (item === 1) throw new Error("not this one");
@@ -28,6 +28,6 @@ describe("inLanes()", () => {
       ended.push(item);
     });
     await expect(work).rejects.toThrow("not this one");
-    expect(ended).toEqual([2, 3]);
+    expect(ended).toEqual([2]);
   });
 });

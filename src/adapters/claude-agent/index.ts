@@ -6,7 +6,8 @@
 
 import type { LedgerClient, ListOptions } from "../../client/index.ts";
 import { type OptionNames, warnOfUnknownOptions } from "../../client/unknown-options.ts";
-import { concurrently } from "../concurrently.ts";
+import { inLanes } from "../../system/in-lanes.ts";
+import { callsMax } from "../concurrently.ts";
 import { adapterNames, type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.ts";
 import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
@@ -169,11 +170,15 @@ export class LedgerSessionStore {
   }
 
   async #listSummaries(summaries: Summaries, projectKey: string): Promise<SessionSummary[]> {
-    const found = await concurrently(await this.listSessions(projectKey), async ({ sessionId, mtime }) => {
-      const key = { projectKey, sessionId };
-      const { data } = await summaries.read(await this.contextOf(key), key);
-      return data === undefined ? [] : [{ sessionId, mtime, data }];
-    });
+    const found = await inLanes(
+      await this.listSessions(projectKey),
+      callsMax,
+      async ({ sessionId, mtime }) => {
+        const key = { projectKey, sessionId };
+        const { data } = await summaries.read(await this.contextOf(key), key);
+        return data === undefined ? [] : [{ sessionId, mtime, data }];
+      },
+    );
     return found.flat();
   }
 

@@ -25,15 +25,16 @@ export async function liveSource(call: ListCall, question: Question): Promise<Ch
     cursors: followsChanges || question.order === "id" ? "exact" : "unordered",
     examinedMax: limits.conversationsExaminedMax,
     read: followsChanges ? readerByChange(call, question, chats) : readerById(call, question, chats),
-    chatsOf: (ids) => inLanes(ids, (some) => chats.listedAs(some)),
-    chatsAround: (contextIds) => inLanes(contextIds, (some) => chats.newAround(some)),
+    chatsOf: (ids) => fewAtATime(ids, (some) => chats.listedAs(some)),
+    chatsAround: (contextIds) => fewAtATime(contextIds, (some) => chats.newAround(some)),
   };
 }
 
-async function inLanes(ids: readonly string[], read: (some: string[]) => Promise<Chat[]>): Promise<Chat[]> {
-  const found: Chat[] = [];
-  for (let at = 0; at < ids.length; at += lanes) found.push(...(await read(ids.slice(at, at + lanes))));
-  return found;
+async function fewAtATime(
+  ids: readonly string[],
+  read: (some: string[]) => Promise<Chat[]>,
+): Promise<Chat[]> {
+  return (await Array.fromAsync(ids.values().chunks(lanes), (some) => read(some))).flat();
 }
 
 /** True if all its conversations can be read for one page. */

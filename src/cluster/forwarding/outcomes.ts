@@ -8,7 +8,7 @@ import type { RetryBounds } from "../replication/parts.ts";
 import { withSameKey } from "../replication/refusals.ts";
 import { hasReason, ofContext } from "../rules/failures.ts";
 import type { ClusterView } from "../rules/view.ts";
-import { retryWait } from "../../core/backoff.ts";
+import { backoffMs } from "../../core/backoff.ts";
 import { type ErrorFacts, LedgerError, quote } from "../../core/errors.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
 import { delay } from "../../system/tasks/delay.ts";
@@ -189,7 +189,8 @@ export async function askAgain<Answer>(
       return await ask();
     } catch (error) {
       if (!mayRepeat(error)) throw error;
-      const waitMs = retryWait(timing, attempt, random());
+      const backoff = { firstMs: timing.retryMsMin, maxMs: timing.retryMsMax };
+      const waitMs = backoffMs(backoff, attempt + 1, random);
       if (clock.monotonicMs() + waitMs >= giveUpMs) throw error;
       await delay(clock, waitMs);
       await prepare(error);

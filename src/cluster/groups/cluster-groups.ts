@@ -16,7 +16,7 @@ import { GroupSeats } from "../rules/group-seats.ts";
 import type { GroupNews } from "../rules/peer-messages.ts";
 import type { ClusterView } from "../rules/view.ts";
 import type { RosterMember } from "../store/tables.ts";
-import { retryWait } from "../../core/backoff.ts";
+import { backoffMs } from "../../core/backoff.ts";
 import { asError, type LedgerError } from "../../core/errors.ts";
 import type { Clock } from "../../core/ports.ts";
 import type {
@@ -242,7 +242,8 @@ export class ClusterGroups implements Groups {
   /** A node has said that it is not the home of a group: looks again a little later. */
   #seek(contextId: string, refusals: number): void {
     const { clock, random, routing } = this.#parts;
-    clock.after(retryWait(this.#timing, refusals, random()), () => {
+    const backoff = { firstMs: this.#timing.retryMsMin, maxMs: this.#timing.retryMsMax };
+    clock.after(backoffMs(backoff, refusals + 1, random), () => {
       if (this.#isStopped) return;
       const known = refusals > refusalsMax ? routing.relocate(contextId).catch(() => {}) : Promise.resolve();
       known.then(() => this.#places.add(contextId)).catch(reportError);

@@ -3,7 +3,7 @@ import type { GroupHomes } from "./group-answers.ts";
 import { sessionOver } from "../rules/group-home.ts";
 import type { GroupSeats } from "../rules/group-seats.ts";
 import type { AnnounceItem, AnnounceRequest, GroupNews } from "../rules/peer-messages.ts";
-import { retryWait } from "../../core/backoff.ts";
+import { backoffMs } from "../../core/backoff.ts";
 import { limits } from "../../core/limits.ts";
 import { delayUnlessAborted } from "../../system/tasks/delay.ts";
 
@@ -73,7 +73,8 @@ export class GroupLink {
       seats.lost(home, clock.monotonicMs());
       if (stopped.aborted || seats.isIdle(home)) break;
       failures += 1;
-      await delayUnlessAborted(clock, retryWait(timing, failures, random()), stopped);
+      const backoff = { firstMs: timing.retryMsMin, maxMs: timing.retryMsMax };
+      await delayUnlessAborted(clock, backoffMs(backoff, failures + 1, random), stopped);
     }
     if (!stopped.aborted) onIdle();
   }

@@ -1,4 +1,4 @@
-import { retryWait } from "../../core/backoff.ts";
+import { backoffMs } from "../../core/backoff.ts";
 import { asError, LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import type { Caller } from "./caller.ts";
@@ -148,7 +148,8 @@ export class PeerLink {
     if (this.#stopped.signal.aborted || this.#caller !== undefined) return;
     const { clock, timing } = this.#shared;
     this.#attempts += 1;
-    const waitMs = retryWait(timing, this.#attempts - 1, this.#options.random());
+    const backoff = { firstMs: timing.retryMsMin, maxMs: timing.retryMsMax };
+    const waitMs = backoffMs(backoff, this.#attempts, () => this.#options.random());
     this.#failure = { error, untilMs: clock.nowMs() + waitMs };
     this.#tell(error);
     this.#cancelTimer();

@@ -8,7 +8,7 @@ import type { Replicas } from "./replicas.ts";
 import { hasReason } from "../rules/failures.ts";
 import type { Holding } from "../rules/peer-messages.ts";
 import type { ClusterView, CopyRules } from "../rules/view.ts";
-import { retryWait } from "../../core/backoff.ts";
+import { backoffMs } from "../../core/backoff.ts";
 import { asError } from "../../core/errors.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import type { Log } from "../../core/log.ts";
@@ -139,7 +139,8 @@ export class Retry {
   later(attempt: () => void): void {
     if (this.#cancel !== undefined) return;
     const { clock, random } = this.#parts;
-    const waitMs = retryWait(this.#bounds, this.#failures, this.#spread * random());
+    const backoff = { firstMs: this.#bounds.retryMsMin, maxMs: this.#bounds.retryMsMax };
+    const waitMs = backoffMs(backoff, this.#failures + 1, () => this.#spread * random());
     this.#cancel = clock.after(waitMs, () => {
       this.#cancel = undefined;
       attempt();

@@ -7,7 +7,8 @@
 
 import { type LedgerClient, type LedgerEntry, partListOf, readFailure } from "../../../client/index.ts";
 import { quote } from "../../../core/errors.ts";
-import { concurrently } from "../../concurrently.ts";
+import { inLanes } from "../../../system/in-lanes.ts";
+import { callsMax } from "../../concurrently.ts";
 import { unconfirmedIn } from "../../erase.ts";
 import type { Range } from "../prune.ts";
 import { newestOf } from "./items.ts";
@@ -72,8 +73,8 @@ async function eraseThrough(
   // The newest version and the marker go last, so that no reader takes an older version for the current one.
   const newest = ranges.splice(-2);
   const answers = [
-    ...(await concurrently(splitValues, (entry) => ledger.eraseValue(context, entry, options))),
-    ...(await concurrently(ranges, (range) => ledger.erase(context, range, options))),
+    ...(await inLanes(splitValues, callsMax, (entry) => ledger.eraseValue(context, entry, options))),
+    ...(await inLanes(ranges, callsMax, (range) => ledger.erase(context, range, options))),
   ];
   for (const { from, to } of newest) {
     // The marker stays while a node may serve an older version.

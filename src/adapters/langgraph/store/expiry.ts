@@ -6,7 +6,8 @@
  */
 
 import { type LedgerClient, type LedgerEntry, readFailure } from "../../../client/index.ts";
-import { concurrently } from "../../concurrently.ts";
+import { inLanes } from "../../../system/in-lanes.ts";
+import { callsMax } from "../../concurrently.ts";
 import { kinds, type Located } from "./layout.ts";
 
 const refreshesPerTtlMax = 100;
@@ -45,7 +46,7 @@ export async function refresh(ledger: LedgerClient, items: readonly Located[]): 
       failures.push(error);
     }
   };
-  await concurrently(items, extend).catch((error: unknown) => failures.push(error));
+  await inLanes(items, callsMax, extend).catch((error: unknown) => failures.push(error));
   if (failures.length > 0) {
     // oxlint-disable-next-line no-console -- BaseStore has no way to report it
     console.warn(

@@ -17,7 +17,8 @@ import {
 import { quote } from "../../../core/errors.ts";
 import { pause } from "../../../client/pause.ts";
 import { limits } from "../../../core/limits.ts";
-import { concurrently } from "../../concurrently.ts";
+import { inLanes } from "../../../system/in-lanes.ts";
+import { callsMax } from "../../concurrently.ts";
 import { isExpired, refresh } from "./expiry.ts";
 import { type Filter, type FilterRules, matchesFilter, requiredStrings, serverFilters } from "./filter.ts";
 import { currentItem, itemOf, valueOf } from "./items.ts";
@@ -73,7 +74,7 @@ export async function searchItems(
   if (limit === 0 || ranking.text === "") return [];
   const page = await new Search(scope, ranking).page(offset, limit);
   if (scope.refreshes) await refresh(scope.ledger, page);
-  return await concurrently(page, async (match) => ({
+  return await inLanes(page, callsMax, async (match) => ({
     ...(await itemOf(scope.ledger, namespaceOf(scope.storePrefix, match.context) ?? [], match)),
     ...(match.score !== undefined && { score: match.score }),
   }));
@@ -132,7 +133,7 @@ class Search {
     let mayBeFew = true;
     for await (const { hits, complete } of pages(wanted, (limit, token) => this.#page(where, limit, token))) {
       if (!complete) return undefined;
-      for (const match of await concurrently(hits, (hit) => this.#check(hit, states))) {
+      for (const match of await inLanes(hits, callsMax, (hit) => this.#check(hit, states))) {
         const kept = this.#isRanked && match?.score === undefined ? updated : matches;
         if (match !== undefined && !kept.has(itemNameOf(match))) kept.set(itemNameOf(match), match);
       }

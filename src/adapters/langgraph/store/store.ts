@@ -19,7 +19,8 @@ import { quote } from "../../../core/errors.ts";
 import { adapterNames, type AdapterOptions, connect } from "../../connect.ts";
 import { requireConfirmed } from "../../erase.ts";
 import { checkCount, checkMinutes, checkOperation, checkPaths } from "./check-operation.ts";
-import { concurrently } from "../../concurrently.ts";
+import { inLanes } from "../../../system/in-lanes.ts";
+import { callsMax } from "../../concurrently.ts";
 import { deleteItem } from "./deletion.ts";
 import { isExpired, refresh } from "./expiry.ts";
 import type { FilterRules } from "./filter.ts";
@@ -182,11 +183,11 @@ export class LedgerStore extends BaseStore {
   async batch<Op extends Operation[]>(operations: Op): Promise<OperationResults<Op>> {
     for (const operation of operations) checkOperation(this.#prefix, operation);
     const changes = this.#changesOf(operations.filter((operation) => "value" in operation));
-    const results = await concurrently(operations, (operation) => this.#answer(operation));
+    const results = await inLanes(operations, callsMax, (operation) => this.#answer(operation));
     const vectors = await this.#embed(changes.flatMap(({ version }) => version?.texts ?? []));
     const byContext = new Map<string, Change[]>(changes.map(({ context }) => [context, []]));
     for (const change of changes) byContext.get(change.context)?.push(change);
-    const unconfirmed = await concurrently([...byContext], ([context, own]) =>
+    const unconfirmed = await inLanes([...byContext], callsMax, ([context, own]) =>
       this.#apply(context, own, vectors),
     );
     requireConfirmed(unconfirmed.flat(), "delete again later to erase the item's key too");
@@ -254,13 +255,14 @@ export class LedgerStore extends BaseStore {
 
   /** Returns a text for each node that has not confirmed an erasure. */
   async #apply(context: string, changes: readonly Change[], vectors: Vectors): Promise<string[]> {
-    const entries = await concurrently(changes, async ({ key, version }) => {
+    const entries = await inLanes(changes, callsMax, async ({ key, version }) => {
       if (version === undefined) return [];
       return await version.entries(await currentItem(this.#ledger, context, await entryKeyOf(key)), vectors);
     });
     await this.#ledger.putBatch(context, entries.flat());
-    const unconfirmed = await concurrently(
+    const unconfirmed = await inLanes(
       changes.filter(({ version }) => version === undefined),
+      callsMax,
       async ({ key }) => await deleteItem(this.#ledger, context, await entryKeyOf(key), this.#erases),
     );
     return unconfirmed.flat();

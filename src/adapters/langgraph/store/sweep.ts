@@ -1,5 +1,6 @@
 import type { LedgerClient } from "../../../client/index.ts";
-import { concurrently } from "../../concurrently.ts";
+import { inLanes } from "../../../system/in-lanes.ts";
+import { callsMax } from "../../concurrently.ts";
 import { requireConfirmed } from "../../erase.ts";
 import { eraseExpired } from "./deletion.ts";
 import { isExpired, pastDeadline } from "./expiry.ts";
@@ -10,7 +11,7 @@ export async function sweep(ledger: LedgerClient, prefix: string): Promise<numbe
   const passes: ItemSelection["passes"] = (item) => isExpired(ledger, item);
   const expired = await currentItems({ ledger, storePrefix: prefix, prefix, where: pastDeadline(), passes });
   // A read may have refreshed an item since the scan.
-  const answers = await concurrently(expired, async (item) =>
+  const answers = await inLanes(expired, callsMax, async (item) =>
     (await isExpired(ledger, item)) ? await eraseExpired(ledger, item) : undefined,
   );
   const erased = answers.filter((unconfirmed) => unconfirmed !== undefined);

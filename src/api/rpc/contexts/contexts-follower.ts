@@ -5,6 +5,7 @@
  * @module
  */
 
+import { backoffMs } from "../../../core/backoff.ts";
 import { type Cursor, parseResumeToken } from "../../../core/cursor.ts";
 import type { LedgerError } from "../../../core/errors.ts";
 import { asLedgerError } from "../../../core/reasons.ts";
@@ -366,7 +367,7 @@ export class ContextsFollower implements FoundContexts {
     if (followed.failures === tellAt) this.unsent.put({ kind: "failure", contextId, error });
     if (followed.failures >= tellAt) this.#arrived(followed);
     followed.isQueued = true;
-    const waitMs = Math.min(retryMsMax, retryMsMin * 2 ** Math.min(followed.failures - 1, 20));
+    const waitMs = backoffMs({ firstMs: retryMsMin, maxMs: retryMsMax }, followed.failures);
     const timer = setTimeout(() => {
       this.#retries.delete(timer);
       this.#due.push(followed);
