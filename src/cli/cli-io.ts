@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { readFileSync } from "node:fs";
+import { fstatSync, readFileSync } from "node:fs";
 import { unlessThrown } from "../core/unless-thrown.ts";
 import { encodeUtf8 } from "../core/utf8.ts";
 import type { LocalMemory } from "../api/mcp/local-memory.ts";
@@ -24,6 +24,8 @@ export interface CliIo {
   readonly memory?: LocalMemory;
   readonly stdin: {
     readonly isTerminal: boolean;
+    /** True for a regular file, which has an end. */
+    readonly isFile: boolean;
     /** Yields everything, unchanged. */
     bytes(): AsyncIterable<Uint8Array>;
     /** Ends a reading that waits for more, which would keep the process alive. */
@@ -69,6 +71,9 @@ function stdinOf(host: NodeJS.Process): CliIo["stdin"] {
   let reading = false;
   return {
     isTerminal: host.stdin.isTTY ?? false,
+    get isFile() {
+      return fstatSync(0).isFile();
+    },
     bytes: () => {
       reading = true;
       return host.stdin;

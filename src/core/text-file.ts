@@ -6,29 +6,22 @@
  */
 
 import { unlessThrown } from "./unless-thrown.ts";
-import { decodeUtf8 } from "./utf8.ts";
 
-/** How the text of a file can be written and still be told apart without doubt. */
-type TextEncoding = "utf-8" | "utf-16le" | "utf-16be";
-
-/** Returns how a text is written that begins with `start`: by its byte-order mark, or by the zero bytes that only UTF-16 has. */
-export function textEncodingOf(start: Uint8Array): TextEncoding {
-  const [first, second] = start;
+/** Returns the encoding that the byte-order mark at the `start` of a text names, and UTF-8 if there is none. */
+export function textEncodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
   if (first === 0xff && second === 0xfe) return "utf-16le";
-  if (first === 0xfe && second === 0xff) return "utf-16be";
-  if (first === undefined || second === undefined) return "utf-8";
-  if (first !== 0 && second === 0) return "utf-16le";
-  return first === 0 && second !== 0 ? "utf-16be" : "utf-8";
+  return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
 }
 
-/** Returns the text of a file as editors and shells save it, without a byte-order mark. Throws TypeError if it is in a code page. */
+/** Returns the text of a file without its byte-order mark. Throws TypeError unless it is UTF-8, or UTF-16 with a mark. */
 export function decodeTextFile(bytes: Uint8Array): string {
-  const encoding = textEncodingOf(bytes);
-  if (encoding !== "utf-8") return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  return decodeUtf8(withoutByteOrderMark(bytes));
+  const text = new TextDecoder(textEncodingOf(bytes), { fatal: true }).decode(bytes);
+  // UTF-16 without a mark is often valid UTF-8. Later zeros may be those of a payload that the file quotes.
+  if (text.slice(0, 2).includes("\0")) throw new TypeError("the text has zero bytes");
+  return text;
 }
 
-/** Like {@link decodeTextFile}, but returns undefined for a code page. */
+/** Like {@link decodeTextFile}, but returns undefined for any other encoding. */
 export function fileText(bytes: Uint8Array): string | undefined {
   return unlessThrown(() => decodeTextFile(bytes));
 }

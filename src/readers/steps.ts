@@ -58,7 +58,6 @@ export interface Step {
 }
 
 export const errorBytesMax = 1000;
-const decoder = new TextDecoder();
 
 /** Steps are in the order in which they began. Dropped messages have steps too: their tokens were spent. */
 export function stepsOf({ source, messages }: Pick<Conversation, "source" | "messages">): Step[] {
@@ -222,7 +221,8 @@ function resultStep(
 
 /** Returns a string without its quotes and escapes, and any other value as JSON. */
 function errorTextOf({ value }: ToolResult): string {
-  const text = decoder.decode(value.subarray(0, errorBytesMax));
+  // As a stream, so that a character which the cut divides is left out.
+  const text = new TextDecoder().decode(value.subarray(0, errorBytesMax), { stream: true });
   const inner = /^"((?:[^"\\\0-\x1f]|\\["\\/bfnrt]|\\u[\da-fA-F]{4})*)/.exec(text)?.[1];
   return inner === undefined ? text : (JSON.parse(`"${inner}"`) as string);
 }

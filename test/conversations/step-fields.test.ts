@@ -179,6 +179,15 @@ test("a hit for a failed tool begins with its error also without a field of step
   expect(hits[0]?.excerpt).toStartWith("water failed: ");
 });
 
+test("the error of a step is not cut within a character", async () => {
+  const call = { id: "1", type: "function", function: { name: "water", arguments: "{}" } };
+  await client.append("cut/chat", "assistant", { role: "assistant", content: null, tool_calls: [call] });
+  const result = { type: "tool_result", tool_use_id: "1", is_error: true, content: "я".repeat(600) };
+  await client.append("cut/chat", "user", { role: "user", content: [result] });
+  const { hits } = await client.search({ context: "cut/chat", where: { "step.status": "error" } });
+  expect(hits[0]?.steps?.[0]?.["step.error"]).toMatch(/^я+…?$/);
+});
+
 test("a kind or status that no step has is refused", async () => {
   await expect(client.count({ where: { "step.status": "failed" } })).rejects.toThrow(
     'step.status is never "failed"',

@@ -25,6 +25,7 @@ export function memoryIo({
     env,
     stdin: {
       isTerminal,
+      isFile: false,
       bytes: async function* () {
         yield encodeUtf8(input);
       },

@@ -5,7 +5,6 @@ export const savedText: Readonly<Record<string, (text: string) => Uint8Array>> =
   "some line ends of CR LF": (text) => Buffer.from(text.replace("\n", "\r\n")),
   "both, as Notepad": (text) => Buffer.from(`\uFEFF${windowsEnds(text)}`),
   "UTF-16, as > of PowerShell": (text) => Buffer.from(`\uFEFF${windowsEnds(text)}`, "utf16le"),
-  "UTF-16 without a mark": (text) => Buffer.from(text, "utf16le"),
   "UTF-16 with the high bytes first": (text) => Buffer.from(`\uFEFF${text}`, "utf16le").swap16(),
 };
 

@@ -167,7 +167,7 @@ async function readInto(
   source: AsyncIterable<Uint8Array>,
   defaultKey: string | undefined,
 ): Promise<{ readonly skipped: number; readonly unlinked: number }> {
-  const [{ parseEntryLine }, { asUtf8, readLines }] = await Promise.all([
+  const [{ parseEntryLine }, { readLines }] = await Promise.all([
     import("../../core/json-lines/entry-line.ts"),
     import("../../system/lines.ts"),
   ]);
@@ -176,7 +176,7 @@ async function readInto(
   let isFirst = true;
   try {
     // A line holds at most one entry in base64 with its other fields.
-    for await (const { number, text } of readLines(asUtf8(source), limits.requestBytesMax)) {
+    for await (const { number, text } of readLines(source, limits.requestBytesMax)) {
       if (text.trim() === "") continue;
       try {
         const entry = parseEntryLine(text, defaultKey);

@@ -66,7 +66,7 @@ const grammar = {
     },
     "--keep-secrets": "also store the passwords, keys and tokens in transcripts of coding agents",
     "--encoding <NAME>": {
-      help: "such as shift_jis; UTF-8, UTF-16 and Windows-1252 are recognised",
+      help: "such as windows-1252; else that of a byte-order mark, or UTF-8",
       parse: encodingOf,
     },
     "--source <NAME>": "the name by which a later run knows this input; the file's full path unless given",
@@ -159,6 +159,11 @@ async function checkFirst(
   sources: Source[],
 ): Promise<CheckedSources> {
   const { checkSources } = await import("../import/check/check-sources.ts");
+  const { checkEncodings } = await import("../import/check/check-encodings.ts");
+  {
+    await using progress = new Progress(session.io.stderr, totalBytes(sources));
+    await checkEncodings({ session, options, progress }, sources);
+  }
   await using progress = new Progress(session.io.stderr, totalBytes(sources));
   return await checkSources({ session, options, progress }, sources);
 }

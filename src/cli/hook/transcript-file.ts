@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { hash } from "node:crypto";
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { readJsonRecords } from "../import/read/json-records.ts";
@@ -100,6 +101,19 @@ export class TranscriptFile implements Disposable {
         .split("\n")
         .filter((text) => text !== "");
       if (isAtEnd) return;
+      start += whole;
+    }
+  }
+
+  /** Returns the number of the first line that is JSON in another encoding. Other lines may have been cut within a character. */
+  async firstRecordNotUtf8(): Promise<number | undefined> {
+    for (let start = 0; ;) {
+      const { bytes, whole, isAtEnd } = this.#readLines(start, textsBytes);
+      const lines = isAtEnd ? bytes : bytes.subarray(0, whole);
+      for (const [index, text] of isUtf8(lines) ? [] : lines.toString("latin1").split("\n").entries())
+        if (!isUtf8(Buffer.from(text, "latin1")) && (await recordsOf(text, 0)) !== undefined)
+          return this.lineAt(start) + index;
+      if (isAtEnd) return undefined;
       start += whole;
     }
   }

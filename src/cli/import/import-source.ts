@@ -6,9 +6,9 @@
 
 import { readFailure } from "../../client/failure.ts";
 import { asError, quote } from "../../core/errors.ts";
+import { EncodingError } from "../../system/decode-text.ts";
 import type { ImportOptions } from "../commands/import.ts";
 import { InputError } from "../errors.ts";
-import { readInput } from "../input.ts";
 import { notify, unlinkedText } from "../notices.ts";
 import type { Progress } from "../progress.ts";
 import { isCallError, type Session } from "../session.ts";
@@ -22,7 +22,7 @@ import { earlierFolders } from "./earlier-folders.ts";
 import { EntryMaker, type ImportedEntry, placeKey, unreadableTimeText } from "./entry-maker.ts";
 import type { ErasureFinder } from "./erased/erasure-finder.ts";
 import { hasEntries, isStored } from "./is-stored.ts";
-import { withoutGzipEnding } from "./read/gzip-file.ts";
+import { unpackedPath } from "./read/gzip-file.ts";
 import { peek } from "./read/peek.ts";
 import { readRecords } from "./read/read-records.ts";
 import { LineError, type SourceRecord } from "./read/record.ts";
@@ -39,7 +39,7 @@ import { Fields } from "../../readers/formats/record-fields.ts";
 import { type EarlierImports, type Recognized, recognize } from "./shapes/recognize.ts";
 import type { ImportReport } from "./report.ts";
 import type { RedactingAppender } from "./secrets/redacting-appender.ts";
-import type { Source } from "./source.ts";
+import { bytesOf, encodingRefusal, type Source } from "./source.ts";
 import { hasPlainExport, staysPlain } from "./stays-plain.ts";
 import { hasChatFlags } from "./tables/layout.ts";
 import { recognizeTable } from "./tables/recognize-table.ts";
@@ -110,6 +110,7 @@ export async function importSource(run: ImportRun, source: Source): Promise<void
   for (const contextId of writer.transcripts)
     await importToolOutputs(run, source, contextId, (notice, message) => tell(run, notice, message));
   if (readFault === undefined) return;
+  if (readFault instanceof EncodingError) throw encodingRefusal(source, readFault);
   if (readFault instanceof LineError)
     throw new Error(`${source.label}, line ${readFault.line}: ${readFault.message}`, { cause: readFault });
   const isExplained = readFault instanceof InputError || isCallError(readFault);
@@ -198,17 +199,8 @@ function plainRecordsOf(
   source: Source,
   bytes: AsyncIterable<Uint8Array>,
 ): AsyncIterable<SourceRecord> {
-  return readRecords(
-    bytes,
-    source.unzip === undefined ? source.path : withoutGzipEnding(source.path),
-    run.options,
-    () =>
-      tell(
-        run,
-        "encoding",
-        `${source.label} is not UTF-8 and is read as Windows-1252; --encoding names another`,
-      ),
-    ({ name, message }) => tell(run, name, `${source.label}, ${message}`),
+  return readRecords(bytes, unpackedPath(source), run.options, ({ name, message }) =>
+    tell(run, name, `${source.label}, ${message}`),
   );
 }
 
@@ -300,11 +292,11 @@ async function hasSpacedContexts(
   return await isStored(session, (options.prefix ?? "") + former, placeKey(sourceId, 1));
 }
 
-async function* countedBytes(
+export async function* countedBytes(
   { session, progress }: InputRun,
   source: Source,
 ): AsyncGenerator<Uint8Array, void> {
-  for await (const bytes of source.unzip?.() ?? source.spool?.bytes() ?? readInput(session.io, source.path)) {
+  for await (const bytes of bytesOf(session.io, source)) {
     await progress.add(bytes.length);
     yield bytes;
   }

@@ -1,6 +1,9 @@
 import { realpath, stat } from "node:fs/promises";
 import { parse } from "node:path";
+import type { EncodingError } from "../../system/decode-text.ts";
+import type { CliIo } from "../cli-io.ts";
 import { InputError } from "../errors.ts";
+import { readInput } from "../input.ts";
 import type { Spool } from "./check/spool.ts";
 
 /** A file, or standard input. */
@@ -36,4 +39,14 @@ export async function describeSource(path: string, givenName: string | undefined
   } catch (error) {
     throw new InputError(path, error);
   }
+}
+
+/** Returns the bytes of a source from its beginning, unpacked. */
+export function bytesOf(io: CliIo, { path, unzip, spool }: Source): AsyncIterable<Uint8Array> {
+  return unzip?.() ?? spool?.bytes() ?? readInput(io, path);
+}
+
+export function encodingRefusal({ label }: Source, cause: EncodingError): Error {
+  const remedy = "name its encoding with --encoding, such as windows-1252, shift_jis or utf-16le";
+  return new Error(`${label}, line ${cause.line}: the text is not ${cause.encoding}; ${remedy}`, { cause });
 }

@@ -36,7 +36,7 @@ export async function readTranscriptHead(path: string): Promise<TranscriptHead |
 async function mayBeTranscript(path: string): Promise<boolean> {
   if (!/\.jsonl?$/.test(path)) return path.endsWith(".jsonl.zst");
   const sample = Buffer.from(await Bun.file(path).slice(0, sampleBytes).arrayBuffer()).toString("latin1");
-  if (path.endsWith(".jsonl")) return !/^(?:\[|\xff\xfe|\xfe\xff)/.test(sample);
+  if (path.endsWith(".jsonl")) return !/^(?:\[|\xff\xfe|\xfe\xff|[^\0]\0|\0[^\0])/.test(sample);
   return /^\s*\{/.test(sample) && sample.includes('"projectHash"') && sample.includes('"messages"');
 }
 

@@ -5,14 +5,16 @@
  */
 
 import type { JsonObject } from "../../core/json-values.ts";
-import { decodeUtf8 } from "../../core/utf8.ts";
+import { sameBytes } from "../../core/same-bytes.ts";
+import { encodeUtf8 } from "../../core/utf8.ts";
 
 const ending = ',"ledgerStandIn":true}';
+const endingBytes = encodeUtf8(ending);
 
 export function standIn(line: JsonObject & { readonly type: string }): string {
   return JSON.stringify(line).slice(0, -1) + ending;
 }
 
 export function isStandIn(payload: Uint8Array): boolean {
-  return decodeUtf8(payload.subarray(-ending.length)) === ending;
+  return sameBytes(payload.subarray(-endingBytes.length), endingBytes);
 }

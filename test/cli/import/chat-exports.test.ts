@@ -91,9 +91,11 @@ test("calls have their results, and hidden messages and bookkeeping are not foun
 });
 
 test("an erased chat does not come back with the next export", async () => {
-  await importFile("erased.json", [chat("erased", 1, "secret reply")]);
+  await importFile("erased.json", [chat("erased", 1, "secret ответ 返事")]);
   await cli("erase", "chats/erased", "--yes");
-  expect(await importFile("next.json", [chat("erased", 2, "secret reply")])).toContain("0 entries added");
+  expect(await importFile("next.json", [chat("erased", 2, "secret ответ 返事")])).toContain(
+    "0 entries added",
+  );
   expect(await cli("dump", "chats/erased")).not.toContain("secret");
 });
 

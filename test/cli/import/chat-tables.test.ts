@@ -9,6 +9,7 @@ import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { startListeners } from "../../support/ledger-listeners.ts";
 import { memoryIo } from "../../support/memory-io.ts";
 import { clientTools } from "../client-tools.ts";
+import { exchanges } from "./scripts.ts";
 
 const held = new AsyncDisposableStack();
 const folder = held.use(temporaryDirectory()).path;
@@ -76,12 +77,27 @@ test.each([
     "--conversation-field a --user-field B --role-field C --content-field D --user-role k",
   ],
 ])("%s is a conversation, once", async (table, flagText) => {
-  const desk = new Desk();
   const flags = flagText.split(" ").filter(Boolean);
-  expect(await desk.import(table, ...flags)).toStartWith("1 conversation, 1 user\n2 entries added");
-  expect(await desk.import(table, ...flags)).toStartWith("1 conversation, 1 user\n0 entries added");
-  expect(await desk.chats()).toEqual(["u1 user:Hi assistant:Yes"]);
+  for (const [question, answer] of exchanges) {
+    const desk = new Desk();
+    const said = table.replace("Hi", question).replace("Yes", answer);
+    expect(await desk.import(said, ...flags)).toStartWith("1 conversation, 1 user\n2 entries added");
+    expect(await desk.import(said, ...flags)).toStartWith("1 conversation, 1 user\n0 entries added");
+    expect(await desk.chats()).toEqual([`u1 user:${question} assistant:${answer}`]);
+  }
 });
+
+test.each(exchanges)(
+  "the next export adds %s, wherever its last characters begin",
+  async (question, answer) => {
+    const desk = new Desk();
+    const texts = ["", ".", "..", "..."].flatMap((end) => [question + end, answer + end]);
+    const lines = ["id,conversation_id,role,content", ...texts.map((text, at) => `${at},7,user,${text}`)];
+    await desk.import(lines.slice(0, 2).join(" / "));
+    expect(await desk.import(lines.join(" / "))).toContain("7 entries added, 1 already present");
+    expect(await desk.chats()).toEqual([texts.map((text) => `user:${text}`).join(" ")]);
+  },
+);
 
 test("the next export adds only its new rows, even with the same words", async () => {
   const desk = new Desk();

@@ -20,14 +20,14 @@ afterAll(() => held.disposeAsync());
 
 const table = (...rows: string[]): string => ["Ticket ID,Customer ID,Sender,Body", ...rows].join("\n");
 const lines = (...records: object[]): string => records.map((record) => JSON.stringify(record)).join("\n");
-const parrot = { role: "user", content: "My parrot sneezes." };
-const tickets = table("6,bo,Customer,Hello", "7,bo,Customer,My parrot sneezes.", "7,bo,Agent,Come at ten.");
+const parrot = { role: "user", content: "Мой попугай чихает." };
+const tickets = table("6,bo,Customer,Hello", "7,bo,Customer,Мой попугай чихает.", "7,bo,Agent,Come at ten.");
 
 /** A prefix and a folder of its own. */
 class Desk {
   readonly prefix = `${crypto.randomUUID()}/`;
 
-  async chat(id: string, user?: string, content = "My ferret limps."): Promise<void> {
+  async chat(id: string, user?: string, content = "フェレットが足を引きずっています。"): Promise<void> {
     await client.append(this.prefix + id, "message", { role: "user", content, user });
   }
 

@@ -27,12 +27,12 @@ async function textsOf(uuid: string): Promise<string[]> {
 }
 
 test.each([
-  ["message", 2, ["b", "c"]],
-  ["chat", "all" as const, ["c"]],
+  ["message", 2, ["はい", "نعم"]],
+  ["chat", "all" as const, ["نعم"]],
 ])("the next export does not bring back an erased %s", async (uuid, erased, expected) => {
-  await importChat(uuid, "march", ["a", "b"]);
+  await importChat(uuid, "march", ["да", "はい"]);
   await client.erase(`chats/${uuid}`, erased);
-  for (const source of ["april", "march"]) await importChat(uuid, source, ["a", "b", "c"]);
+  for (const source of ["april", "march"]) await importChat(uuid, source, ["да", "はい", "نعم"]);
   expect(await textsOf(uuid)).toEqual(expected);
 });
 

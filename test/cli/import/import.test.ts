@@ -139,6 +139,7 @@ describe("a second run", () => {
 });
 
 describe("the next export", () => {
+  const yes = "はい、明日の午前中に届きます";
   const chat = (uuid: string, texts: readonly string[], more = {}): object => ({
     uuid,
     updated_at: texts.length,
@@ -150,16 +151,16 @@ describe("the next export", () => {
     );
 
   test.each(["a/all.json", "b/other.json"])("as %s adds only new and edited messages", async (name) => {
-    await importFile("a/all.json", linesOf(chat("x", ["yes", "tpyo"]), chat("y", ["yes"])));
+    await importFile("a/all.json", linesOf(chat("x", [yes, "Где сейчас мой зкааз?"]), chat("y", [yes])));
     const next = linesOf(
-      chat("x", ["yes", "typo", "yes"], { files: [] }),
-      chat("z", ["hi"]),
-      chat("y", ["yes"]),
+      chat("x", [yes, "Где сейчас мой заказ?", yes], { files: [] }),
+      chat("z", ["नमस्ते"]),
+      chat("y", [yes]),
     );
     const { out, err } = await importFile(name, next);
     expect(out).toStartWith("4 entries added, 4 already present");
     expect(err).toContain('such as "x1" in "chats/x"');
-    expect(await texts("chats/x")).toEqual(["yes", "tpyo", "typo", "yes"]);
+    expect(await texts("chats/x")).toEqual([yes, "Где сейчас мой зкааз?", "Где сейчас мой заказ?", yes]);
     expect((await importFile("c/all.json", next)).out).toStartWith("0 entries added");
   });
 
@@ -169,8 +170,8 @@ describe("the next export", () => {
         id: "11111111-2222-4333-8444-555555555555",
         messages: words.map((text) => ({ role: "human", text })),
       });
-    await importFile("march.json", talk("yes", "no"));
-    await importFile("april.json", talk("yes", "no", "yes"));
+    await importFile("march.json", talk(yes, "لا، ليس بعد"));
+    await importFile("april.json", talk(yes, "لا، ليس بعد", yes));
     expect(await stored()).toHaveLength(4);
   });
 
@@ -195,9 +196,9 @@ describe("the next export", () => {
   test("may hold only the further messages of a conversation", async () => {
     const talk = (...words: string[]): string =>
       linesOf({ session_id: "s", messages: words.map((text) => ({ role: "human", text })) });
-    await importFile("monday.json", talk("hi", "yes"));
-    for (let run = 0; run < 2; run++) await importFile("tuesday.json", talk("yes", "go"));
-    expect(await texts("chats/s")).toEqual(["hi", "yes", "yes", "go"]);
+    await importFile("monday.json", talk("नमस्ते", yes));
+    for (let run = 0; run < 2; run++) await importFile("tuesday.json", talk(yes, "🚚"));
+    expect(await texts("chats/s")).toEqual(["नमस्ते", yes, yes, "🚚"]);
   });
 
   test.each([
@@ -247,7 +248,7 @@ test.each([
 
 describe("shapes", () => {
   const [question, answer] = [
-    { role: "user", content: "hi" },
+    { role: "user", content: "안녕하세요, Καλημέρα" },
     { role: "assistant", content: null, tool_calls: [] },
   ];
   const chat = [`user ${JSON.stringify(question)}`, `assistant ${JSON.stringify(answer)}`];

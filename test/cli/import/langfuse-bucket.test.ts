@@ -27,8 +27,8 @@ function observation(user: string, own: object = { tags: ["web"], trace_name: "a
     trace_id: `trace-${user}`,
     type: "GENERATION",
     start_time: time,
-    input: JSON.stringify([{ role: "user", content: "Question?" }]),
-    output: JSON.stringify({ role: "assistant", content: "Answer." }),
+    input: JSON.stringify([{ role: "user", content: "Где мой заказ?" }]),
+    output: JSON.stringify({ role: "assistant", content: "明日届きます。" }),
     user_id: user,
     session_id: `chat-${user}`,
     ...own,
@@ -113,7 +113,7 @@ test.each(["jsonl", "jsonl.gz", "json.gz", "csv.gz"])(
     expect(await cli("ls")).not.toContain(`${name}/${run}`);
     const chat = `${name}/langfuse/chat-${name}-1`;
     expect(await cli("conversations", `${name}/`, "--label", "tag=web")).toContain(chat);
-    expect(await cli("show", chat)).toMatch(/solved[^]*Answer\.[^]*helpful.*0\.4[^]*tone.*rude/);
+    expect(await cli("show", chat)).toMatch(/solved[^]*明日届きます。[^]*helpful.*0\.4[^]*tone.*rude/);
 
     expect(await cli("erase", "--user", `${name}-1`, "--yes")).toEndWith("exit 0");
     expect(await cli(...args)).toContain("0 entries added");
@@ -132,7 +132,7 @@ test("scores may come before their spans, and an earlier export does not undo a 
   const shown = await cli("show", "order/langfuse/chat-order-1");
   expect(shown).toMatch(/helpful.*0\.9/);
   expect(shown).not.toContain("0.4");
-  expect(await cli("show", "order/langfuse/chat-order-3")).toContain("Answer.");
+  expect(await cli("show", "order/langfuse/chat-order-3")).toContain("明日届きます。");
 });
 
 test("more scores than a request takes are stored, and those of dataset runs are counted", async () => {

@@ -12,7 +12,7 @@ async function* inChunks(bytes: Buffer, size: number): AsyncGenerator<Uint8Array
 }
 
 function reader(input: string | Buffer, options: ImportOptions = {}, size = 7): AsyncIterable<SourceRecord> {
-  return readRecords(inChunks(Buffer.from(input), size), "-", options, async () => {});
+  return readRecords(inChunks(Buffer.from(input), size), "-", options);
 }
 
 async function jsonOf(input: string | Buffer, options: ImportOptions = {}, size = 7): Promise<string[]> {
@@ -101,7 +101,7 @@ describe("JSON", () => {
 
 describe("CSV", () => {
   test("cells and lines do not depend on delimiter, encoding or chunks", async () => {
-    const cell = fc.string({ unit: fc.constantFrom(...Array.from('a0 ,;\t"\né€😀')), maxLength: 6 });
+    const cell = fc.string({ unit: fc.constantFrom(...Array.from('a0 ,;\t"\né€😀я上ب')), maxLength: 6 });
     const rows = fc.array(
       fc.tuple(
         cell.map((text) => `0${text}`),
@@ -165,7 +165,7 @@ describe("CSV", () => {
     ['a,b\n5" disk,"""x"""\n', {}, [{ a: '5" disk', b: '"x"' }]],
     [
       Buffer.from("name;cost\nabc;1\nJos\xe9;\x80\n", "latin1"),
-      {},
+      { encoding: "windows-1252" },
       [
         { name: "abc", cost: "1" },
         { name: "José", cost: "€" },
@@ -215,6 +215,7 @@ test.each<[string | Buffer, number, number, string]>([
   ['{"a":1}\n\n{"a":"x\n', 1, 3, "expected the end of the string"],
   ['[{"a":1},\n12', 1, 2, "ends before the ]"],
   [Buffer.from('{"a":1}\n{"a":"\xe9"}\n', "latin1"), 1, 2, "not UTF-8"],
+  [Buffer.from("a,b\nx,1\n\xe9,2\n", "latin1"), 1, 3, "not UTF-8"],
   [Buffer.from("a,b\n\xc3\xa9,1\n\xe9,2\n", "latin1"), 1, 3, "not UTF-8"],
   ['a,b\r\n"1\r\n2",3\r\n"4,5\r\n', 1, 4, "never closed"],
   ['a,b\n1,2\n"3,4\n"5",6\n', 1, 3, "after its closing quote"],

@@ -42,7 +42,7 @@ const log = {
   ...ids,
   timeUnixNano: "1700000000000000000",
   eventName: "gen_ai.user.message",
-  body: { kvlistValue: { values: [{ key: "content", value: { stringValue: "Hello" } }] } },
+  body: { kvlistValue: { values: [{ key: "content", value: { stringValue: "こんにちは、Привет" } }] } },
 };
 const logs = { resourceLogs: [{ scopeLogs: [{ logRecords: [log] }] }] };
 
@@ -55,10 +55,10 @@ test("a collector's file adds what was not sent live, and nothing after an erasu
   await fetch(`${url}/v1/traces`, { method: "POST", headers, body: JSON.stringify(spans) });
   expect(await importRows("collector.json", file)).toContain("1 entry added, 1 already present");
   expect(await importRows("rotated.json", file)).toContain("0 entries added, 2 already present");
-  expect(await cli("show", "otel/unknown_service/s")).toContain("Hello");
+  expect(await cli("show", "otel/unknown_service/s")).toContain("こんにちは、Привет");
   await cli("erase", "--conversation", "otel/unknown_service/s", "--yes");
   expect(await importRows("collector.json", file)).toContain("0 entries added");
-  expect(await cli("get", `otel/traces/${ids.traceId}`, "--json")).not.toContain("Hello");
+  expect(await cli("get", `otel/traces/${ids.traceId}`, "--json")).not.toContain("こんにちは、Привет");
 });
 
 test("a file that was imported as records stays so, also after a change of its beginning", async () => {

@@ -4,10 +4,11 @@
  * @module
  */
 
+import { EncodingError } from "../../../system/decode-text.ts";
 import { notify } from "../../notices.ts";
 import { isCallError } from "../../session.ts";
 import { type InputRun, readEntries, withRecognized } from "../import-source.ts";
-import type { Source } from "../source.ts";
+import { encodingRefusal, type Source } from "../source.ts";
 import { isTranscript } from "../transcript-source.ts";
 import { isChecked } from "./claims.ts";
 import { TargetCheck } from "./target-check.ts";
@@ -18,7 +19,7 @@ export interface CheckedSources {
   readonly unchecked: ReadonlySet<Source>;
 }
 
-/** Throws CollisionError. A dry run does without a server that does not answer. */
+/** Throws CollisionError, or if piped chats are in another encoding. A dry run does without a server that does not answer. */
 export async function checkSources(run: InputRun, sources: readonly Source[]): Promise<CheckedSources> {
   try {
     return await checkWith(run, sources, true);
@@ -48,6 +49,7 @@ async function checkWith(
     } catch (error) {
       run.session.signal.throwIfAborted();
       if (isCallError(error)) throw error;
+      if (error instanceof EncodingError) throw encodingRefusal(source, error);
       // The import itself meets the fault, and tells of it.
       unchecked.add(source);
     }

@@ -1,7 +1,8 @@
 import { CsvError, Parser } from "csv-parse";
 import { parse } from "csv-parse/sync";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
-import { countLineBreaks, LineError, recordLengthMax, recordTooLong } from "./record.ts";
+import { countLineBreaks } from "../../../system/decode-text.ts";
+import { LineError, recordLengthMax, recordTooLong } from "./record.ts";
 
 export interface CsvRow {
   readonly line: number;

@@ -13,7 +13,12 @@ const chunkBytes = 256 * 1024;
 /** How far the beginning of a file may exceed {@link expansionMax}. So a large bomb is refused long before its end. */
 const headStartBytes = 64 * 1024 * 1024;
 
-export function withoutGzipEnding(path: string): string {
+/** Returns the path whose extension tells the format of a source. */
+export function unpackedPath({ path, unzip }: Source): string {
+  return unzip === undefined ? path : withoutGzipEnding(path);
+}
+
+function withoutGzipEnding(path: string): string {
   return path.replace(/\.gz$/i, "");
 }
 

@@ -1,5 +1,5 @@
 /**
- * Recognises the format and the encoding of an input, and reads its records.
+ * Recognises the format of an input, and reads its records.
  *
  * @module
  */
@@ -7,10 +7,9 @@
 import { limits } from "../../../core/limits.ts";
 import { quoteNonFinite } from "../../../core/python-json.ts";
 import { isJsonText } from "../../../core/readable-payload.ts";
-import { asUtf8 } from "../../../system/lines.ts";
+import { decodeText } from "../../../system/decode-text.ts";
 import type { ImportOptions } from "../../commands/import.ts";
 import { type OnIrregular, readCsvRecords } from "./csv-records.ts";
-import { decodeText, transcode } from "./decode-text.ts";
 import { readJsonRecords } from "./json-records.ts";
 import { peek } from "./peek.ts";
 import { LineError, parquetRemedy, type SourceRecord } from "./record.ts";
@@ -18,36 +17,56 @@ import { LineError, parquetRemedy, type SourceRecord } from "./record.ts";
 export type Format = "jsonl" | "json" | "csv";
 
 const headLengthMax = 4 * 1024 * 1024;
+const signatureBytesMax = 5;
+const notText = "the input is not text; save a workbook as CSV, and unpack an archive";
 
-/** `path` gives the extension. Throws {@link LineError}. */
+interface InputText {
+  readonly layout: "rows" | "array" | "values";
+  readonly text: AsyncIterable<string>;
+}
+
+/** `path` gives the extension. Throws {@link LineError} and EncodingError. */
 export async function* readRecords(
   source: AsyncIterable<Uint8Array>,
   path: string,
   options: ImportOptions,
-  onWindows1252: () => Promise<void>,
   onIrregular?: OnIrregular,
 ): AsyncGenerator<SourceRecord, void> {
-  const { encoding } = options;
-  let head = "";
-  const { all } = await peek(
-    encoding === undefined ? asUtf8(source) : transcode(source, encoding),
-    (bytes) => {
-      head = (head + Buffer.from(bytes).toString("latin1")).trimStart();
-      return head.length > headLengthMax || /^[^[].{7}|[\r\n]\s*\S/s.test(head);
-    },
-  );
-  checkIsText(head);
-  const format = options.format ?? formatOf(head, path, options);
-  if (format === "csv") yield* readCsvRecords(decodeText(all, onWindows1252), options, onIrregular);
-  else yield* readJsonRecords(decodeText(all), format === "json" && head.startsWith("["));
+  const { layout, text } = await openText(source, path, options);
+  if (layout === "rows") yield* readCsvRecords(text, options, onIrregular);
+  else yield* readJsonRecords(text, layout === "array");
 }
 
-function checkIsText(head: string): void {
-  if (head.startsWith("\x1f\x8b"))
+/** Reads as much of an input as tells its format. Throws like {@link readRecords}. */
+export async function openText(
+  source: AsyncIterable<Uint8Array>,
+  path: string,
+  options: ImportOptions,
+): Promise<InputText> {
+  let head = "";
+  const { all: text } = await peek(decodeText(await unlessBinary(source), options.encoding), (piece) => {
+    head = (head + piece).trimStart();
+    return head.length > headLengthMax || /^[^[].{7}|[\r\n]\s*\S/s.test(head);
+  });
+  if (/^[^\n]{0,7}[\0-\x08]/.test(head))
+    throw new LineError(1, `${notText}, or name its encoding with --encoding`);
+  const format = options.format ?? formatOf(head, path, options);
+  if (format === "csv") return { layout: "rows", text };
+  return { layout: format === "json" && head.startsWith("[") ? "array" : "values", text };
+}
+
+/** Returns the same bytes. Throws {@link LineError} if they begin like a file that no encoding makes text of. */
+async function unlessBinary(source: AsyncIterable<Uint8Array>): Promise<AsyncIterable<Uint8Array>> {
+  let start = "";
+  const { all } = await peek(source, (bytes) => {
+    start += String.fromCharCode(...bytes.subarray(0, signatureBytesMax));
+    return start.length >= signatureBytesMax;
+  });
+  if (start.startsWith("\x1f\x8b"))
     throw new LineError(1, "the input is compressed; unpack it, or pipe it through gunzip");
-  if (head.startsWith("PAR1\x15")) throw new LineError(1, parquetRemedy);
-  if (/^[^\n]{0,7}[\0-\x08]|^\xd0\xcf\x11\xe0|^%PDF-/.test(head))
-    throw new LineError(1, "the input is not text; save a workbook as CSV, and unpack an archive");
+  if (start.startsWith("PAR1\x15")) throw new LineError(1, parquetRemedy);
+  if (/^(?:PK\x03\x04|\xd0\xcf\x11\xe0|%PDF-)/.test(start)) throw new LineError(1, notText);
+  return all;
 }
 
 function formatOf(head: string, path: string, { delimiter, headerLine, headerRows }: ImportOptions): Format {

@@ -39,7 +39,4 @@ export function recordTooLong(line: number, lengthMax: number): LineError {
   return new LineError(line, `the record is longer than ${lengthMax} characters; divide it into several`);
 }
 
-/** Counts LF, CRLF and CR. */
-export function countLineBreaks(text: string): number {
-  return text.match(/\r\n?|\n/g)?.length ?? 0;
-}
+export { countLineBreaks } from "../../../system/decode-text.ts";

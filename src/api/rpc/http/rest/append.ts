@@ -12,7 +12,7 @@ import {
 } from "../../../../core/validate.ts";
 import { type EntryLine, parseEntryLine } from "../../../../core/json-lines/entry-line.ts";
 import { namesRefusedCause } from "../../../../core/json-lines/line-causes.ts";
-import { asUtf8, readLines } from "../../../../system/lines.ts";
+import { readLines } from "../../../../system/lines.ts";
 import type { Receipt } from "../../../../record/ledger/append-unit.ts";
 import type { ByteAccount } from "../../byte-budget.ts";
 import { nextTurn } from "../../large/large-message.ts";
@@ -198,7 +198,7 @@ async function* linesOf(
   unfinished: ByteAccount,
 ): ReturnType<typeof readLines> {
   try {
-    for await (const line of readLines(counted(asUtf8(body), unfinished), limits.requestBytesMax)) {
+    for await (const line of readLines(counted(body, unfinished), limits.requestBytesMax)) {
       unfinished.set(0);
       // Lines without entries never wait for anything else.
       if (line.number % limits.batchEntriesMax === 0) await nextTurn();
