@@ -14,7 +14,7 @@ export interface MerkleCore extends Omit<Hasher, "stream"> {
   /** What `sha256`, and each message of `sha256Many`, may have at most. */
   readonly messageBytesMax: number;
   /** Returns how many tree nodes this instance has hashed. */
-  nodesHashed(): number;
+  readonly nodesHashed: () => number;
 }
 
 type CoreBuild = "simd" | "scalar";

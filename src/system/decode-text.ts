@@ -13,9 +13,10 @@ export class EncodingError extends Error {
 
   constructor(
     readonly line: number,
-    readonly encoding: string,
+    /** Such as "is not UTF-8". */
+    readonly fault: string,
   ) {
-    super(`line ${line} is not ${encoding}; save the file as UTF-8`);
+    super(`line ${line} ${fault}; save the file as UTF-8`);
   }
 }
 
@@ -44,7 +45,9 @@ export async function* decodeText(
     line += countLineBreaks(valid) - Number(previous === "\r" && valid.startsWith("\n"));
     previous = valid.at(-1) ?? previous;
     yield valid;
-    if (!isValid || zeroAt !== -1) throw new EncodingError(line, decoder.encoding.toUpperCase());
+    if (zeroAt !== -1)
+      throw new EncodingError(line, "has a zero byte, as UTF-16 without a byte-order mark has");
+    if (!isValid) throw new EncodingError(line, `is not ${decoder.encoding.toUpperCase()}`);
   }
 }
 

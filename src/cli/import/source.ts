@@ -47,6 +47,6 @@ export function bytesOf(io: CliIo, { path, unzip, spool }: Source): AsyncIterabl
 }
 
 export function encodingRefusal({ label }: Source, cause: EncodingError): Error {
-  const remedy = "name its encoding with --encoding, such as windows-1252, shift_jis or utf-16le";
-  return new Error(`${label}, line ${cause.line}: the text is not ${cause.encoding}; ${remedy}`, { cause });
+  const remedy = "name its encoding with --encoding, such as windows-1252, shift_jis, utf-16le or utf-8";
+  return new Error(`${label}, line ${cause.line}: the text ${cause.fault}; ${remedy}`, { cause });
 }

@@ -47,6 +47,7 @@ export function trackRuntime(): void {
     return immediate;
   });
   intercept<[], Promise<unknown>>(builtinModule("node:timers/promises"), "setImmediate", asWork);
+  intercept<[], Promise<unknown>>(WebAssembly, "compile", asWork);
   intercept<[], Promise<unknown>>(WebAssembly, "instantiate", asWork);
   intercept<[], Promise<unknown>>(Bun, "zstdCompress", asWork);
   intercept<[], Promise<unknown>>(Bun, "zstdDecompress", asWork);

@@ -50,7 +50,7 @@ class Importer {
 const latin1 = (text: string): Buffer => Buffer.from(text, "latin1");
 const refusal = (line: number): [number, string] => [
   1,
-  expect.stringMatching(`line ${line}: the text is not UTF-8; .*--encoding`),
+  expect.stringMatching(`line ${line}: the text (is not UTF-8|has a zero byte).*--encoding`),
 ];
 
 describe("a byte that is not UTF-8, at the end of a long input,", () => {
@@ -114,6 +114,14 @@ test.each([
   const importer = new Importer();
   expect((await importer.files({ "t.csv": bytes }))[1]).toMatch(new RegExp(`line ${line}: .*--encoding`));
   expect(await importer.payloads()).toEqual([]);
+});
+
+test("a zero byte in a cell is stored once UTF-8 is named", async () => {
+  const importer = new Importer();
+  const files = { "t.csv": "message\nyes\0\n" };
+  expect((await importer.files(files))[1]).toContain("line 2: the text has a zero byte");
+  await importer.files(files, "--encoding", "utf-8");
+  expect(await importer.payloads()).toEqual([JSON.stringify({ message: "yes\0" })]);
 });
 
 test("text that is not in the named encoding is refused", async () => {

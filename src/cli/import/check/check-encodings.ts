@@ -35,5 +35,5 @@ async function checkText(run: InputRun, source: Source): Promise<void> {
 async function checkTranscript({ realPath }: Source): Promise<void> {
   using file = await TranscriptFile.open(realPath);
   const line = await file.firstRecordNotUtf8();
-  if (line !== undefined) throw new EncodingError(line, "UTF-8");
+  if (line !== undefined) throw new EncodingError(line, "is not UTF-8");
 }
