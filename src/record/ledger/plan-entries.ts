@@ -7,7 +7,7 @@
 import { refused } from "../../core/reasons.ts";
 import { mayBeKnown, uuidV7 } from "../../core/entry-id.ts";
 import { encodeEntry } from "../../core/entry-wire.ts";
-import { contentHash, type Entry, saltMetadataName, sortMetadata } from "../../core/entry.ts";
+import { type Entry, leafInput, saltMetadataName, sortMetadata } from "../../core/entry.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";
 import { receive, tick } from "../../core/lamport.ts";
@@ -15,6 +15,7 @@ import { limits } from "../../core/limits.ts";
 import type { Clock, Random } from "../../core/ports.ts";
 import type { CheckedInput } from "../../core/validate.ts";
 import type { ContextState, PlannedEntry } from "./context-state.ts";
+import { PendingLeaves } from "./pending-leaves.ts";
 import type { OtherWriters } from "./store-port.ts";
 
 /** What gives a planned entry its time, id, hash and log. */
@@ -36,6 +37,19 @@ export function planEntries(
   inputs: readonly CheckedInput[],
   origin: Origin,
 ): PlannedEntry[] {
+  const leaves = new PendingLeaves(origin.hasher);
+  const entries = planUnhashed(state, inputs, origin, leaves);
+  leaves.flush();
+  return entries;
+}
+
+/** As {@link planEntries}, but the entries have their hashes only once `leaves` is flushed. */
+export function planUnhashed(
+  state: ContextState,
+  inputs: readonly CheckedInput[],
+  origin: Origin,
+  leaves: PendingLeaves,
+): PlannedEntry[] {
   state.shared?.checkWritable();
   if (inputs.length === 0) return [];
   const nowNs = origin.clock.nowNs();
@@ -56,7 +70,7 @@ export function planEntries(
     const id = input.id ?? origin.ids.next(appendedAtNs);
     const { key, payload, metadata } = input;
     const entry: Entry = { id, key, payload, sequence: latest, appendedAtNs, metadata, lamport };
-    const hash = contentHash(state.id, entry, origin.hasher);
+    const hash = leaves.add(leafInput(state.id, entry, origin.hasher));
     const wire = encodeEntry(entry);
     entries.push({
       log: 0,
