@@ -2,7 +2,7 @@
  * Measures the server against its limits and peers, in the same run on the same machine.
  *
  *   bun scripts/bench/main.ts                     every row
- *   bun scripts/bench/main.ts append-grpc watch   these rows
+ *   bun scripts/bench/main.ts sequential watch    these rows
  *   bun scripts/bench/main.ts --report            the run behind docs/benchmarks.md
  *
  * Ends with 1 if a line misses its "at least" or a measurement fails, 2 if it was called wrongly.
@@ -24,15 +24,8 @@ import type { Part } from "./report/repeat.ts";
 import { runReport } from "./report/run.ts";
 import { scoreLines } from "./report/scores.ts";
 import { agentRows, refusalOfAgentOptions } from "./rows/agents.ts";
-import { appendConnect, appendGrpc } from "./rows/append.ts";
-import { appendAgainstOlder } from "./rows/append-against-older.ts";
-import { appendContexts } from "./rows/append-contexts.ts";
-import { appendCosts } from "./rows/append-costs.ts";
-import { dayOne } from "./rows/day-one.ts";
-import { disk } from "./rows/disk.ts";
 import { everydayRows } from "./rows/everyday.ts";
 import { forgetFillRows, forgetRows } from "./rows/forget.ts";
-import { otel } from "./rows/otel.ts";
 import { appendHttp } from "./rows/append-http.ts";
 import { appendWithProof } from "./rows/append-with-proof.ts";
 import { appendWithToken } from "./rows/append-with-token.ts";
@@ -44,38 +37,24 @@ import { chatRows } from "./rows/chats.ts";
 import { client } from "./rows/client.ts";
 import { clusterCostRows, clusterRows } from "./rows/cluster.ts";
 import { consolePage } from "./rows/console.ts";
-import { conversationsList, conversationsRead } from "./rows/conversations.ts";
-import { conversationsCpu } from "./rows/conversations-cpu.ts";
-import { getNewest } from "./rows/get-newest.ts";
-import { getTail } from "./rows/get-tail.ts";
 import { hook } from "./rows/hook.ts";
-import { indexCosts } from "./rows/index-costs.ts";
-import { importAgainstOlder } from "./rows/import-against-older.ts";
 import { langgraphRows } from "./rows/langgraph.ts";
-import { langgraphChat } from "./rows/langgraph-chat.ts";
 import { liveRows } from "./rows/live.ts";
 import { liveFlags, liveOptionsOf } from "./rows/live/options.ts";
-import { memory } from "./rows/memory.ts";
 import { phoenix } from "./rows/phoenix.ts";
 import { phoenixSpans } from "./rows/phoenix-spans.ts";
 import { postgresRows } from "./rows/postgres.ts";
-import { proofs } from "./rows/proofs.ts";
 import { pythonRows } from "./rows/python.ts";
 import { pythonStore } from "./rows/python-store.ts";
 import { readWhileAppend } from "./rows/read-while-append.ts";
-import { ready } from "./rows/ready.ts";
-import { searchTraced } from "./rows/search-traced.ts";
 import { search } from "./rows/search.ts";
 import { why } from "./rows/why.ts";
 import { sequential } from "./rows/sequential.ts";
 import { snapshot, snapshotLarge } from "./rows/snapshot.ts";
-import { spanCosts } from "./rows/span-costs.ts";
 import { erasureCosts } from "./rows/span-costs/erasure.ts";
 import { expiredSpanDisk } from "./rows/span-costs/expired-disk.ts";
-import { steadyAppends } from "./rows/steady-appends.ts";
 import { postgresCeiling } from "./rows/span-costs/postgres-ceiling.ts";
 import { postgresSpanDisk } from "./rows/span-costs/postgres-disk.ts";
-import { spanRate } from "./rows/span-costs/rate.ts";
 import { upkeep } from "./rows/upkeep.ts";
 import { watch } from "./rows/watch.ts";
 import type { Bench, Row } from "./run/bench.ts";
@@ -90,53 +69,30 @@ const rows: readonly Row[] = [
   ...agentRows,
   ...everydayRows,
   search,
-  searchTraced,
-  indexCosts,
   why,
-  conversationsList,
-  conversationsRead,
-  conversationsCpu,
   catalog,
   phoenix,
   phoenixSpans,
-  appendAgainstOlder,
-  importAgainstOlder,
-  spanCosts,
-  spanRate,
   postgresSpanDisk,
   expiredSpanDisk,
   postgresCeiling,
-  steadyAppends,
   hook,
   erasureCosts,
   ...forgetFillRows,
   ...forgetRows,
-  dayOne,
-  appendConnect,
-  appendGrpc,
   appendStream,
   appendHttp,
-  otel,
   client,
   ...langgraphRows,
-  langgraphChat,
   ...pythonRows,
   pythonStore,
   sequential,
-  getTail,
-  getNewest,
   readWhileAppend,
   watch,
-  memory,
-  ready,
   appendWithProof,
-  appendContexts,
-  appendCosts,
-  disk,
   appendWithToken,
   appendWithWitness,
   upkeep,
-  proofs,
   snapshot,
   snapshotLarge,
   consolePage,
@@ -157,13 +113,13 @@ const help = `bun scripts/bench/main.ts [options] [row...]
 rows: ${[...rowNames].join(" ")}
 
   --report           in place of rows: makes one run, and writes benchmarks.json, benchmarks.md, benchmarks-entries.md and images/benchmarks.svg
-  --part NAME        --report: measures only this part, and keeps the other figures; may be repeated
+  --part NAME        --report: measures only this part, and keeps the other figures of --out, if it has any; may be repeated
   --render           writes the pages and the chart again from benchmarks.json, without measuring
   --record           rows cluster-costs or forget: puts their lines into benchmarks.json, and renders the pages
   --out FOLDER       --report, --render and --record: the folder of these files; default docs
   --locomo FOLDER    --report: conversations and questions to measure recall with; see docs/internals/benchmarking.md
   --server COMMAND   starts the server; default dist/converge-ledger, from source: "bun src/main.ts"
-  --older-server FILE  --report, rows live, chats, search, append-against-older, indexed-against-older, import-against-older, span-costs, span-rate, postgres-span-disk, expired-span-disk, conversations-cpu, search-traced, catalog, forget, cluster-costs and everyday: the executable of an earlier release
+  --older-server FILE  --report, rows live, chats, search, indexed-against-older, postgres-span-disk, expired-span-disk, catalog, forget, cluster-costs and everyday: the executable of an earlier release
   --dir PATH         where data is written; default the system's directory for temporary files
   --rounds N         repetitions of each pair of measurements; default 3
   --seconds N        length of one measurement; default 2
@@ -171,9 +127,8 @@ rows: ${[...rowNames].join(" ")}
   --cluster-entries N  rows cluster-join and -mend: entries of the context, row cluster-idle: contexts; default 100000
   --cluster-contexts A,B  row cluster-healing: the numbers of contexts at which a node is replaced; default 10000,100000
   --postgres-contexts N  row postgres-growth: contexts of the large ledger, 100 entries each; default 100000
-  --agent-contexts N  rows of agents' load: contexts; agents-stored has 100 N entries, agents-idle 10 N contexts, search, why and console 10 N entries, conversations-list and forget-growth N conversations, import-against-older N records; default 100000
-  --agent-seconds N  rows of agents' load: length of one turn; rows phoenix-spans, span-rate and postgres-span-disk: long chats of a round; default 10
-  --turns N          rows conversations-read and conversations-cpu: turns of the thread; default 1000
+  --agent-contexts N  rows of agents' load: contexts; agents-stored has 100 N entries, agents-idle 10 N contexts, search, why and console 10 N entries, forget-growth N conversations; default 100000
+  --agent-seconds N  rows of agents' load: length of one turn; rows phoenix-spans and postgres-span-disk: long chats of a round; default 10
   --messages FILE    row agents-disk: recorded messages, one a line, in place of generated ones
   --conversations N  rows live, catalog, forget and phoenix: conversations of the month; default 10000, with --report 100000
   --catalog-parts A,B  row catalog: some of ${catalogParts.join(",")}; default all that can run
@@ -207,7 +162,6 @@ export async function main(): Promise<number> {
       "postgres-contexts": { type: "string", default: "100000" },
       "agent-contexts": { type: "string", default: "100000" },
       "agent-seconds": { type: "string", default: "10" },
-      turns: { type: "string", default: "1000" },
       report: { type: "boolean", default: false },
       render: { type: "boolean", default: false },
       out: { type: "string", default: docsFolder },
@@ -297,7 +251,6 @@ export async function main(): Promise<number> {
     postgresContexts: Number(values["postgres-contexts"]),
     agentContexts: Number(values["agent-contexts"]),
     agentSeconds: Number(values["agent-seconds"]),
-    turns: Number(values.turns),
     messagesFile: values.messages,
     catalog: catalogOptions,
     live,

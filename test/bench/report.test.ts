@@ -61,6 +61,20 @@ test("standing() sorts the everyday calls by who is ahead", () => {
   );
 });
 
+test("scoreLines() holds appends to the earlier release, and the start and idle memory to ceilings", () => {
+  const report = reportOf({
+    manyWritersRate: { ledger: [96], older: [100] },
+    emptyStart: { ledger: [100], older: [200] },
+    idleMemory: { ledger: [81] },
+  });
+  expect(scoreLines(report).map((line) => [line.what, verdictOf(line)])).toEqual([
+    ["128 writers against the earlier release", "MISSED"],
+    ["start, empty", "ok"],
+    ["memory, idle", "MISSED"],
+    ["the older ledger: start, empty", "-"],
+  ]);
+});
+
 test("scoreLines() scores rates and times as speed, and leaves out what was not measured", () => {
   const report = reportOf({
     readRate: { ledger: [150], postgres: [100] },
@@ -285,7 +299,6 @@ test.each([
   [{}, ["search"], "leave out search"],
   [{ report: false, render: true }, [], "run with --report first"],
   [{ part: ["disk"] }, [], '--part is "disk"'],
-  [{ part: ["search"] }, [], "run with --report first"],
   [{ report: false, part: ["search"] }, [], "add --report"],
   [{ rounds: "0" }, [], '--rounds is "0"'],
   [{ "older-server": "missing" }, [], '--older-server is "missing"'],
@@ -293,6 +306,11 @@ test.each([
 ])("refusalOfReportOptions() names the fault of %j %j", (flags, rows, expected) => {
   const valid = { report: true, render: false, out: "missing", rounds: "3" };
   expect(refusalOfReportOptions({ ...valid, ...flags }, rows)).toContain(expected);
+});
+
+test("a part needs no earlier report", () => {
+  const flags = { report: true, render: false, out: "missing", rounds: "3", part: ["agents"] };
+  expect(refusalOfReportOptions(flags, [])).toBeUndefined();
 });
 
 test("the default report has the reads that miss the cache", () => {

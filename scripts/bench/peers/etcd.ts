@@ -7,7 +7,7 @@ import { payload } from "../run/requests.ts";
 
 export const etcdPut = "/etcdserverpb.KV/Put";
 
-export interface Etcd extends AsyncDisposable {
+interface Etcd extends AsyncDisposable {
   /** Of the first member, like `port`. */
   readonly pid: number;
   readonly pids: readonly number[];

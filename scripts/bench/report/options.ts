@@ -17,14 +17,13 @@ export function refusalOfReportOptions(
   { report, render, out, rounds, locomo, part = [], "older-server": older }: ReportFlags,
   rows: readonly string[],
 ): string | undefined {
-  if (!report && part.length > 0) return "--part repeats a part of a report: add --report";
+  if (!report && part.length > 0) return "--part measures a part of a report: add --report";
   if (!report && !render) return undefined;
   if (report && render) return "--report renders the page itself: leave out --render";
   if (rows.length > 0) return `--report and --render take no rows: leave out ${rows.join(" ")}`;
   const unknown = part.find((name) => !Object.hasOwn(partMetrics, name));
   if (unknown !== undefined) return `--part is "${unknown}": give one of ${allParts.join(", ")}`;
-  if ((render || part.length > 0) && !existsSync(dataFile(out)))
-    return `${dataFile(out)} does not exist: run with --report first`;
+  if (render && !existsSync(dataFile(out))) return `${dataFile(out)} does not exist: run with --report first`;
   if (!Number.isInteger(Number(rounds)) || Number(rounds) < 1)
     return `--rounds is "${rounds}": give a whole number of at least 1`;
   if (locomo !== undefined && !existsSync(`${locomo}/questions.jsonl`))

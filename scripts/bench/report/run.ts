@@ -5,6 +5,7 @@
  * @module
  */
 
+import { existsSync } from "node:fs";
 import { canSyncEveryMessage } from "../peers/nats.ts";
 import { phoenixPrograms } from "../peers/phoenix.ts";
 import { postgresProgram } from "../peers/postgres.ts";
@@ -44,7 +45,7 @@ export interface ReportOptions {
   /** Gets the data, the page and the chart. */
   readonly folder: string;
   readonly locomoFolder: string | undefined;
-  /** Parts to measure again in the report that `folder` has. Without it, a new report gets the usual parts. */
+  /** The parts to measure, in the report that `folder` has, if it has one. Without it, a new report gets the usual parts. */
   readonly repeated: readonly Part[] | undefined;
 }
 
@@ -61,7 +62,7 @@ export async function runReport(
 ): Promise<boolean> {
   const current = await newReport(bench);
   const report =
-    repeated === undefined
+    repeated === undefined || !existsSync(dataFile(folder))
       ? { ...current, ...(await recordedTables(folder)) }
       : withoutParts(await readReport(folder), current, repeated);
   const recorder = new Recorder(report, dataFile(folder), (text) => bench.log(text));

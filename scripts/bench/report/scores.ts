@@ -20,12 +20,25 @@ interface Score {
   readonly marks?: Pick<Bar, "atLeast" | "aim">;
 }
 
+/** Figures that are scored by themselves. Less is better. */
+const ceilings: readonly Required<Omit<Score, "against">>[] = [
+  { what: "start, empty", metric: "emptyStart", marks: { atLeast: 120, aim: 50 } },
+  { what: "start after kill -9, filled", metric: "restart", marks: { atLeast: 400, aim: 120 } },
+  { what: "memory, idle", metric: "idleMemory", marks: { atLeast: 80, aim: 60 } },
+];
+
 function scores({ sizes }: Report): readonly Score[] {
   const [readers, writers] = [`${loads.callers} readers`, `${loads.callers} writers`];
   const oneWriter = { atLeast: 0.7, aim: 1 };
   const spans = { atLeast: 6, aim: 15 };
   return [
     ...graphCases.flatMap(graphScores),
+    {
+      what: "an agent's thread on disk",
+      metric: "agentDisk",
+      against: ["postgresSaver", "agentDisk"],
+      marks: { atLeast: 1 },
+    },
     { what: "spans, by CPU", metric: "spanCpuRate", against: ["phoenix", "spanCpuRate"], marks: spans },
     { what: "spans, by the clock", metric: "spanRate", against: ["phoenix", "spanRate"], marks: spans },
     {
@@ -50,7 +63,18 @@ function scores({ sizes }: Report): readonly Score[] {
       marks: oneWriter,
     },
     { what: writers, metric: "manyWritersRate", marks: { atLeast: 1.5, aim: 2 } },
-    { what: "the same against etcd", metric: "manyWritersRate", against: ["etcd", "manyWritersRate"] },
+    {
+      what: "the same against etcd",
+      metric: "manyWritersRate",
+      against: ["etcd", "manyWritersRate"],
+      marks: { atLeast: 0.9, aim: 1.5 },
+    },
+    {
+      what: `${writers} against the earlier release`,
+      metric: "manyWritersRate",
+      against: ["older", "manyWritersRate"],
+      marks: { atLeast: 0.97, aim: 1 },
+    },
     { what: "delivery, p50", metric: "deliveryP50", marks: { atLeast: 0.5, aim: 0.9 } },
     {
       what: `p99 at ${count(loads.steadyRate)} appends a second`,
@@ -91,7 +115,7 @@ function comparedLine(
 ): Line | undefined {
   const [peer, peerMetric] = against ?? ["postgres", metric];
   const [ours, theirs] = [medianOf(report, metric, system), medianOf(report, peerMetric, peer)];
-  if (ours === undefined || theirs === undefined) return undefined;
+  if (system === peer || ours === undefined || theirs === undefined) return undefined;
   const unit = metricUnits[metric];
   const score = { value: unit === "/s" ? ours / theirs : theirs / ours, unit: "x" } as const;
   const line = {
@@ -114,13 +138,19 @@ function ownLines(report: Report, system: System): readonly Line[] {
     });
   const idleShare = medianOf(report, "idleShare", system);
   if (idleShare !== undefined) lines.push(idleLine(10 * report.sizes.contexts, idleShare));
+  for (const { what, metric, marks } of ceilings) {
+    const value = medianOf(report, metric, system);
+    if (value === undefined) continue;
+    const ours = { value, unit: metricUnits[metric] };
+    lines.push({ what, ours, bar: { score: ours, better: "less", ...marks } });
+  }
   return lines;
 }
 
 /** The older ledger is only there for comparison, and cannot miss a bar. */
 function withoutMarks({ bar, ...line }: Line): Line {
   const what = `${systemNames.older}: ${line.what}`;
-  return { ...line, what, ...(bar && { note: formatQuantity(bar.score) }) };
+  return { ...line, what, ...(bar && line.against && { note: formatQuantity(bar.score) }) };
 }
 
 function medianOf(report: Report, metric: Metric, system: System): number | undefined {

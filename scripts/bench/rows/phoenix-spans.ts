@@ -21,7 +21,7 @@ import { tokensByDay } from "./phoenix/questions.ts";
 import { SpanMix } from "./phoenix/span-mix.ts";
 import { tracedLastDayMs } from "./phoenix/traced-month.ts";
 
-export interface SpanRates {
+interface SpanRates {
   readonly roundSpans: number;
   /** By the clock. */
   readonly spanRate: number;

@@ -29,8 +29,6 @@ export interface Bench {
   readonly agentContexts: number;
   /** Length of one turn of the load of agents. */
   readonly agentSeconds: number;
-  /** Turns of the long thread that the rows of conversations read. */
-  readonly turns: number;
   /** A file of recorded messages, one a line, to store in place of generated ones. */
   readonly messagesFile: string | undefined;
   readonly catalog: CatalogOptions;

@@ -20,8 +20,6 @@ export interface LoadResult {
 }
 
 export interface UnaryLoad {
-  /** True if each call sends any of the bodies, which must be of one length. */
-  readonly isMixed?: boolean;
   readonly token?: string | undefined;
   readonly protocol: Protocol;
   readonly port: number;
@@ -44,8 +42,7 @@ export async function fallibleUnaryLoad(bench: Bench, load: UnaryLoad): Promise<
   return await finished(bench, [
     "unary",
     ...(await heads(bench, load.protocol, "unary", load.port, load.path, load.token)),
-    ...(await fileOptions(bench, "body", load.isMixed ? [Buffer.concat(framed)] : framed)),
-    `choices=${load.isMixed ? framed.length : 1}`,
+    ...(await fileOptions(bench, "body", framed)),
     `connections=${load.connections}`,
     `streams=${load.streams}`,
     `skip=${load.protocol === "grpc" ? 5 : 0}`,
@@ -101,8 +98,6 @@ export interface Watchers extends AsyncDisposable {
   /** Resolves once every watcher has seen an entry. */
   begun(): Promise<void>;
   state(): Promise<WatchState>;
-  /** Ends a pause. */
-  read(): void;
 }
 
 export interface StreamWatch {
@@ -130,8 +125,6 @@ export interface SseWatch {
   readonly port: number;
   readonly contextId: string;
   readonly connections: number;
-  /** Read nothing until told to. */
-  readonly paused?: boolean;
 }
 
 export async function watchSse(bench: Bench, watch: SseWatch): Promise<Watchers> {
@@ -145,7 +138,6 @@ export async function watchSse(bench: Bench, watch: SseWatch): Promise<Watchers>
       ...(await fileOptions(bench, "request", [Buffer.from(request)])),
       `port=${watch.port}`,
       `connections=${watch.connections}`,
-      `paused=${watch.paused === true ? 1 : 0}`,
     ]),
   );
 }
@@ -158,7 +150,6 @@ function watchersOf(child: Child): Watchers {
       const [text] = await child.line(/\{"ns".*\}/);
       return JSON.parse(text) as WatchState;
     },
-    read: () => child.tell("read\n"),
     [Symbol.asyncDispose]: async () => await child.stop(),
   };
 }

@@ -10,11 +10,9 @@ export interface Exported {
   readonly requests: readonly Uint8Array<ArrayBuffer>[];
   readonly spans: number;
   readonly traces: readonly Trace[];
-  /** The ids of tool calls. The later spans of a chat repeat them. */
-  readonly callIds: readonly string[];
 }
 
-export interface Workload {
+interface Workload {
   /** Other chats, a third as many, during which the server compiles its code. */
   readonly warmUp: Exported;
   readonly measured: Exported;
@@ -33,8 +31,5 @@ function exported(load: ChatLoad): Exported {
     requests: batches.map(protobufRequestOf),
     spans: spans.length,
     traces: Array.from(byContext, ([contextId, { length }]) => ({ contextId, spans: length })),
-    callIds: spans.flatMap(
-      (span) => (span["attributes"] as Record<string, string>)["gen_ai.tool.call.id"] ?? [],
-    ),
   };
 }
