@@ -6,7 +6,7 @@
  */
 
 import { isString, type Json, lineLengthMax, shortened, textOf } from "../../src/core/json-view.ts";
-import { isJson } from "./is-json.ts";
+import { isJsonText } from "../../src/core/readable-payload.ts";
 
 export type Member = readonly [name: Json | undefined, value: Json];
 
@@ -101,5 +101,5 @@ export function lineOf(json: Json | undefined): string {
 /** Frameworks often store a list or an object as a string. */
 export function unquoted(json: Json): Json {
   const text = isString(json) ? textOf(json) : "";
-  return /^\s*[[{]/.test(text) && isJson(text) ? trimmed(new TextEncoder().encode(text)) : json;
+  return /^\s*[[{]/.test(text) && isJsonText(text) ? trimmed(new TextEncoder().encode(text)) : json;
 }

@@ -10,7 +10,7 @@ import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import type { Part } from "../../src/readers/message.ts";
 import { messagesIn } from "../../src/readers/formats/plain/reader.ts";
 import { count, size } from "../shell/format.ts";
-import { isJson } from "./is-json.ts";
+import { isJsonText } from "../../src/core/readable-payload.ts";
 import { shortened } from "../../src/core/json-view.ts";
 import { isAmbiguous, lineOf, trimmed } from "./json.ts";
 import { duration, spansOf } from "./spans.ts";
@@ -55,7 +55,7 @@ export const readingOf = cached((payload): Reading => {
     return binary;
   }
   if (text.includes("\0")) return { ...binary, views: ["Hex", "Text"] };
-  if (!isJson(text))
+  if (!isJsonText(text))
     return { views: ["Text", "Hex"], ending: "txt", tag: text ? "" : "empty", line: shortened(text) };
   const json = trimmed(payload);
   const views = ["JSON", "Text", "Hex"] as const;

@@ -10,8 +10,9 @@ import { dateOf } from "../shell/format.ts";
 import { Text } from "../shell/parts.tsx";
 import { Fold, LongText, Paged } from "./bounded.tsx";
 import { fieldsOf, lineOf, membersOf } from "./json.ts";
-import { attributesIn, duration, nanosecondsIn } from "./spans.ts";
+import { attributesIn, duration } from "./spans.ts";
 import { Branch } from "./tree.tsx";
+import { nanosecondsOf } from "../../src/readers/formats/otel/telemetry-record.ts";
 
 interface EventsProps {
   /** The list of events. */
@@ -36,7 +37,7 @@ export function SpanEvents({ of, startNs, opens = false }: EventsProps): JSX.Ele
 function SpanEvent({ of, startNs, opens = false }: EventsProps): JSX.Element {
   const { name, timeUnixNano, attributes } = fieldsOf(of);
   if (name === undefined) return <Branch of={of} />;
-  const timeNs = nanosecondsIn(timeUnixNano);
+  const timeNs = nanosecondsOf(lineOf(timeUnixNano));
   const [first] = attributesIn(attributes, 0, attributesAtOnce);
   const exception = ["exception.type", "exception.message"]
     .map((wanted) => lineOf(first.find(([key]) => key === wanted)?.[1]))

@@ -6,6 +6,7 @@
 
 import { roughly } from "../shell/format.ts";
 import type { Json } from "../../src/core/json-view.ts";
+import { nanosecondsOf } from "../../src/readers/formats/otel/telemetry-record.ts";
 import { fieldsOf, itemsOf, lineOf, membersOf } from "./json.ts";
 
 export interface Span {
@@ -45,29 +46,32 @@ export function spansOf(json: Json): Span[] {
     }
     items = inner;
   }
-  const spans = items.map(spanOf);
+  const spans = items.map(spanIn);
   return spans.every((span) => span !== undefined) ? spans : [];
 }
 
-function spanOf(json: Json): Span | undefined {
-  const { traceId, spanId, parentSpanId, name, startTimeUnixNano, endTimeUnixNano, status } = fieldsOf(json);
-  const [start, end = -1n] = [startTimeUnixNano, endTimeUnixNano].map(nanosecondsIn);
-  if (!spanId || start === undefined) return undefined;
-  return {
-    json,
-    traceId: lineOf(traceId),
-    id: lineOf(spanId),
-    parentId: lineOf(parentSpanId).replace(/^0+$/, ""),
-    name: lineOf(name),
-    start,
-    length: end < start ? undefined : Number(end - start),
-    isError: /^2$|ERROR/.test(lineOf(fieldsOf(status).code)),
-  };
+function spanIn(json: Json): Span | undefined {
+  const fields = fieldsOf(json);
+  const start = nanosecondsOf(lineOf(fields.startTimeUnixNano));
+  if (!fields.spanId || start === undefined) return undefined;
+  const isError = /^2$|ERROR/.test(lineOf(fieldsOf(fields.status).code));
+  return { ...spanOf(json, (name) => lineOf(fields[name]), start), isError };
 }
 
-export function nanosecondsIn(json: Json | undefined): bigint | undefined {
-  const digits = lineOf(json);
-  return /^\d{1,20}$/.test(digits) ? BigInt(digits) : undefined;
+/** `text` gives a field by its name in OTLP JSON. `timeNs` stands in for the times that the span lacks. The caller judges errors. */
+export function spanOf(json: Json, text: (name: string) => string, timeNs: bigint): Span {
+  const end = nanosecondsOf(text("endTimeUnixNano"));
+  const start = nanosecondsOf(text("startTimeUnixNano")) ?? end ?? timeNs;
+  return {
+    json,
+    traceId: text("traceId"),
+    id: text("spanId"),
+    parentId: text("parentSpanId").replace(/^0+$/, ""),
+    name: text("name"),
+    start,
+    length: end === undefined || end < start ? undefined : Number(end - start),
+    isError: false,
+  };
 }
 
 /** Like `membersOf`, for attributes: an object, or the list of keys and typed values that OTLP JSON has. */

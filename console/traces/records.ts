@@ -24,7 +24,7 @@ import { factsOf, type SpanFacts } from "../../src/readers/formats/otel/span.ts"
 import { shortened } from "../../src/core/json-view.ts";
 import { trimmed } from "../payload/json.ts";
 import { readingOf } from "../payload/reading.ts";
-import { type Span, spansOf } from "../payload/spans.ts";
+import { type Span, spanOf, spansOf } from "../payload/spans.ts";
 
 /** Enough for a row of the tree. Attributes are parsed again for the span that is selected. */
 export interface TraceSpan extends Span {
@@ -86,19 +86,7 @@ export function spansIn(entry: Entry): TraceSpan[] {
     return spansOf(trimmed(entry.payload)).map((span) => withFields(span, entry, recordOf(span.json)));
   }
   const text = (name: string): string => shortened(scalarText(stored.record[name]) ?? "");
-  const end = nanosecondsOf(text("endTimeUnixNano"));
-  const start = nanosecondsOf(text("startTimeUnixNano")) ?? end ?? entry.appendedAtNs;
-  const span: Span = {
-    json: trimmed(entry.payload),
-    traceId: text("traceId"),
-    id: text("spanId"),
-    parentId: text("parentSpanId").replace(/^0+$/, ""),
-    name: text("name"),
-    start,
-    length: end === undefined || end < start ? undefined : Number(end - start),
-    isError: false,
-  };
-  return [withFields(span, entry, stored)];
+  return [withFields(spanOf(trimmed(entry.payload), text, entry.appendedAtNs), entry, stored)];
 }
 
 function withFields(span: Span, entry: Entry, record: TelemetryRecord): TraceSpan {

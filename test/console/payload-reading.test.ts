@@ -1,12 +1,10 @@
 import { describe, expect, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
 import * as fc from "fast-check";
-import { isJson } from "../../console/payload/is-json.ts";
 import { hasMembers, lineOf, membersOf } from "../../console/payload/json.ts";
 import { type Json, partOf, textOf } from "../../src/core/json-view.ts";
 import { type Reading, readingOf } from "../../console/payload/reading.ts";
 import { rowsOf, spansMax, spansOf } from "../../console/payload/spans.ts";
-import { isJsonText } from "../../src/core/readable-payload.ts";
 import { decodeUtf8, encodeUtf8 } from "../../src/core/utf8.ts";
 import { EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";
@@ -34,21 +32,6 @@ describe("JSON", () => {
         expect(rewritten(jsonOf(value, indent))).toBe(JSON.stringify(value));
       }),
       { numRuns: 1000 },
-    );
-  });
-
-  test("is recognised exactly when JSON.parse accepts it", async () => {
-    const edit = fc.string({
-      unit: fc.constantFrom(...'[]{}:,"\\01-.eu \n\f\ufeff'.split("")),
-      maxLength: 2,
-    });
-    await fc.assert(
-      fc.property(fc.json(), fc.nat(), fc.nat(2), edit, (json, place, removed, added) => {
-        const at = place % (json.length + 1);
-        const text = json.slice(0, at) + added + json.slice(at + removed);
-        return isJson(json) && isJson(text) === isJsonText(text);
-      }),
-      { numRuns: 5000 },
     );
   });
 
