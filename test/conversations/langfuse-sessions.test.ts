@@ -2,7 +2,7 @@
 
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { createLedgerClient, type LedgerClient } from "../../src/client/index.ts";
-import { conversationOf } from "../../src/core/span-conversation.ts";
+import { conversationOf } from "../../src/readers/formats/otel/span-conversation.ts";
 import { storeSample } from "../recordings/samples.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";

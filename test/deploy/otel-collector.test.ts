@@ -2,7 +2,7 @@
 
 import { expect, test } from "bun:test";
 import { projectRoot } from "../../scripts/steps/project.ts";
-import { conversationAttributes } from "../../src/core/span-conversation.ts";
+import { conversationAttributes } from "../../src/readers/formats/otel/span-conversation.ts";
 import { personAttributes } from "../../src/readers/formats/otel/coding-agents/person.ts";
 import { dialectNames, namesOf } from "../../src/readers/formats/otel/dialects.ts";
 import { trafficAttributes } from "../../src/readers/formats/otel/traffic.ts";

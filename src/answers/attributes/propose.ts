@@ -7,7 +7,7 @@
 
 import type { AttributeNames, NamedFact } from "../../core/attribute-names.ts";
 import { firstText, scalarText } from "../../core/json-values.ts";
-import { isConversationAttribute } from "../../core/span-conversation.ts";
+import { isConversationAttribute } from "../../readers/formats/otel/span-conversation.ts";
 import { decoded, factName } from "../../readers/formats/otel/attributes.ts";
 import { conversationNameOf, valueOfFact } from "../../readers/formats/otel/own-dialect.ts";
 import { knownCountsIn } from "../../readers/formats/otel/sent-counts.ts";

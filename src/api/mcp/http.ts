@@ -16,7 +16,7 @@ import { shares } from "../../core/memory-shares.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import { type ByteAccount, ByteBudget } from "../rpc/byte-budget.ts";
 import { toConnectError } from "../rpc/connect-error.ts";
-import { nextTurn } from "../rpc/large/large-message.ts";
+import { nextTurn } from "../../system/tasks/next-turn.ts";
 import { orAborted } from "../../system/tasks/or-aborted.ts";
 import { cancelledBy, idOf, readMessage, replacementOf } from "./messages.ts";
 import { createMcpServer, type McpParts } from "./server.ts";

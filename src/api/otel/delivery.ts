@@ -5,11 +5,12 @@ import type { Reason } from "../../core/reasons.ts";
 import type { AppendInput } from "../../core/validate.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
 import { abortError } from "../rpc/connect-error.ts";
-import { nextTurn } from "../rpc/large/large-message.ts";
+import { nextTurn } from "../../system/tasks/next-turn.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { SerialQueue } from "../../system/tasks/serial.ts";
-import type { Delivered, LateRecords, Written } from "./late-records.ts";
-import { type Destination, type Item, listingsOf } from "./layout.ts";
+import type { Delivered, LateRecords, Written } from "../../answers/erasure/late/late-records.ts";
+import { listingsOf } from "./layout.ts";
+import type { Destination, Item } from "../../core/telemetry-destination.ts";
 import type { Outcome } from "./outcome.ts";
 import { batchesOf, entriesOf, type Run, runsOf } from "./runs.ts";
 
@@ -64,9 +65,7 @@ export async function deliver(
         for (const runs of batchesOf(runsOf(items)))
           await store({ contextId: destination.contextId, written }, runs, 0);
       };
-      const delivered = await (destination.traceId === ""
-        ? late.keepOutLogs(destination, write)
-        : late.keepOut(destination, write, overdue));
+      const delivered = await late.admit(destination, write, overdue);
       // Without an append, nothing else gives the event loop a turn.
       if (delivered.items.length === 0) await nextTurn();
       return delivered;

@@ -16,8 +16,8 @@ import { utf8Length } from "../../core/utf8.ts";
 import type { LateRecordParts } from "../../record/erasure/late-record-parts.ts";
 import { countHeaders } from "./count-headers.ts";
 import { segmentOf } from "./layout.ts";
-import { servicesUnder } from "./services.ts";
-import { nextTurn } from "../rpc/large/large-message.ts";
+import { servicesUnder } from "../../readers/trace-services.ts";
+import { nextTurn } from "../../system/tasks/next-turn.ts";
 import type { LossLog } from "../rpc/loss-log.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import {

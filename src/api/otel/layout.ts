@@ -10,7 +10,7 @@ import { conversationNameOf, ownDialectOf } from "../../readers/formats/otel/own
 import { pointerPayloadOf } from "../../readers/formats/otel/pointers.ts";
 import { requestUserOf, userOf } from "../../readers/formats/otel/span.ts";
 import { quote } from "../../core/errors.ts";
-import { conversationOf, genAiConversationAttribute } from "../../core/span-conversation.ts";
+import { conversationOf, genAiConversationAttribute } from "../../readers/formats/otel/span-conversation.ts";
 import { programOf } from "../../core/telemetry-program.ts";
 import { hashMark, segmentStartOf, serviceSegmentOf } from "../../core/trace-contexts.ts";
 import { encodeUtf8 } from "../../core/utf8.ts";
@@ -18,37 +18,7 @@ import { evaluationsIn } from "../../readers/feedback/evaluations.ts";
 import { type Message, overSetting, stepBytes, type Steps } from "./message.ts";
 import type { Outcome } from "./outcome.ts";
 import type { Signal } from "./schema.ts";
-
-export interface Item {
-  readonly key: Signal["key"] | "trace";
-  readonly payload: Uint8Array;
-  /** What its idempotency key is made of: ids and times, never contents. Empty for a log record without a time. */
-  readonly stamp: string;
-  /** Missing for a pointer. */
-  readonly place?: Place | undefined;
-  /** By the sender's clock. Missing if the record has no time. */
-  readonly startMs?: number | undefined;
-  /** True for the result of an evaluation that has no trace. */
-  readonly isLoneEvaluation?: boolean;
-}
-
-interface Place {
-  /** The context of the record's service. */
-  readonly service: string;
-  /** The context of the conversation that the record names. */
-  readonly conversation: string | undefined;
-  readonly user: string | undefined;
-  /** The parent of a span, or the span of a log record. */
-  readonly parentId: string | undefined;
-}
-
-/** What goes to one context. */
-export interface Destination {
-  readonly contextId: string;
-  readonly items: readonly Item[];
-  /** Empty unless it is the context of a trace. */
-  readonly traceId: string;
-}
+import type { Item, Destination } from "../../core/telemetry-destination.ts";
 
 interface Decoded {
   readonly name?: unknown;

@@ -15,17 +15,19 @@ import { type ByteAccount, ByteBudget } from "../rpc/byte-budget.ts";
 import { methodWrong } from "../rpc/http/refusals.ts";
 import { metadataHeader } from "../rpc/http/rest/append.ts";
 import { otlpEncoding, prefixHeader, prefixOf, type Receiver, scorePaths } from "../rpc/http/rest/otlp.ts";
-import { nextTurn } from "../rpc/large/large-message.ts";
+import { nextTurn } from "../../system/tasks/next-turn.ts";
 import { LossLog } from "../rpc/loss-log.ts";
 import { free, readBody } from "./body.ts";
 import { type Bounds, boundsOf } from "./bounds.ts";
 import { deliver } from "./delivery.ts";
 import { fromJson } from "./from-json.ts";
 import { fromProtobuf } from "./from-protobuf.ts";
-import { LateRecords } from "./late-records.ts";
-import { type Destination, layOut, listsOf } from "./layout.ts";
+import { LateRecords } from "../../answers/erasure/late/late-records.ts";
+import { layOut, listsOf } from "./layout.ts";
+import type { Destination } from "../../core/telemetry-destination.ts";
 import type { Steps } from "./message.ts";
 import { Outcome } from "./outcome.ts";
+import { keysOf } from "./runs.ts";
 import { logs, type Signal, traces } from "./schema.ts";
 
 export function createReceiver(requestMib: number, log: Pick<Log, "warn">, parts: LateRecordParts): Receiver {
@@ -37,7 +39,7 @@ export function createReceiver(requestMib: number, log: Pick<Log, "warn">, parts
     "OpenTelemetry requests",
   );
   const losses = new LossLog(log);
-  const late = new LateRecords(parts);
+  const late = new LateRecords(parts, keysOf);
   return async (request, path, pass) => {
     if (path.endsWith("/metrics"))
       throw refused("PATH_UNKNOWN", "the ledger stores traces and logs, but no metrics", {

@@ -22,6 +22,7 @@ import { digestOf } from "../halves/note.ts";
 import type { MarkParts } from "./mark-store.ts";
 import type { RecordLinks } from "./mark.ts";
 import { namedBy } from "./record-tree.ts";
+import { nextTurn } from "../../../system/tasks/next-turn.ts";
 
 export interface TraceRecord {
   links: RecordLinks;
@@ -152,8 +153,4 @@ function recordOf(contextId: string, record: ParsedRecord, facts: SpanFacts | un
 function segmentOf(name: unknown): string | undefined {
   const start = segmentStartOf(name);
   return start?.endsWith(hashMark) ? start + sha256Hex(String(name)) : start;
-}
-
-function nextTurn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
 }

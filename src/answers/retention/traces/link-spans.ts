@@ -6,7 +6,7 @@
  */
 
 import { typeName } from "../../../core/readable-payload.ts";
-import { genAiConversationAttribute } from "../../../core/span-conversation.ts";
+import { genAiConversationAttribute } from "../../../readers/formats/otel/span-conversation.ts";
 import { linkScopeName } from "../../../core/trace-contexts.ts";
 import { encodeUtf8 } from "../../../core/utf8.ts";
 import type { AppendInput } from "../../../core/validate.ts";

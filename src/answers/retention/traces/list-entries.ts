@@ -11,7 +11,7 @@ import { entryOf } from "../../../core/erasure.ts";
 import { asObject, firstText } from "../../../core/json-values.ts";
 import { limits } from "../../../core/limits.ts";
 import { typeName } from "../../../core/readable-payload.ts";
-import { conversationOf } from "../../../core/span-conversation.ts";
+import { conversationOf } from "../../../readers/formats/otel/span-conversation.ts";
 import { serviceSegmentOf, tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { decodeStored } from "../../../record/ledger/data-loss.ts";
 import { getDefaults, type LedgerApi } from "../../../record/ledger/ledger-api.ts";

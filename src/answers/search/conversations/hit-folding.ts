@@ -9,7 +9,7 @@ import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts
 import { telemetryRecordOf } from "../../../readers/formats/otel/telemetry-record.ts";
 import type { Entry } from "../../../core/entry.ts";
 import { limits } from "../../../core/limits.ts";
-import { conversationOf } from "../../../core/span-conversation.ts";
+import { conversationOf } from "../../../readers/formats/otel/span-conversation.ts";
 import { segmentStartOf, tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { type RepeatOptions, Repeats } from "../../../indexes/search/documents/repeats.ts";
 import type { MessageScope } from "../../../indexes/search/documents/shown-messages.ts";

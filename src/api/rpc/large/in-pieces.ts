@@ -21,7 +21,8 @@ import { totalAnswerBytes } from "../../../record/ledger/answer-pages.ts";
 import type { StoredEntry } from "../../../record/ledger/store-port.ts";
 import type { ByteAccount, ByteBudget, SlowAnswer } from "../byte-budget.ts";
 import { frameHeaderBytes, writeFrameHeader } from "../fast/plain-answers.ts";
-import { largeBytesMin, type LargeMessage, nextTurn } from "./large-message.ts";
+import { largeBytesMin, type LargeMessage } from "./large-message.ts";
+import { nextTurn } from "../../../system/tasks/next-turn.ts";
 
 const outgoingKey = createContextKey<OutgoingAnswer | undefined>(undefined);
 

@@ -19,6 +19,7 @@ import type { GetResult } from "../../../record/ledger/reader.ts";
 import type { StoredEntry } from "../../../record/ledger/store-port.ts";
 import { writeEntries } from "../fast/plain-answers.ts";
 import { create, toBinary, toJsonString, type MessageInitShape } from "@bufbuild/protobuf";
+import { nextTurn } from "../../../system/tasks/next-turn.ts";
 
 /**
  * Answers of this many bytes and more are counted, and made in pieces as their clients take them. Smaller ones are not: a
@@ -28,11 +29,6 @@ export const largeBytesMin = limits.watcherBufferBytes;
 
 /** A piece is about this long, so that making one holds up nobody. */
 const pieceBytes = 128 * 1024;
-
-/** Resolves when other work of the event loop had its turn. */
-export function nextTurn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
-}
 
 /**
  * A message that is never in memory as a whole in the form in which it is sent. It is made once for its client, because it gives

@@ -5,7 +5,7 @@
  */
 
 import { asObject, isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
-import { conversationOf } from "../../../core/span-conversation.ts";
+import { conversationOf } from "../../../readers/formats/otel/span-conversation.ts";
 import { programOf } from "../../../core/telemetry-program.ts";
 import { recordIn } from "../../../readers/formats/otel/telemetry-record.ts";
 

@@ -2,7 +2,8 @@ import { isWholeTrace } from "../../../readers/formats/otel/imported-traces.ts";
 import { TraceReader } from "../../../readers/formats/otel/trace-reader.ts";
 import { type Span, traceOf } from "../../../readers/formats/otel/trace.ts";
 import { serviceSegmentOf } from "../../../core/trace-contexts.ts";
-import { type Destination, segmentOf } from "../../../api/otel/layout.ts";
+import { segmentOf } from "../../../api/otel/layout.ts";
+import type { Destination } from "../../../core/telemetry-destination.ts";
 
 /** Counts the conversations and users of traces, whose spans may be spread over requests and files. */
 export class TraceTally {

@@ -1,11 +1,11 @@
 /**
  * The attributes in which each instrumentation tells the facts of a span. A span may mix dialects, so each fact is looked for in all
- * of them, in the order of the table. The ids of conversations are in `core/span-conversation.ts`.
+ * of them, in the order of the table. The ids of conversations are in `span-conversation.ts`.
  *
  * @module
  */
 
-import { metadataPrefixes, propertyPrefixes } from "../../../core/span-conversation.ts";
+import { metadataPrefixes, propertyPrefixes } from "./span-conversation.ts";
 import { cachedByName, type Count, countNamed } from "./vocabulary.ts";
 
 interface Dialect {

@@ -5,7 +5,7 @@
  */
 
 import { asObject } from "../../../core/json-values.ts";
-import { conversationOf, genAiConversationAttribute } from "../../../core/span-conversation.ts";
+import { conversationOf, genAiConversationAttribute } from "./span-conversation.ts";
 import { programOf } from "../../../core/telemetry-program.ts";
 import { hashMark, segmentStartOf, serviceSegmentOf } from "../../../core/trace-contexts.ts";
 import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";

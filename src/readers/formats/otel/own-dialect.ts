@@ -17,7 +17,7 @@ import {
   serviceKeyOf,
 } from "../../../core/attribute-names.ts";
 import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
-import { attributeValue, conversationOf } from "../../../core/span-conversation.ts";
+import { attributeValue, conversationOf } from "./span-conversation.ts";
 import { linkScopeName, tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { decoded, factList, factName } from "./attributes.ts";
 import { type Fact, namesOf } from "./dialects.ts";

@@ -7,7 +7,7 @@
 
 import type { Entry } from "../../../core/entry.ts";
 import { lastResult } from "../../../core/last-result.ts";
-import { conversationOf } from "../../../core/span-conversation.ts";
+import { conversationOf } from "./span-conversation.ts";
 import { type JsonObject, scalarText } from "../../../core/json-values.ts";
 import { factText } from "./attributes.ts";
 import type { Counts } from "./sent-counts.ts";

@@ -6,7 +6,7 @@
 
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
 import { lastResult } from "../../../core/last-result.ts";
-import { attributeValue } from "../../../core/span-conversation.ts";
+import { attributeValue } from "./span-conversation.ts";
 import { decodedAttribute, factName, factText, factValue } from "./attributes.ts";
 import { namesOf } from "./dialects.ts";
 import { hasSide, knownCountsIn } from "./sent-counts.ts";

@@ -6,7 +6,7 @@
 
 import { asList, asObject, type JsonObject, scalarText } from "../../../core/json-values.ts";
 import type { Labels } from "../../../core/labels.ts";
-import { attributeValue, metadataPrefixes, propertyPrefixes } from "../../../core/span-conversation.ts";
+import { attributeValue, metadataPrefixes, propertyPrefixes } from "./span-conversation.ts";
 import { LabelPool } from "../../labels/label-pool.ts";
 import { isLabelKey, MetadataLabels } from "../../../core/metadata-labels.ts";
 import { decodedAttribute, factText } from "./attributes.ts";

@@ -14,7 +14,7 @@ import {
   scalarText,
 } from "../../../core/json-values.ts";
 import { lastResult } from "../../../core/last-result.ts";
-import { attributeValue } from "../../../core/span-conversation.ts";
+import { attributeValue } from "./span-conversation.ts";
 import type { ExtraCounts, Finish, Tokens } from "../../message.ts";
 import { providerOf } from "../providers.ts";
 import { estimateIn } from "../response/cost.ts";

@@ -5,7 +5,7 @@
  */
 
 import type { Entry } from "../../../core/entry.ts";
-import { attributeValue } from "../../../core/span-conversation.ts";
+import { attributeValue } from "./span-conversation.ts";
 import { isJsonObject, type JsonObject, objectAt, scalarText } from "../../../core/json-values.ts";
 import { decodedPayload } from "../../../core/payload.ts";
 import { voltAgentScope, withVoltAgentNames } from "./voltagent.ts";

@@ -5,7 +5,7 @@
  */
 
 import { firstText, objectAt, scalarText } from "../../../core/json-values.ts";
-import { isNamedByFallback, releasedConversationOf } from "../../../core/span-conversation.ts";
+import { isNamedByFallback, releasedConversationOf } from "./span-conversation.ts";
 import { evaluationsIn } from "../../feedback/evaluations.ts";
 import type { FeedbackRecord } from "../../feedback/record.ts";
 import type { Message, Source } from "../../message.ts";

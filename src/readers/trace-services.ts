@@ -4,8 +4,8 @@
  * @module
  */
 
-import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
-import { nextTurn } from "../rpc/large/large-message.ts";
+import type { LedgerApi } from "../record/ledger/ledger-api.ts";
+import { nextTurn } from "../system/tasks/next-turn.ts";
 
 const servicesMax = 256;
 const pageSize = 16;

@@ -5,15 +5,15 @@
  * @module
  */
 
-import { digestOf } from "../../answers/erasure/halves/note.ts";
-import { TraceJudge } from "../../answers/erasure/late/judge.ts";
-import { LateTraces } from "../../answers/erasure/late/late-traces.ts";
-import { MarkFollower } from "../../answers/erasure/late/mark-follower.ts";
-import type { MarkParts } from "../../answers/erasure/late/mark-store.ts";
-import type { Cause, RecordLinks } from "../../answers/erasure/late/mark.ts";
-import { readStored } from "../../answers/erasure/late/trace-records.ts";
-import { chatNameOf } from "../../readers/twins/chat-name.ts";
-import type { Destination, Item } from "./layout.ts";
+import { digestOf } from "../halves/note.ts";
+import { TraceJudge } from "./judge.ts";
+import { LateTraces } from "./late-traces.ts";
+import { MarkFollower } from "./mark-follower.ts";
+import type { MarkParts } from "./mark-store.ts";
+import type { Cause, RecordLinks } from "./mark.ts";
+import { readStored } from "./trace-records.ts";
+import { chatNameOf } from "../../../readers/twins/chat-name.ts";
+import type { Destination, Item } from "../../../core/telemetry-destination.ts";
 
 /** Tells if an erasure on request has taken the span with an id. */
 export type ErasedSpans = () => Promise<(spanId: string) => boolean>;

@@ -5,8 +5,7 @@
  * @module
  */
 
-import { hash } from "node:crypto";
-import { idempotentId } from "../../core/entry-id.ts";
+import { idempotentId } from "../../../core/entry-id.ts";
 import {
   entryOf,
   erasedId,
@@ -14,20 +13,19 @@ import {
   erasureKey,
   isRequested,
   type RecordedErasure,
-} from "../../core/erasure.ts";
-import { LedgerError } from "../../core/errors.ts";
-import { hex } from "../../core/hex.ts";
-import { limits } from "../../core/limits.ts";
-import { tracePrefixOf } from "../../core/trace-contexts.ts";
-import { utf8Length } from "../../core/utf8.ts";
-import type { LateRecordParts } from "../../record/erasure/late-record-parts.ts";
-import { getDefaults, type GetRequest } from "../../record/ledger/ledger-api.ts";
-import type { StoredEntry } from "../../record/ledger/store-port.ts";
-import { nextTurn } from "../rpc/large/large-message.ts";
+} from "../../../core/erasure.ts";
+import { LedgerError } from "../../../core/errors.ts";
+import { hex } from "../../../core/hex.ts";
+import { limits } from "../../../core/limits.ts";
+import { tracePrefixOf } from "../../../core/trace-contexts.ts";
+import { utf8Length } from "../../../core/utf8.ts";
+import type { LateRecordParts } from "../../../record/erasure/late-record-parts.ts";
+import { getDefaults, type GetRequest } from "../../../record/ledger/ledger-api.ts";
+import type { StoredEntry } from "../../../record/ledger/store-port.ts";
+import { nextTurn } from "../../../system/tasks/next-turn.ts";
 import { type ErasedSpans, LateTurns } from "./late-turns.ts";
-import type { Destination, Item } from "./layout.ts";
-import { batchesOf, entriesOf, runsOf } from "./runs.ts";
-import { servicesUnder } from "./services.ts";
+import type { Destination, Item } from "../../../core/telemetry-destination.ts";
+import { servicesUnder } from "../../../readers/trace-services.ts";
 
 /** An entry that a request has added. */
 export interface Written {
@@ -44,6 +42,9 @@ export interface Delivered extends Destination {
 
 type Write = (items: readonly Item[], written: Written[]) => Promise<void>;
 
+/** Yields the idempotency keys of the entries that records become. */
+type KeysOf = (items: readonly Item[]) => AsyncIterable<string>;
+
 interface KnownErasures {
   /** Those on request. */
   readonly records: readonly RecordedErasure[];
@@ -53,17 +54,19 @@ interface KnownErasures {
 
 const knownTracesMax = 4096;
 const pageBytes = 256 * 1024;
-const hasher = { sha256: (bytes: Uint8Array): Uint8Array => hash("sha256", bytes, "buffer") };
+const hasher = { sha256: (bytes: Uint8Array): Uint8Array => Bun.CryptoHasher.hash("sha256", bytes) };
 
 export class LateRecords {
   readonly #parts: LateRecordParts;
+  readonly #keysOf: KeysOf;
   /** For recent traces: how many of their first entries are known to record no erasure on request. */
   readonly #checkedSizes = new Map<string, number>();
   readonly #turns: LateTurns;
   #rollbacks = 0;
 
-  constructor(parts: LateRecordParts) {
+  constructor(parts: LateRecordParts, keysOf: KeysOf) {
     this.#parts = parts;
+    this.#keysOf = keysOf;
     this.#turns = new LateTurns(parts);
   }
 
@@ -80,10 +83,16 @@ export class LateRecords {
   }
 
   /**
-   * Calls `write` with the records of a trace that are not late, and returns those that stay. `write` adds each new entry to its
+   * Calls `write` with the records that are not late, and returns those that stay. `write` adds each new entry to its
    * second argument. Entries that an erasure has overtaken are erased, also if `write` fails later, or else by the retry.
    */
-  async keepOut(trace: Destination, write: Write, signal: AbortSignal): Promise<Delivered> {
+  admit(destination: Destination, write: Write, signal: AbortSignal): Promise<Delivered> {
+    return destination.traceId === ""
+      ? this.#admitLogs(destination, write)
+      : this.#admitTrace(destination, write, signal);
+  }
+
+  async #admitTrace(trace: Destination, write: Write, signal: AbortSignal): Promise<Delivered> {
     const { contextId } = trace;
     const rollbacks = this.#forgetRolledBack();
     const afterSequence = BigInt(this.#checkedSizes.get(contextId) ?? 0);
@@ -110,8 +119,7 @@ export class LateRecords {
     return { ...trace, items, written, isOvertaken };
   }
 
-  /** As `keepOut`, for records without a trace. */
-  async keepOutLogs(destination: Destination, write: Write): Promise<Delivered> {
+  async #admitLogs(destination: Destination, write: Write): Promise<Delivered> {
     const late = this.#turns.lateLogsOf(destination);
     const items = (await this.#withoutLateEvaluations(destination)).filter((item) => !late.has(item));
     const written: Written[] = [];
@@ -206,12 +214,9 @@ export class LateRecords {
     });
     const written: Written[] = [];
     if (sequences.size === 0) return written;
-    for (const runs of batchesOf(runsOf(items))) {
-      await nextTurn();
-      for (const { idempotencyKey } of (await Array.fromAsync(entriesOf(runs, 0))).flat()) {
-        const sequence = sequences.get(idempotentId(contextId, idempotencyKey, hasher));
-        if (sequence !== undefined) written.push({ idempotencyKey, sequence });
-      }
+    for await (const idempotencyKey of this.#keysOf(items)) {
+      const sequence = sequences.get(idempotentId(contextId, idempotencyKey, hasher));
+      if (sequence !== undefined) written.push({ idempotencyKey, sequence });
     }
     return written;
   }

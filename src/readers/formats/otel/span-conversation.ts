@@ -4,8 +4,8 @@
  * @module
  */
 
-import { codexThreadOf, subagentsSessionOf } from "./telemetry-program.ts";
-import { unlessThrown } from "./unless-thrown.ts";
+import { codexThreadOf, subagentsSessionOf } from "../../../core/telemetry-program.ts";
+import { unlessThrown } from "../../../core/unless-thrown.ts";
 
 type Attributes = Readonly<Record<string, unknown>>;
 
