@@ -5,8 +5,7 @@
  */
 
 import type { Row } from "../../readers/rows/row.ts";
-import { readFailure } from "../../client/failure.ts";
-import { type LedgerError, quote } from "../../core/errors.ts";
+import { LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { conversationSegmentOf } from "../../readers/formats/otel/pointers.ts";
@@ -321,9 +320,8 @@ async function halvesOf(port: ErasurePort, id: string): Promise<readonly Half[]>
     const halves = await port.halvesOf(id);
     return halves.some((half) => half.id === id) ? halves : [];
   } catch (error) {
-    const { code, message } = readFailure(error);
-    if (code !== "DATA_LOSS") throw error;
-    port.gaps.add(`${id} may also be stored or traced under another id, which stays: ${message}`);
+    if (!(error instanceof LedgerError && error.code === "DATA_LOSS")) throw error;
+    port.gaps.add(`${id} may also be stored or traced under another id, which stays: ${error.message}`);
     return [];
   }
 }

@@ -1,4 +1,4 @@
-import { readFailure } from "../../client/failure.ts";
+import { LedgerError } from "../../core/errors.ts";
 import { contextsPerSet } from "../../record/ledger/context-set.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
 import { inLanes } from "../../system/in-lanes.ts";
@@ -13,7 +13,7 @@ export async function stateIn(
     const { head, hiddenAt } = await ledger.describe(contextId);
     return { size: BigInt(head.latest), isErased: hiddenAt === head.latest };
   } catch (error) {
-    if (readFailure(error).reason === "CONTEXT_NOT_FOUND") return undefined;
+    if (error instanceof LedgerError && error.facts.reason === "CONTEXT_NOT_FOUND") return undefined;
     throw error;
   }
 }

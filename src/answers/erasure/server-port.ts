@@ -11,7 +11,7 @@ import type { Pass } from "../../record/access/pass.ts";
 import { onContext, type Scope } from "../../record/access/scopes.ts";
 import type { Catalog } from "../../indexes/catalog/catalog.ts";
 import type { ChatCount } from "../../indexes/catalog/catalog-port.ts";
-import { readFailure } from "../../client/failure.ts";
+import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
 import { decodeUtf8 } from "../../core/utf8.ts";
 import type { EraseInput } from "../../record/erasure/erasures.ts";
@@ -338,7 +338,7 @@ export class ServerErasurePort implements ErasurePort {
       this.#addGaps(gaps);
       return halves;
     } catch (error) {
-      if (readFailure(error).reason === "CONVERSATION_NOT_FOUND") return [];
+      if (error instanceof LedgerError && error.facts.reason === "CONVERSATION_NOT_FOUND") return [];
       throw error;
     }
   }

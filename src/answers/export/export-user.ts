@@ -5,9 +5,8 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import { readFailure } from "../../client/failure.ts";
 import { counted } from "../../core/counted.ts";
-import { type LedgerError, quote } from "../../core/errors.ts";
+import { LedgerError, quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import { feedbackOwnerOf } from "../../readers/feedback/contexts.ts";
 import {
@@ -195,8 +194,9 @@ class Copy {
     try {
       return await readChat(reader, plans, this.#subject);
     } catch (error) {
-      const { code, reason, message } = readFailure(error);
-      if (reason !== "CONVERSATION_TOO_LARGE" && code !== "DATA_LOSS") throw error;
+      if (!(error instanceof LedgerError)) throw error;
+      const { code, facts, message } = error;
+      if (facts.reason !== "CONVERSATION_TOO_LARGE" && code !== "DATA_LOSS") throw error;
       this.#chatGaps.add(`${plans[0]?.id} is left out: ${message}`);
       return undefined;
     }

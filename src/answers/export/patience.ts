@@ -4,7 +4,7 @@
  * @module
  */
 
-import { readFailure } from "../../client/failure.ts";
+import { LedgerError } from "../../core/errors.ts";
 import { pause } from "../../client/pause.ts";
 
 const usualAttempts = 25;
@@ -51,6 +51,7 @@ async function waitAfter(
   signal: AbortSignal,
   attemptsMax = usualAttempts,
 ): Promise<void> {
-  if (attempts === attemptsMax || readFailure(error).reason !== "OVERLOADED") throw error;
+  if (attempts === attemptsMax || !(error instanceof LedgerError && error.facts.reason === "OVERLOADED"))
+    throw error;
   await pause(attempts * stepMs, signal);
 }

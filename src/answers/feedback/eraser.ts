@@ -5,7 +5,7 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import { readFailure } from "../../client/failure.ts";
+import { LedgerError } from "../../core/errors.ts";
 import { rangesOf } from "../erasure/ranges.ts";
 import type { Range } from "../erasure/port.ts";
 import type { EraseEntries } from "../erasure/server-port.ts";
@@ -69,7 +69,7 @@ async function presenceOf(ledger: Reader, contextId: string): Promise<"present" 
     await ledger.describe(contextId);
     return "present";
   } catch (error) {
-    if (readFailure(error).reason === "CONTEXT_NOT_FOUND") return "absent";
+    if (error instanceof LedgerError && error.facts.reason === "CONTEXT_NOT_FOUND") return "absent";
     if (lacksNodes(error)) return "unknown";
     throw error;
   }

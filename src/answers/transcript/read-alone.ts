@@ -4,7 +4,6 @@
  * @module
  */
 
-import { readFailure } from "../../client/failure.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { attributeNamesOf, type ConversationPort } from "../../readers/conversation.ts";
 import type { Conversation as Contents } from "../../readers/formats/conversation-reader.ts";
@@ -34,7 +33,11 @@ export async function readAlone(
       const { contents } = await reads.context(contextId, format, {});
       return { contents, after, damaged: [...damaged], keptBytes: reads.keptBytes };
     } catch (error) {
-      if (readFailure(error).reason !== "CONVERSATION_TOO_LARGE" || after >= range.through) throw error;
+      if (
+        !(error instanceof LedgerError && error.facts.reason === "CONVERSATION_TOO_LARGE") ||
+        after >= range.through
+      )
+        throw error;
       port.release();
       const left = Math.min(Number(range.through - after), port.options.entries);
       after = range.through - BigInt(Math.floor(left / 2));

@@ -6,7 +6,7 @@
  */
 
 import { readable } from "../../client/conversations.ts";
-import { readFailure } from "../../client/failure.ts";
+import { LedgerError } from "../../core/errors.ts";
 import type { ConversationSummary, ViewRequest } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import type { Caveat } from "../../readers/caveat.ts";
 import type {
@@ -106,7 +106,7 @@ export async function latestOf(ledger: Pick<LedgerApi, "describe">, contextId: s
   try {
     return BigInt((await ledger.describe(contextId)).head.latest);
   } catch (error) {
-    if (readFailure(error).code === "NOT_FOUND") return 0n;
+    if (error instanceof LedgerError && error.code === "NOT_FOUND") return 0n;
     throw error;
   }
 }
@@ -121,8 +121,9 @@ async function readPricedChat(
     const priced = pricedChatOf(halves, pricer);
     return { whole: priced && { ...priced, halves, keptBytes } };
   } catch (error) {
-    const { code, reason } = readFailure(error);
-    const obstacle = source === "otel" ? undefined : (obstacles[reason] ?? obstacles[code]);
+    if (!(error instanceof LedgerError)) throw error;
+    const { code, facts } = error;
+    const obstacle = source === "otel" ? undefined : (obstacles[facts.reason] ?? obstacles[code]);
     if (code !== "NOT_FOUND" && obstacle === undefined) throw error;
     reader.release();
     if (obstacle === undefined) return {};

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { readFailure } from "../../client/failure.ts";
+import { LedgerError } from "../../core/errors.ts";
 import type { Caveat } from "../caveat.ts";
 import type { Conversation, ConversationPort } from "../conversation.ts";
 import { conversationSegmentOf } from "../formats/otel/pointers.ts";
@@ -73,7 +73,10 @@ export async function withFeedback(
 
 /** Tells whether a call has failed because the nodes of its context do not answer. */
 export function lacksNodes(error: unknown): boolean {
-  return ["NO_HOME", "HOME_UNREACHABLE", "TOO_FEW_COPIES"].includes(readFailure(error).reason ?? "");
+  return (
+    error instanceof LedgerError &&
+    ["NO_HOME", "HOME_UNREACHABLE", "TOO_FEW_COPIES"].includes(error.facts.reason)
+  );
 }
 
 /** Returns the items that are not erased, also replaced ones and titles. */

@@ -6,7 +6,7 @@
  * @module
  */
 
-import { readFailure } from "../../../client/failure.ts";
+import { LedgerError } from "../../../core/errors.ts";
 import { halvesContextId } from "../../../core/own-contexts.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../core/utf8.ts";
 import type { Erasures } from "../../../record/erasure/erasures.ts";
@@ -131,7 +131,7 @@ export class NoteStore {
         request = { ...request, resumeToken };
       }
     } catch (error) {
-      if (readFailure(error).reason !== "CONTEXT_NOT_FOUND") throw error;
+      if (!(error instanceof LedgerError && error.facts.reason === "CONTEXT_NOT_FOUND")) throw error;
     }
   }
 }

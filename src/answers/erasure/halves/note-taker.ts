@@ -9,7 +9,7 @@ import type { Catalog } from "../../../indexes/catalog/catalog.ts";
 import { readRow } from "../../../indexes/catalog/read-row.ts";
 import { RelatedRows } from "../../../indexes/catalog/related-rows.ts";
 import type { Row } from "../../../readers/rows/row.ts";
-import { readFailure } from "../../../client/failure.ts";
+import { LedgerError } from "../../../core/errors.ts";
 import type { Clock } from "../../../core/ports.ts";
 import { refused } from "../../../core/reasons.ts";
 import type { Holder } from "../../../core/shared-pool.ts";
@@ -149,7 +149,7 @@ export class NoteTaker {
     try {
       return await new RelatedRows(withShortList(call), catalog).namesakesOf(id);
     } catch (error) {
-      if (readFailure(error).reason === "SCAN_INCOMPLETE") return undefined;
+      if (error instanceof LedgerError && error.facts.reason === "SCAN_INCOMPLETE") return undefined;
       throw error;
     }
   }
@@ -185,7 +185,7 @@ async function isMainContext(call: ReadingCall, id: string): Promise<boolean> {
     return (await conversationIdOf(port.outlines(), id)) === id;
   } catch (error) {
     // Its row tells what can still be read.
-    if (readFailure(error).code === "DATA_LOSS") return true;
+    if (error instanceof LedgerError && error.code === "DATA_LOSS") return true;
     throw error;
   }
 }

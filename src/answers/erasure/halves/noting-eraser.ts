@@ -6,7 +6,7 @@
  */
 
 import type { Pass } from "../../../record/access/pass.ts";
-import { readFailure } from "../../../client/failure.ts";
+import { asError } from "../../../core/errors.ts";
 import type { Log } from "../../../core/log.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { checkErase, type EraseInput } from "../../../record/erasure/erasures.ts";
@@ -36,7 +36,7 @@ export function notingEraser(eraseEntries: EraseEntries, parts: NoteParts, log: 
       signal.throwIfAborted();
       log.warn("a context is erased without a search for its traces or its stored chat", {
         contextId,
-        why: readFailure(error).message,
+        why: asError(error).message,
       });
       // The thread may be the only place that names its user.
       await attempt(loneNotes, (taker) => taker.noteContextAlone(contextId));
@@ -54,7 +54,7 @@ export function notingEraser(eraseEntries: EraseEntries, parts: NoteParts, log: 
         signal.throwIfAborted();
         log.warn("a context is erased without a note of its traces or its stored chat", {
           contextId,
-          why: readFailure(error).message,
+          why: asError(error).message,
         });
       }
     return await eraseEntries(pass, input, signal);

@@ -10,7 +10,7 @@ import type { ErasureSeries } from "../../../record/erasure/series.ts";
 import { RelatedRows } from "../../../indexes/catalog/related-rows.ts";
 import { openRows, type RowSource } from "../../../indexes/catalog/row-source.ts";
 import type { Row } from "../../../readers/rows/row.ts";
-import { readFailure } from "../../../client/failure.ts";
+import { asError } from "../../../core/errors.ts";
 import { chatNameOf } from "../../../readers/twins/chat-name.ts";
 import { MarkTaker } from "../late/take-marks.ts";
 import { type NoteParts, NoteTaker } from "./note-taker.ts";
@@ -180,7 +180,7 @@ export class ServerHalfLinks implements HalfLinks {
     } catch (error) {
       this.#signal.throwIfAborted();
       this.#gaps.add(
-        `what was stored or traced of deleted chats under other ids may stay: ${readFailure(error).message}`,
+        `what was stored or traced of deleted chats under other ids may stay: ${asError(error).message}`,
       );
       return [];
     }

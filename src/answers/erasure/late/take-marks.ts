@@ -6,9 +6,8 @@
 
 import type { Caller } from "../../../record/access/caller.ts";
 import type { Row } from "../../../readers/rows/row.ts";
-import { readFailure } from "../../../client/failure.ts";
 import { entryOf, retentionAuthor } from "../../../core/erasure.ts";
-import { LedgerError } from "../../../core/errors.ts";
+import { asError, LedgerError } from "../../../core/errors.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { getDefaults, type LedgerApi } from "../../../record/ledger/ledger-api.ts";
 import { pointedTrace } from "../../../readers/formats/otel/pointers.ts";
@@ -105,7 +104,7 @@ export class MarkTaker {
       return await this.#follower.store.leadsOf(user);
     } catch (error) {
       this.#signal.throwIfAborted();
-      gaps.add(`what has arrived since an earlier erasure may stay: ${readFailure(error).message}`);
+      gaps.add(`what has arrived since an earlier erasure may stay: ${asError(error).message}`);
       return [];
     }
   }

@@ -5,9 +5,8 @@
  * @module
  */
 
-import { readFailure } from "../../../client/failure.ts";
 import { retentionAuthor } from "../../../core/erasure.ts";
-import { asError } from "../../../core/errors.ts";
+import { asError, LedgerError } from "../../../core/errors.ts";
 import { shares } from "../../../core/memory-shares.ts";
 import { halvesContextId, isOwnContext } from "../../../core/own-contexts.ts";
 import { erases, type RetentionRule, roundMs } from "../../../core/retention.ts";
@@ -263,7 +262,8 @@ export class TraceRetention {
           await erasures.record({ ...record, contextId: id, from, to, ifLatest }, signal);
       return true;
     } catch (error) {
-      if (readFailure(error).reason === "ERASURE_UNFINISHED" && (await hasGrown())) return false;
+      if (error instanceof LedgerError && error.facts.reason === "ERASURE_UNFINISHED" && (await hasGrown()))
+        return false;
       throw error;
     }
   }
