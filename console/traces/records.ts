@@ -20,7 +20,8 @@ import {
   type TelemetryRecord,
 } from "../../src/readers/formats/otel/telemetry-record.ts";
 import { parseJson } from "../../src/readers/formats/values.ts";
-import { factsOf, type SpanFacts } from "../../src/readers/formats/otel/span.ts";
+import { factsOf } from "../../src/readers/formats/otel/span.ts";
+import type { SpanFacts } from "../../src/readers/formats/otel/span-facts.ts";
 import { shortened } from "../../src/core/json-view.ts";
 import { trimmed } from "../payload/json.ts";
 import { readingOf } from "../payload/reading.ts";

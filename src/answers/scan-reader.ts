@@ -9,7 +9,7 @@ import type { Row } from "../readers/rows/row.ts";
 import { silentNodesGap } from "../core/parsed-sentences.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import type { ScanCall } from "./scan/scan.ts";
-import type { ScanSlot } from "./scan/scan-pool.ts";
+import type { ScanSlot } from "./scan/scan-slot.ts";
 import type { ConversationCall } from "./conversation-call.ts";
 import { LedgerPort, type ReadingCall } from "../readers/ledger-port.ts";
 import { runTask } from "../readers/threads/reading-task.ts";

@@ -7,8 +7,7 @@ import type {
   TokenInfo,
   WhoAmIResponse,
 } from "../gen/converge/ledger/v1/access_pb.ts";
-import type { SendCall } from "./integrity-calls.ts";
-import type { CallOptions } from "./ledger-client.ts";
+import type { CallOptions, SendCall } from "./call.ts";
 
 export type AccessCallOptions = CallOptions;
 

@@ -6,8 +6,7 @@ import type {
   Fork,
   GetReplicationStatusResponse,
 } from "../gen/converge/ledger/v1/cluster_pb.ts";
-import type { SendCall } from "./integrity-calls.ts";
-import type { CallOptions } from "./ledger-client.ts";
+import type { CallOptions, SendCall } from "./call.ts";
 
 export type ClusterCallOptions = CallOptions;
 

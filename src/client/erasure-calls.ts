@@ -1,7 +1,7 @@
 import type { Client } from "@connectrpc/connect";
 import { defined } from "../core/defined.ts";
 import type { CompactResponse, EraseResponse, ErasureService } from "../gen/converge/ledger/v1/erasure_pb.ts";
-import type { SendCall } from "./integrity-calls.ts";
+import type { SendCall } from "./call.ts";
 import { randomKey } from "./random-id.ts";
 
 /** One entry by its sequence, a range with both ends inclusive, or the whole context. */

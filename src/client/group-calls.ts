@@ -9,8 +9,7 @@ import type {
   GroupMember,
   GroupMessage,
 } from "../gen/converge/ledger/v1/discovery_pb.ts";
-import type { SendCall } from "./integrity-calls.ts";
-import type { CallOptions } from "./ledger-client.ts";
+import type { CallOptions, SendCall } from "./call.ts";
 import { reconnecting } from "./lively-stream.ts";
 import { randomId } from "./random-id.ts";
 import type { RetryPolicy } from "./retry.ts";

@@ -8,7 +8,6 @@ export {
   type Appended,
   type AppendedBatch,
   type AppendOptions,
-  type CallOptions,
   createLedgerClient,
   type EntryOptions,
   type GetOptions,
@@ -18,6 +17,7 @@ export {
   type LoadOptions,
   type NewEntry,
 } from "./ledger-client.ts";
+export type { CallOptions } from "./call.ts";
 export type {
   ConversationCountOptions,
   ConversationCounts,

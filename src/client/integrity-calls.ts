@@ -1,5 +1,5 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import type { CallOptions as ConnectOptions, Client } from "@connectrpc/connect";
+import type { Client } from "@connectrpc/connect";
 import { defined } from "../core/defined.ts";
 import type {
   GetCheckpointResponse,
@@ -15,7 +15,7 @@ import type {
   TreeProfile,
   VerifyContextResponse,
 } from "../gen/converge/ledger/v1/integrity_pb.ts";
-import type { CallOptions } from "./ledger-client.ts";
+import type { CallOptions, SendCall } from "./call.ts";
 
 /** The log of a context, or the node's log of logs. */
 export type LogChoice = { readonly contextId: string } | { readonly nodeLog: true };
@@ -75,12 +75,6 @@ export interface IntegrityCalls {
   verifyContext(log: LogChoice, options?: IntegrityCallOptions): AsyncIterable<VerifyContextResponse>;
   verifierKeys(log: LogChoice, options?: IntegrityCallOptions): Promise<GetVerifierKeysResponse>;
 }
-
-/** Sends one call, again if that does no harm. */
-export type SendCall = <T>(
-  signal: AbortSignal | undefined,
-  send: (how: ConnectOptions) => Promise<T>,
-) => Promise<T>;
 
 /** Returns the calls of IntegrityService. */
 export function integrityCalls(service: Client<typeof IntegrityService>, call: SendCall): IntegrityCalls {

@@ -6,7 +6,8 @@ import type {
   MembershipService,
   MembersResponse,
 } from "../gen/converge/ledger/v1/membership_pb.ts";
-import type { IntegrityCallOptions, SendCall } from "./integrity-calls.ts";
+import type { IntegrityCallOptions } from "./integrity-calls.ts";
+import type { SendCall } from "./call.ts";
 import { type MemberWatchItem, type MemberWatchOptions, watchMembers } from "./member-watch.ts";
 import type { RetryPolicy } from "./retry.ts";
 

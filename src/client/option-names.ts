@@ -8,12 +8,12 @@ import { type FilterTable, filtersOf } from "../core/filters/filter.ts";
 import { countFilters, listFilters, usageFilters } from "../core/filters/tables.ts";
 import type {
   AppendOptions,
-  CallOptions,
   EntryOptions,
   GetOptions,
   LedgerClient,
   LedgerClientOptions,
 } from "./ledger-client.ts";
+import type { CallOptions } from "./call.ts";
 import type { ConsumeOptions } from "./consume.ts";
 import type { FilterOptions } from "./conversations.ts";
 import type { SearchOptions } from "./search.ts";

@@ -20,7 +20,8 @@ import { type CauseMessage, readReference } from "./causes.ts";
 import type { LedgerEntry } from "./entry.ts";
 import type { EraseOptions } from "./erasure-calls.ts";
 import { readFailure } from "./failure.ts";
-import type { AppendOptions, CallOptions, EntryOptions, LedgerClient } from "./ledger-client.ts";
+import type { AppendOptions, EntryOptions, LedgerClient } from "./ledger-client.ts";
+import type { CallOptions } from "./call.ts";
 import {
   entriesOfValue,
   joinBytes,

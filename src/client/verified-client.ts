@@ -11,7 +11,8 @@
 import type { CauseMessage } from "./causes.ts";
 import { CheckpointFollower, type CheckpointStore, memoryCheckpoints } from "./checkpoint-follower.ts";
 import type { LedgerEntry } from "./entry.ts";
-import type { AppendOptions, CallOptions, LedgerClient } from "./ledger-client.ts";
+import type { AppendOptions, LedgerClient } from "./ledger-client.ts";
+import type { CallOptions } from "./call.ts";
 import { type EntryMessage, entryMessage, type NewEntry } from "./new-entry.ts";
 import { ProvenErasures } from "./proven-erasures.ts";
 import {

@@ -7,7 +7,7 @@
 import { createClient } from "@connectrpc/connect";
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import { cpSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import type { BackupServer, Progress } from "../../src/record/backup/backup-tools.ts";
+import type { BackupServer, Progress } from "../../src/record/backup/backup-ports.ts";
 import { directoryPlace } from "../../src/record/backup/places/directory-place.ts";
 import type { Place } from "../../src/record/backup/places/place.ts";
 import { restoreBackup, verifyBackup } from "../../src/record/backup/restore-backup.ts";

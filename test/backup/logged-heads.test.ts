@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import type { BackupServer } from "../../src/record/backup/backup-tools.ts";
+import type { BackupServer } from "../../src/record/backup/backup-ports.ts";
 import { LoggedHeads } from "../../src/record/backup/logged-heads.ts";
 import { runOf } from "../../src/record/backup/runs.ts";
 import { type HeadRecord, headRecord } from "../../src/core/tlog/records.ts";

@@ -6,7 +6,7 @@
 
 import { create, type DescMethod } from "@bufbuild/protobuf";
 import { createClient, type Transport } from "@connectrpc/connect";
-import type { BackupServer, Progress } from "../../src/record/backup/backup-tools.ts";
+import type { BackupServer, Progress } from "../../src/record/backup/backup-ports.ts";
 import { directoryPlace } from "../../src/record/backup/places/directory-place.ts";
 import type { Place } from "../../src/record/backup/places/place.ts";
 import { openBackup, type SavedBackup } from "../../src/record/backup/saved-backup.ts";

@@ -1,7 +1,7 @@
 import { fromJsonString, toJsonString } from "@bufbuild/protobuf";
 import { describe, expect, test } from "bun:test";
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
-import type { BackupServer, Progress } from "../../src/record/backup/backup-tools.ts";
+import type { BackupServer, Progress } from "../../src/record/backup/backup-ports.ts";
 import { leftoverPieces, ofKind } from "../../src/record/backup/file-names.ts";
 import { fillStore } from "../../src/record/backup/fill-store.ts";
 import { formatManifest } from "../../src/record/backup/manifest.ts";

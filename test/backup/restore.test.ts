@@ -1,6 +1,6 @@
 import { describe, expect, spyOn, test } from "bun:test";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import type { Progress } from "../../src/record/backup/backup-tools.ts";
+import type { Progress } from "../../src/record/backup/backup-ports.ts";
 import { fillStore } from "../../src/record/backup/fill-store.ts";
 import {
   restoreBackup,

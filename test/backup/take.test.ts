@@ -1,6 +1,6 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { describe, expect, spyOn, test } from "bun:test";
-import type { BackupServer } from "../../src/record/backup/backup-tools.ts";
+import type { BackupServer } from "../../src/record/backup/backup-ports.ts";
 import { FileWriter } from "../../src/record/backup/file-writer.ts";
 import type { Place } from "../../src/record/backup/places/place.ts";
 import { runOf } from "../../src/record/backup/runs.ts";

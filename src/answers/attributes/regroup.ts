@@ -25,7 +25,7 @@ import { entryMessageOf, LedgerPort, type ReadingCall } from "../../readers/ledg
 import { getDefaults, type LedgerApi } from "../../record/ledger/ledger-api.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { withKey } from "../retention/traces/list-entries.ts";
-import type { ScanSlot } from "../scan/scan-pool.ts";
+import type { ScanSlot } from "../scan/scan-slot.ts";
 import { serviceListsAfter } from "./service-lists.ts";
 
 export interface Regrouping extends NamedService {

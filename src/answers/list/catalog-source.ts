@@ -11,7 +11,8 @@ import type { ListedRow, Row } from "../../readers/rows/row.ts";
 import { hasWantedSteps, spendOfChat } from "./chat-steps.ts";
 import { rankOfSpend } from "./order.ts";
 import { type Question, usersOf } from "./question.ts";
-import { type Chat, type ChatSource, chatsOfRows, type ListCall, listedUnder } from "./source.ts";
+import { type ChatSource, chatsOfRows, type ListCall, listedUnder } from "./source.ts";
+import type { Chat } from "./chat.ts";
 
 const rowsPerRead = 200;
 

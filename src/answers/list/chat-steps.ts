@@ -17,7 +17,7 @@ import { failsConversation, ownTimesOf } from "../../readers/summary.ts";
 import { joinedSteps } from "../../readers/twins/step-pairs.ts";
 import { hasSeveralUsers, stepsOfUser } from "./own-part.ts";
 import type { Question } from "./question.ts";
-import type { Chat } from "./source.ts";
+import type { Chat } from "./chat.ts";
 
 /** As a value of `tool`, `model` or `error`, it selects the steps that have none. */
 const unnamed = "-";

@@ -8,7 +8,7 @@ import { quote } from "../../core/errors.ts";
 import { refused } from "../../core/reasons.ts";
 import { changedFilesMax, pathLengthMax } from "../../readers/files/changed-files.ts";
 import { fileNameOf, isSameFile, normalPath } from "../../readers/files/paths.ts";
-import type { Chat } from "./source.ts";
+import type { Chat } from "./chat.ts";
 
 const field = "changed_file";
 const pathsMax = 1000;

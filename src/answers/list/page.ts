@@ -12,7 +12,8 @@ import { spendOfChat } from "./chat-steps.ts";
 import { comesAfter } from "./order.ts";
 import type { Question } from "./question.ts";
 import type { Candidate, Ranking } from "./ranking.ts";
-import type { Chat, ChatSource, ListCall } from "./source.ts";
+import type { ChatSource, ListCall } from "./source.ts";
+import type { Chat } from "./chat.ts";
 import type { TextFilter } from "./text-filter.ts";
 import { verdictOf } from "./verdict.ts";
 

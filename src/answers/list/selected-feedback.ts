@@ -10,7 +10,7 @@ import { joinedStepFeedback } from "../../readers/feedback/of-steps.ts";
 import type { Row } from "../../readers/rows/row.ts";
 import { selectedSteps } from "./chat-steps.ts";
 import type { Question } from "./question.ts";
-import type { Chat } from "./source.ts";
+import type { Chat } from "./chat.ts";
 
 /** Takes the feedback of the whole chat. Steps have no scores, so those stay. */
 export function feedbackOfSelected(

@@ -6,16 +6,17 @@
 
 import type { CallerCatalog } from "../../indexes/catalog/catalog-port.ts";
 import type { RowPosition } from "../../record/store/catalog-store.ts";
-import type { ListedRow, Row } from "../../readers/rows/row.ts";
+import type { Row } from "../../readers/rows/row.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
 import type { Pricer } from "../../readers/prices/pricer.ts";
 import type { CallerIndex } from "../../indexes/search/index-port.ts";
-import type { ScanSlot } from "../scan/scan-pool.ts";
+import type { ScanSlot } from "../scan/scan-slot.ts";
 import type { ReadingCall } from "../../readers/ledger-port.ts";
 import type { ConversationCall } from "../conversation-call.ts";
 import type { ScanReader } from "../scan-reader.ts";
 import { orderedHalves } from "../../readers/twins/step-pairs.ts";
 import type { Question } from "./question.ts";
+import type { Chat } from "./chat.ts";
 
 export interface ListCall extends ReadingCall {
   readonly ledger: LedgerApi;
@@ -43,14 +44,6 @@ export function listCallOf(
     slot,
     gaps: new Set(),
   };
-}
-
-/** A conversation, with its twins if the question joins them. */
-export interface Chat<Half extends Row = ListedRow> {
-  /** The half whose id is listed: the first that has the prefix. */
-  readonly listed: Half;
-  /** The stored half is the first. */
-  readonly halves: readonly Half[];
 }
 
 export interface Batch {

@@ -22,7 +22,8 @@ import { LedgerPort } from "../../readers/ledger-port.ts";
 import { joinedChat, readHalves } from "../../readers/twins/chat.ts";
 import { gapTextOf, undecidedText } from "./gaps.ts";
 import { messagesOfUser } from "./own-part.ts";
-import type { Chat, ChatSource, ListCall } from "./source.ts";
+import type { ChatSource, ListCall } from "./source.ts";
+import type { Chat } from "./chat.ts";
 
 /** The chats of so many contexts are looked up. With more, matches are frequent enough for a walk through the list. */
 const lookedUpMax = 500;

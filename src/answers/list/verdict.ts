@@ -17,7 +17,7 @@ import { mayHideUser } from "./hidden-user.ts";
 import { hasSeveralUsers, summaryOfUser } from "./own-part.ts";
 import type { Question } from "./question.ts";
 import { feedbackOfSelected } from "./selected-feedback.ts";
-import type { Chat } from "./source.ts";
+import type { Chat } from "./chat.ts";
 
 /** Without a summary or a gap, the chat is not listed. */
 interface Verdict {

@@ -8,7 +8,7 @@ import { firstIndexWhere } from "../../core/bisect.ts";
 import { compareCodePoints } from "../../core/entry.ts";
 import { coversContext, coversPrefix } from "../../core/index-patterns.ts";
 import type { Located } from "../../indexes/search/index-port.ts";
-import type { ScanSlot } from "./scan-pool.ts";
+import type { ScanSlot } from "./scan-slot.ts";
 
 /** Sequences of one context, both inclusive. */
 export interface Stretch {

@@ -8,7 +8,7 @@ import { compareCodePoints } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
 import { compareRecent, type RecentPosition } from "../../core/recent-position.ts";
 import type { ContextInfo, LedgerApi, RecentPage } from "../../record/ledger/ledger-api.ts";
-import type { ScanSlot } from "./scan-pool.ts";
+import type { ScanSlot } from "./scan-slot.ts";
 
 const firstPageContexts = 64;
 /** Leaves room for the contexts that a page gains before it is read again. */

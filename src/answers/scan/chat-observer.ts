@@ -8,7 +8,7 @@ import type { StretchedRows, ViewQuery } from "../../indexes/catalog/catalog-por
 import type { ListedRow, Row } from "../../readers/rows/row.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import type { ClaimLog, Claims } from "./claim-log.ts";
-import type { ScanSlot } from "./scan-pool.ts";
+import type { ScanSlot } from "./scan-slot.ts";
 
 export type LineReader = (ids: readonly string[]) => Promise<readonly ListedRow[]>;
 

@@ -13,7 +13,7 @@ import type { Counter } from "./counter.ts";
 import { EntryCount } from "./entry-count.ts";
 import type { Counted } from "./grouping.ts";
 import { ValueJoiner } from "./joined-values.ts";
-import type { ScanSlot } from "./scan-pool.ts";
+import type { ScanSlot } from "./scan-slot.ts";
 import type { ScanCall } from "./scan.ts";
 import { SelectionReader } from "./selection-reader.ts";
 import { StepCount } from "./step-count.ts";

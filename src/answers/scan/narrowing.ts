@@ -7,7 +7,7 @@
 
 import type { Located } from "../../indexes/search/index-port.ts";
 import { CandidateSet } from "./candidate-set.ts";
-import type { ScanSlot } from "./scan-pool.ts";
+import type { ScanSlot } from "./scan-slot.ts";
 
 export interface CandidateLookUp {
   /** It takes about as long as reading this many entries. */

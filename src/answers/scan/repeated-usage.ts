@@ -1,5 +1,6 @@
 import { repeatingSpans } from "../../readers/formats/otel/calls.ts";
-import { factsOf, type SpanFacts } from "../../readers/formats/otel/span.ts";
+import { factsOf } from "../../readers/formats/otel/span.ts";
+import type { SpanFacts } from "../../readers/formats/otel/span-facts.ts";
 import { telemetryRecordOf } from "../../readers/formats/otel/telemetry-record.ts";
 import { pageEntriesMax, type SelectionReader, type Unread } from "./selection-reader.ts";
 

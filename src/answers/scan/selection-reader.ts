@@ -26,7 +26,7 @@ import { changedContexts } from "./changed-contexts.ts";
 import { Gaps, gapsRemedy } from "./gaps.ts";
 import { indexCandidates } from "./index-candidates.ts";
 import { type CandidateLookUp, Narrowing } from "./narrowing.ts";
-import type { ScanSlot } from "./scan-pool.ts";
+import type { ScanSlot } from "./scan-slot.ts";
 
 export type ScannedLedger = Pick<LedgerApi, "get" | "list" | "listRecent" | "describe">;
 

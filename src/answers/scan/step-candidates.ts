@@ -15,7 +15,7 @@ import type { StepFilter } from "../steps/step-filter.ts";
 import type { StepMatcher } from "../steps/step-matcher.ts";
 import { indexCandidates } from "./index-candidates.ts";
 import type { CandidateLookUp } from "./narrowing.ts";
-import type { ScanSlot } from "./scan-pool.ts";
+import type { ScanSlot } from "./scan-slot.ts";
 
 interface StepSources extends Pick<ReadingCall, "ledger"> {
   readonly catalog?: CallerCatalog | undefined;

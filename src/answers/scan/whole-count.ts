@@ -18,7 +18,7 @@ import type { CountBounds, CountPage, CountRequest } from "./count-request.ts";
 import { Counter } from "./counter.ts";
 import { roundingError } from "./distribution.ts";
 import { type GroupOrder, groupOrderOf } from "./group-order.ts";
-import type { ScanSlot } from "./scan-pool.ts";
+import type { ScanSlot } from "./scan-slot.ts";
 import type { ScanCall } from "./scan.ts";
 import type { CountPlace } from "./tokens.ts";
 

@@ -4,7 +4,7 @@ import type { Period } from "../../core/period.ts";
 import type { CallUsage, GetUsageReportRequest, UsageReport } from "../../gen/converge/ledger/v1/usage_pb.ts";
 import { isCall, type Pricer } from "../../readers/prices/pricer.ts";
 import type { DistributionMemory } from "../scan/distribution.ts";
-import type { ScanSlot } from "../scan/scan-pool.ts";
+import type { ScanSlot } from "../scan/scan-slot.ts";
 import type { TimeZone } from "../scan/time-buckets.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { CallGroups } from "./call-groups.ts";

@@ -8,7 +8,7 @@ import {
   ModelNameUsageSchema,
 } from "../../gen/converge/ledger/v1/usage_pb.ts";
 import type { DistributionMemory } from "../scan/distribution.ts";
-import type { ScanSlot } from "../scan/scan-pool.ts";
+import type { ScanSlot } from "../scan/scan-slot.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { DurationSet } from "./durations.ts";
 

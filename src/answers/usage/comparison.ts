@@ -18,7 +18,7 @@ import {
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { timeNsOf } from "../../readers/rows/step-values.ts";
 import { unsigned } from "../../readers/summary.ts";
-import type { ScanSlot } from "../scan/scan-pool.ts";
+import type { ScanSlot } from "../scan/scan-slot.ts";
 import { type FailureCount, failureGroupKeyOf } from "./failure-groups.ts";
 import { heaviestFirst } from "./heaviest.ts";
 import { NewFailures } from "./new-failures.ts";

@@ -6,7 +6,7 @@
 
 import { firstIndexWhere } from "../../core/bisect.ts";
 import { compareCodePoints } from "../../core/entry.ts";
-import type { ScanSlot } from "../scan/scan-pool.ts";
+import type { ScanSlot } from "../scan/scan-slot.ts";
 
 export interface Weighted {
   readonly id: string;

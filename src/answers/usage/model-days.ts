@@ -3,7 +3,7 @@ import { compareCodePoints } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
 import { type DayUsage, DayUsageSchema } from "../../gen/converge/ledger/v1/usage_pb.ts";
 import type { Pricer } from "../../readers/prices/pricer.ts";
-import type { ScanSlot } from "../scan/scan-pool.ts";
+import type { ScanSlot } from "../scan/scan-slot.ts";
 import type { TimeZone } from "../scan/time-buckets.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { Consumption } from "./consumption.ts";

@@ -14,7 +14,7 @@ import type { StepRow } from "../../readers/rows/step-rows.ts";
 import type { RowTimes } from "../../record/store/catalog-store.ts";
 import type { ChatObserver, LineReader, RowKeeper, SharedTally } from "../scan/chat-observer.ts";
 import type { ClaimLog } from "../scan/claim-log.ts";
-import type { ScanSlot } from "../scan/scan-pool.ts";
+import type { ScanSlot } from "../scan/scan-slot.ts";
 import type { KeptParts } from "./kept-parts.ts";
 import type { PeriodUsage } from "./period-usage.ts";
 import { firstWholeMsOf, planReuse, type ReusePlan, type ReuseRequest } from "./reuse-plan.ts";

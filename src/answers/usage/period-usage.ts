@@ -23,7 +23,7 @@ import {
 import { isCall, type Pricer, reportedCostOf } from "../../readers/prices/pricer.ts";
 import type { ChatObserver, LineReader } from "../scan/chat-observer.ts";
 import type { DistributionMemory } from "../scan/distribution.ts";
-import type { ScanSlot } from "../scan/scan-pool.ts";
+import type { ScanSlot } from "../scan/scan-slot.ts";
 import { halvesOf } from "../../readers/rows/chat-pairing.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { userOf, userValueOf } from "../../readers/rows/step-values.ts";

@@ -24,7 +24,7 @@ import { CountPart } from "../scan/count-part.ts";
 import { checkCountRequest, type CountBounds, type CountRequest } from "../scan/count-request.ts";
 import { Counter } from "../scan/counter.ts";
 import { type DistributionMemory, roundingError } from "../scan/distribution.ts";
-import type { ScanSlot } from "../scan/scan-pool.ts";
+import type { ScanSlot } from "../scan/scan-slot.ts";
 import type { ScanCall } from "../scan/scan.ts";
 import { TimeZone } from "../scan/time-buckets.ts";
 import { type CountPlace, parseWholeToken } from "../scan/tokens.ts";

@@ -12,7 +12,7 @@ import { limits } from "../../core/limits.ts";
 import { type Spender, SpenderSchema } from "../../gen/converge/ledger/v1/usage_pb.ts";
 import type { Pricer } from "../../readers/prices/pricer.ts";
 import type { LineReader } from "../scan/chat-observer.ts";
-import type { ScanSlot } from "../scan/scan-pool.ts";
+import type { ScanSlot } from "../scan/scan-slot.ts";
 import { halvesOf } from "../../readers/rows/chat-pairing.ts";
 import type { StepRow } from "../../readers/rows/step-rows.ts";
 import { Consumption } from "./consumption.ts";

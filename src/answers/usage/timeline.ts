@@ -14,7 +14,7 @@ import {
   type UsageReport,
 } from "../../gen/converge/ledger/v1/usage_pb.ts";
 import { unsigned } from "../../readers/summary.ts";
-import type { ScanSlot } from "../scan/scan-pool.ts";
+import type { ScanSlot } from "../scan/scan-slot.ts";
 import type { TimeZone } from "../scan/time-buckets.ts";
 import type { TurnUsage } from "./turn-usage.ts";
 

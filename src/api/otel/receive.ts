@@ -14,7 +14,8 @@ import type { LateRecordParts } from "../../record/erasure/late-record-parts.ts"
 import { type ByteAccount, ByteBudget } from "../rpc/byte-budget.ts";
 import { methodWrong } from "../rpc/http/refusals.ts";
 import { metadataHeader } from "../rpc/http/rest/append.ts";
-import { otlpEncoding, prefixHeader, prefixOf, type Receiver, scorePaths } from "../rpc/http/rest/otlp.ts";
+import { otlpEncoding, prefixHeader, prefixOf, scorePaths } from "../rpc/http/rest/otlp.ts";
+import type { Receiver } from "../rpc/http/rest/route.ts";
 import { nextTurn } from "../../system/tasks/next-turn.ts";
 import { LossLog } from "../rpc/loss-log.ts";
 import { free, readBody } from "./body.ts";

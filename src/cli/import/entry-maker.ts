@@ -3,7 +3,7 @@ import { limits } from "../../core/limits.ts";
 import { checkAppend, checkContextId } from "../../core/validate.ts";
 import { isLongId } from "../../readers/formats/plain/import.ts";
 import type { Draft, RecordKind } from "../../readers/formats/import-shape.ts";
-import type { ImportOptions } from "../commands/import.ts";
+import type { ImportOptions } from "./grammar.ts";
 import { isDayOrMonthFirst, isoTimeOf } from "./source-time.ts";
 
 export interface ImportedEntry {

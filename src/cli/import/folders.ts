@@ -8,7 +8,7 @@ import { statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { asError } from "../../core/errors.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
-import type { ImportOptions } from "../commands/import.ts";
+import type { ImportOptions } from "./grammar.ts";
 import { InputError } from "../errors.ts";
 import { filesBelow } from "../files-below.ts";
 import { notify } from "../notices.ts";

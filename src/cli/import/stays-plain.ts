@@ -5,7 +5,7 @@
  */
 
 import { isJsonText, utf8Of } from "../../core/readable-payload.ts";
-import type { ImportOptions } from "../commands/import.ts";
+import type { ImportOptions } from "./grammar.ts";
 import { placeKey } from "./entry-maker.ts";
 import type { InputRun } from "./import-source.ts";
 import { hasEntries, isStored } from "./is-stored.ts";

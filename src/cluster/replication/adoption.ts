@@ -3,7 +3,7 @@ import { commonPrefix, moved, peerDamaged } from "./difference.ts";
 import type { Follower } from "./follower.ts";
 import { packedHashes } from "./incoming-rows.ts";
 import type { LocalCopy } from "./local-copy.ts";
-import { fewEntries } from "./parts.ts";
+import { fewEntries } from "./timing.ts";
 import { compareEpochs, type Epoch, sameEpoch } from "../rules/epoch.ts";
 import type { AdoptRequest, PeerRow, Position } from "../rules/peer-messages.ts";
 import type { ForkRecord, Replica } from "../store/tables.ts";

@@ -1,6 +1,7 @@
 import { type ContextUses, Follower } from "./follower.ts";
 import { HolderSwitch } from "./holder-switch.ts";
-import { askHolding, logFailure, type ReplicationParts, replicationTiming } from "./parts.ts";
+import { askHolding, logFailure, type ReplicationParts } from "./parts.ts";
+import { replicationTiming } from "./timing.ts";
 import { beingCopied, notHome, tooFewHolders } from "./refusals.ts";
 import { CatchUp, type NewContext, takeOver } from "./takeover.ts";
 import { compareEpochs } from "../rules/epoch.ts";

@@ -6,7 +6,7 @@ import type { ContextState } from "../../record/ledger/context-state.ts";
 import { adopt, cut } from "./adoption.ts";
 import { Leader, type LeaderUses } from "./leader.ts";
 import { LocalCopy } from "./local-copy.ts";
-import type { ReplicationCounts } from "./open-contexts.ts";
+import type { ReplicationCounts } from "./counts.ts";
 import { askHolding, type ReplicationParts } from "./parts.ts";
 import { SerialQueue } from "../../system/tasks/serial.ts";
 import type {

@@ -1,7 +1,8 @@
 import { commonPrefix } from "./difference.ts";
 import type { LocalCopy } from "./local-copy.ts";
 import type { MarkSweeps } from "./mark-sweeps.ts";
-import { askHolding, fewEntries, replicationTiming } from "./parts.ts";
+import { askHolding } from "./parts.ts";
+import { fewEntries, replicationTiming } from "./timing.ts";
 import type { PeerPipe } from "./peer-pipe.ts";
 import { holdersLeft } from "./promise-round.ts";
 import { copiesMissing, isBelow, minCopiesMissing } from "./refusals.ts";

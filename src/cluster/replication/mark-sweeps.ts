@@ -5,7 +5,7 @@
  * @module
  */
 
-import { replicationTiming } from "./parts.ts";
+import { replicationTiming } from "./timing.ts";
 import type { Clock } from "../../core/ports.ts";
 
 /** A sweep waits longer the more contexts the one before had. */

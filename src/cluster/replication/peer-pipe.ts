@@ -3,7 +3,8 @@ import { limits } from "../../core/limits.ts";
 import { hasReason } from "../rules/failures.ts";
 import { AdoptionQueue } from "./adoption-queue.ts";
 import type { Leader } from "./leader.ts";
-import { logFailure, type ReplicationParts, replicationTiming, Retry } from "./parts.ts";
+import { logFailure, type ReplicationParts, Retry } from "./parts.ts";
+import { replicationTiming } from "./timing.ts";
 import type { Lead } from "../rules/lead.ts";
 import type { AdoptRequest, ReplicateItem } from "../rules/peer-messages.ts";
 

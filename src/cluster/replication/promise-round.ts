@@ -2,7 +2,8 @@ import { compareEpochs, type Epoch, laterEpoch, noEpoch } from "../rules/epoch.t
 import type { LedgerError } from "../../core/errors.ts";
 import { promisesRequired } from "../../core/write-copies.ts";
 import { isWorthAsking, Locations, mustWaitFor } from "./locations.ts";
-import { type ReplicationParts, replicationTiming } from "./parts.ts";
+import type { ReplicationParts } from "./parts.ts";
+import { replicationTiming } from "./timing.ts";
 import { deposed, notHome, tooFewHolders, unheard } from "./refusals.ts";
 import type { PrepareResult } from "../rules/peer-messages.ts";
 import { bestCandidate, type Candidate, PromiseCount } from "../rules/takeover.ts";

@@ -2,7 +2,7 @@ import { refused } from "../../core/reasons.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { copiesRequired } from "../../core/write-copies.ts";
 import { ofContext } from "../rules/failures.ts";
-import { fewEntries } from "./parts.ts";
+import { fewEntries } from "./timing.ts";
 import type { Lead } from "../rules/lead.ts";
 import type { ClusterView, CopyRules } from "../rules/view.ts";
 

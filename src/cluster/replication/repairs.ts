@@ -7,7 +7,7 @@
 
 import { joinBytes } from "../../core/join-bytes.ts";
 import type { PeerRequest } from "../peers/messages.ts";
-import { pagesOf } from "./parts.ts";
+import { pagesOf } from "./pages.ts";
 import { asked } from "./incoming-rows.ts";
 import { checkTree } from "./tree-check.ts";
 import type { PeerRow } from "../rules/peer-messages.ts";

@@ -15,8 +15,10 @@ import {
   placedHolders,
 } from "./locations.ts";
 import { MarkSweeps } from "./mark-sweeps.ts";
-import { OpenContexts, ReplicationCounts } from "./open-contexts.ts";
-import { askHolding, logFailure, type ReplicationParts, replicationTiming } from "./parts.ts";
+import { OpenContexts } from "./open-contexts.ts";
+import { ReplicationCounts } from "./counts.ts";
+import { askHolding, logFailure, type ReplicationParts } from "./parts.ts";
+import { replicationTiming } from "./timing.ts";
 import { PeerPipe } from "./peer-pipe.ts";
 import { PlacedCopies } from "./placed-copies.ts";
 import { Rebalancer } from "./rebalancer.ts";

@@ -2,7 +2,8 @@ import { limits } from "../../core/limits.ts";
 import type { StoredEntry } from "../../record/ledger/store-port.ts";
 import type { PeerRequest } from "../peers/messages.ts";
 import type { ContextReplica } from "./context-replica.ts";
-import { fewEntries, type ReplicationParts } from "./parts.ts";
+import type { ReplicationParts } from "./parts.ts";
+import { fewEntries } from "./timing.ts";
 import type { RowRange } from "./repairs.ts";
 import { delay } from "../../system/tasks/delay.ts";
 

@@ -18,7 +18,7 @@ import { type File, PieceSchema, type SavedLog } from "../../gen/converge/backup
 import { type Head, nodeLogId, type Store, type StoredEntry, type WholeStore } from "../ledger/store-port.ts";
 import { emptyFrontier, frontierRoot } from "../../core/merkle/frontier.ts";
 import { emptyRoot } from "../../core/merkle/tree-profile.ts";
-import type { Progress } from "./backup-tools.ts";
+import type { Progress } from "./backup-ports.ts";
 import { newestSmall } from "./piece-merger.ts";
 import { revokedKey } from "./removals/removal-finder.ts";
 import { rowsOf } from "./runs.ts";

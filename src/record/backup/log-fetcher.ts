@@ -20,7 +20,7 @@ import type {
   BackupRange,
   BackupRun,
 } from "../../gen/converge/ledger/v1/backup_pb.ts";
-import type { BackupServer } from "./backup-tools.ts";
+import type { BackupServer } from "./backup-ports.ts";
 import type { LoggedHeads } from "./logged-heads.ts";
 import type { Erasures } from "./piece-eraser.ts";
 import { rowsOf } from "./runs.ts";

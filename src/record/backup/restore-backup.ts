@@ -29,7 +29,7 @@ import { nodeOrigin } from "../../core/tlog/origin.ts";
 import { formatVerifierKey } from "../../core/tlog/verifier-key.ts";
 import { createOwnFile, dataPaths, directoryError } from "../store/data-directory.ts";
 import { replaceFile, syncDirectory } from "../../system/replace-file.ts";
-import type { Progress } from "./backup-tools.ts";
+import type { Progress } from "./backup-ports.ts";
 import { fillStore } from "./fill-store.ts";
 import type { Place, Waiting } from "./places/place.ts";
 import { type AppliedRemovals, applyRemovals } from "./removals/apply-removals.ts";

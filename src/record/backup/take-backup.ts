@@ -22,7 +22,7 @@ import { nodeLogId } from "../ledger/store-port.ts";
 import { formatKeyText, type NodeKeySet } from "../proofs/keys/ed25519.ts";
 import { readNodeKeys } from "../proofs/keys/node-keys.ts";
 import { parseVerifierKey } from "../../core/tlog/verifier-key.ts";
-import type { BackupServer, Progress } from "./backup-tools.ts";
+import type { BackupServer, Progress } from "./backup-ports.ts";
 import { leftoverPieces, numberOf, ofKind } from "./file-names.ts";
 import { FileWriter } from "./file-writer.ts";
 import { reuseLeftovers } from "./leftover-pieces.ts";

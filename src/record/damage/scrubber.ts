@@ -7,7 +7,7 @@
 
 import { limits } from "../../core/limits.ts";
 import type { Random } from "../../core/ports.ts";
-import type { LedgerInside } from "../ledger/ledger.ts";
+import type { LedgerCore } from "../ledger/ledger-core.ts";
 import { type AuditPace, orderFault } from "./order-audit.ts";
 import { ScrubPace, turnEntries, weightOf, workOf } from "./scrub-pace.ts";
 import { randomStart } from "./scrub-start.ts";
@@ -21,6 +21,7 @@ import {
   type StoredContext,
   StoreError,
 } from "../ledger/store-port.ts";
+import type { Verification } from "./verification.ts";
 
 /** Takes verified entries and their weight. Resolves with false to end the check. */
 export type ScreenPace = (entries: number, weight: number) => Promise<boolean>;
@@ -33,7 +34,8 @@ export interface Screener {
   isOrderIntact(pace: AuditPace): Promise<boolean | undefined>;
 }
 
-export interface ScrubberParts extends Pick<LedgerInside, "clock" | "verification" | "damage"> {
+export interface ScrubberParts extends Pick<LedgerCore, "clock" | "damage"> {
+  readonly verification: Verification;
   readonly store: Pick<Store, "head" | "list" | "order" | "changes">;
   /** Of the processes that share a store, one scrubs. */
   readonly others?: Pick<OtherWriters, "doesUpkeep"> | undefined;

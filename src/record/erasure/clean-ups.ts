@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { LedgerInside } from "../ledger/ledger.ts";
+import type { LedgerCore } from "../ledger/ledger-core.ts";
 import type { ErasureStep } from "../ledger/store-port.ts";
 import { singleFlight } from "../../system/tasks/serial.ts";
 import type { DerivedData, SequenceRange } from "./derived-data.ts";
@@ -19,7 +19,7 @@ export interface Pass {
   holds(): boolean;
 }
 
-export interface CleanUpParts extends Pick<LedgerInside, "store" | "repairOrder"> {
+export interface CleanUpParts extends Pick<LedgerCore, "store" | "repairOrder"> {
   /** Undefined for a store that has no indexes. */
   readonly derived?: DerivedData;
 }

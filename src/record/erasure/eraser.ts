@@ -12,7 +12,7 @@ import { erasuresOf } from "../damage/erasure-records.ts";
 import { judgePage, type RawPage, readRawPage } from "../damage/verification-page.ts";
 import type { ContextState } from "../ledger/context-state.ts";
 import { entryDamaged } from "../ledger/data-loss.ts";
-import type { LedgerInside } from "../ledger/ledger.ts";
+import type { LedgerCore } from "../ledger/ledger-core.ts";
 import { type ErasureStep, type PendingErasure, type StoredEntry, StoreError } from "../ledger/store-port.ts";
 import { orAborted } from "../../system/tasks/or-aborted.ts";
 import { inSameTurn } from "../../system/tasks/same-turn.ts";
@@ -22,16 +22,17 @@ import { type CleanUpParts, CleanUps, type Pass } from "./clean-ups.ts";
 import { inTurns } from "./in-turns.ts";
 import { pendingPages } from "./pending-pages.ts";
 import { applies, RecordChains } from "./record-checks.ts";
+import type { Loader } from "../snapshots/loader.ts";
 
 type ErasedContext = Pick<ContextState, "id" | "head" | "cuts" | "shared" | "pin">;
 
-export interface EraserParts extends CleanUpParts, Pick<LedgerInside, "hasher"> {
+export interface EraserParts extends CleanUpParts, Pick<LedgerCore, "hasher"> {
   readonly contexts: { load(contextId: string): Promise<ErasedContext> };
-  readonly clock: Pick<LedgerInside["clock"], "yield">;
-  readonly damage: Pick<LedgerInside["damage"], "load" | "verified">;
+  readonly clock: Pick<LedgerCore["clock"], "yield">;
+  readonly damage: Pick<LedgerCore["damage"], "load" | "verified">;
   /** Is given what `contexts` has returned. */
   readonly watches: { advanced(state: ErasedContext, entries: readonly StoredEntry[]): void };
-  readonly loader: Pick<LedgerInside["loader"], "abandonOvertaken">;
+  readonly loader: Pick<Loader, "abandonOvertaken">;
 }
 
 interface CarryOutOptions {

@@ -3,12 +3,12 @@ import { limits } from "../../core/limits.ts";
 import type { RetentionRule } from "../../core/retention.ts";
 import { erasuresOf } from "../damage/erasure-records.ts";
 import { judgeRows } from "../damage/verification-rows.ts";
-import type { LedgerInside } from "../ledger/ledger.ts";
+import type { LedgerCore } from "../ledger/ledger-core.ts";
 import type { StoredContext } from "../ledger/store-port.ts";
 import { type Due, nextRound } from "./context-schedule.ts";
 import { applies, type RecordChains } from "./record-checks.ts";
 
-export interface ExpiryParts extends Pick<LedgerInside, "store" | "clock" | "hasher"> {
+export interface ExpiryParts extends Pick<LedgerCore, "store" | "clock" | "hasher"> {
   readonly chains: RecordChains;
 }
 

@@ -6,7 +6,7 @@
  */
 
 import { sameBytes } from "../../core/same-bytes.ts";
-import type { LedgerInside } from "../ledger/ledger.ts";
+import type { LedgerCore } from "../ledger/ledger-core.ts";
 import type { StoredContext } from "../ledger/store-port.ts";
 
 /** The newest entry of a context at one moment. */
@@ -24,13 +24,13 @@ const contextsMax = 100_000;
 
 /** The sightings for one rule of retention. */
 export class FutureTimes {
-  readonly #parts: Pick<LedgerInside, "store" | "clock">;
+  readonly #parts: Pick<LedgerCore, "store" | "clock">;
   readonly #ageMs: number;
   /** By context, the oldest first. */
   #lastRound = new Map<string, readonly Sighting[]>();
   #thisRound = new Map<string, readonly Sighting[]>();
 
-  constructor(parts: Pick<LedgerInside, "store" | "clock">, ageMs: number) {
+  constructor(parts: Pick<LedgerCore, "store" | "clock">, ageMs: number) {
     this.#parts = parts;
     this.#ageMs = ageMs;
   }

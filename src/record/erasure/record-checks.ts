@@ -7,9 +7,9 @@
 import type { Erasure, RecordedErasure } from "../../core/erasure.ts";
 import { erasuresOf } from "../damage/erasure-records.ts";
 import { judgePage, readRawPage } from "../damage/verification-page.ts";
-import type { LedgerInside } from "../ledger/ledger.ts";
+import type { LedgerCore } from "../ledger/ledger-core.ts";
 
-type CheckParts = Pick<LedgerInside, "store" | "hasher">;
+type CheckParts = Pick<LedgerCore, "store" | "hasher">;
 
 /** A chain with fewer records is read again instead of remembered. */
 const rememberedLinksMin = 4;

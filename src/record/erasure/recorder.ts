@@ -8,14 +8,14 @@ import type { CheckedInput } from "../../core/validate.ts";
 import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
 import { readRawPage } from "../damage/verification-page.ts";
 import type { Planned } from "../ledger/commit-unit.ts";
-import type { LedgerInside } from "../ledger/ledger.ts";
+import type { LedgerCore } from "../ledger/ledger-core.ts";
 import { planEntries } from "../ledger/plan-entries.ts";
 import type { Head, StoredEntry } from "../ledger/store-port.ts";
 import { type EraseInput, nothingToErase, type Recorded } from "./erasures.ts";
 import { applies, checkedTime } from "./record-checks.ts";
 
 type RecorderParts = Pick<
-  LedgerInside,
+  LedgerCore,
   "store" | "contexts" | "appender" | "committer" | "clock" | "hasher" | "origin"
 >;
 

@@ -1,7 +1,7 @@
 import { compareCodePoints } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
 import type { ContextInfo, ContextPage, UncommittedTail } from "./ledger-api.ts";
-import type { LedgerInside } from "./ledger.ts";
+import type { LedgerCore } from "./ledger-core.ts";
 import { checkListRange } from "./request-checks.ts";
 import { fromStoreError, rethrowForClient } from "./store-failure.ts";
 import type { ListRange, Store, StoredContext } from "./store-port.ts";
@@ -10,7 +10,7 @@ type Listed = StoredContext & Pick<ContextInfo, "hiddenAt">;
 
 /** Lists contexts in the byte order of their ids, each as far as its entries may be seen. Rejects with LedgerError. */
 export async function listContexts(
-  { store, clock, contexts: table }: Pick<LedgerInside, "store" | "clock" | "contexts">,
+  { store, clock, contexts: table }: Pick<LedgerCore, "store" | "clock" | "contexts">,
   range: ListRange,
 ): Promise<Omit<ContextPage, "contexts"> & { readonly contexts: readonly Listed[] }> {
   const limit = checkListRange(range);

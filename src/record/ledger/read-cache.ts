@@ -16,7 +16,7 @@ import { isWellFormed } from "../damage/verification-rows.ts";
 import type { ContextState } from "./context-state.ts";
 import { decodeStored } from "./data-loss.ts";
 import { EntryRun } from "./entry-run.ts";
-import type { LedgerInside } from "./ledger.ts";
+import type { LedgerCore } from "./ledger-core.ts";
 import type { Head, ReadRange, StoredEntry } from "./store-port.ts";
 
 interface CachedContext {
@@ -36,8 +36,8 @@ interface CachedContext {
   heir: Holder | undefined;
 }
 
-interface CacheParts extends Pick<LedgerInside, "store" | "repairOrder"> {
-  readonly damage: Pick<LedgerInside["damage"], "load" | "first" | "onFound">;
+interface CacheParts extends Pick<LedgerCore, "store" | "repairOrder"> {
+  readonly damage: Pick<LedgerCore["damage"], "load" | "first" | "onFound">;
 }
 
 const contextBytes = 1024;

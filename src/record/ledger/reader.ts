@@ -15,7 +15,7 @@ import { Turns } from "../../system/tasks/turns.ts";
 import { type Page, readAnswer } from "./answer-pages.ts";
 import type { ContextState, ContextTable } from "./context-state.ts";
 import { entryDamaged, entryMissing } from "./data-loss.ts";
-import type { LedgerInside } from "./ledger.ts";
+import type { LedgerCore } from "./ledger-core.ts";
 import type { ReadCache } from "./read-cache.ts";
 import { fromStoreError, historyReplaced } from "./store-failure.ts";
 import {
@@ -78,7 +78,9 @@ export class Reader {
   /** The start of the last entry's hash, once a cursor at the end was confirmed. Such cursors come again and again. */
   readonly #confirmedEnds = new WeakMap<Head, string>();
 
-  constructor(parts: Pick<LedgerInside, "store" | "contexts" | "clock" | "cache"> & { damage: KnownDamage }) {
+  constructor(
+    parts: Pick<LedgerCore, "store" | "contexts" | "clock"> & { cache: ReadCache; damage: KnownDamage },
+  ) {
     this.#cache = parts.cache;
     this.#store = parts.store;
     this.#contexts = parts.contexts;

@@ -10,14 +10,14 @@ import { checkText } from "../../core/validate.ts";
 import { endsWithWholeErasure, pendingRecords } from "../erasure/pending-records.ts";
 import { afterErasures, tailsOf } from "./context-lists.ts";
 import type { ContextInfo, RecentPage, UncommittedTail } from "./ledger-api.ts";
-import type { LedgerInside } from "./ledger.ts";
+import type { LedgerCore } from "./ledger-core.ts";
 import { checkListLimit } from "./request-checks.ts";
 import { fromStoreError } from "./store-failure.ts";
 import type { LastChangedRange, Store, StoredContext } from "./store-port.ts";
 
 /** Lists the contexts of one store, each as far as its entries may be seen. Rejects with LedgerError. */
 export async function listRecent(
-  { store, clock, contexts: table }: Pick<LedgerInside, "store" | "clock" | "contexts">,
+  { store, clock, contexts: table }: Pick<LedgerCore, "store" | "clock" | "contexts">,
   range: LastChangedRange,
 ): Promise<RecentPage> {
   const limit = checkRecentRange(range);

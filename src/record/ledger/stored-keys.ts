@@ -1,7 +1,7 @@
 import { idempotentId } from "../../core/entry-id.ts";
 import { erasedId } from "../../core/erasure.ts";
 import { checkContextId } from "../../core/validate.ts";
-import type { LedgerInside } from "./ledger.ts";
+import type { LedgerCore } from "./ledger-core.ts";
 import { fromStoreError } from "./store-failure.ts";
 
 /** The store answers with whole entries, of up to 4 MiB each. */
@@ -9,7 +9,7 @@ const keysAtOnce = 64;
 
 /** Returns those of the idempotency keys that have an entry in this node's copy of a context, erased or not. */
 export async function storedKeys(
-  { store, contexts, hasher }: Pick<LedgerInside, "store" | "contexts" | "hasher">,
+  { store, contexts, hasher }: Pick<LedgerCore, "store" | "contexts" | "hasher">,
   contextId: string,
   keys: readonly string[],
 ): Promise<string[]> {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { LedgerInside } from "../ledger/ledger.ts";
+import type { LedgerCore } from "../ledger/ledger-core.ts";
 import type { Reader } from "../ledger/reader.ts";
 import type { OtherWriters } from "../ledger/store-port.ts";
 import { Checkpoints } from "./checkpoints.ts";
@@ -14,11 +14,13 @@ import { ledgerIntegrity } from "./ledger-integrity.ts";
 import { NodeLog } from "./node-log.ts";
 import { Trees } from "./trees.ts";
 import type { Outsiders } from "./two-step-proofs.ts";
+import type { Verification } from "../damage/verification.ts";
 
 export interface ProofsParts extends Pick<
-  LedgerInside,
-  "store" | "contexts" | "committer" | "clock" | "hasher" | "verification"
+  LedgerCore,
+  "store" | "contexts" | "committer" | "clock" | "hasher"
 > {
+  readonly verification: Verification;
   readonly others?: Pick<OtherWriters, "beginReading"> | undefined;
   readonly reader: Reader;
   readonly signer: CheckpointSigner;

@@ -5,7 +5,7 @@
  */
 
 import { describe, expect, spyOn, test } from "bun:test";
-import { replicationTiming } from "../../../src/cluster/replication/parts.ts";
+import { replicationTiming } from "../../../src/cluster/replication/timing.ts";
 import { ReplicatedWorld } from "../support/replicated-world.ts";
 import { RecordingSink } from "../../support/ledger-sink.ts";
 import { pieces, snapshotOf } from "../../support/ledger-snapshot.ts";

@@ -2,11 +2,8 @@ import { expect, mock, test } from "bun:test";
 import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import type { Replicas } from "../../../src/cluster/replication/replicas.ts";
 import type { Replica } from "../../../src/cluster/store/tables.ts";
-import {
-  AntiEntropy,
-  antiEntropyTiming,
-  DigestKeeper,
-} from "../../../src/cluster/replication/anti-entropy.ts";
+import { AntiEntropy, DigestKeeper } from "../../../src/cluster/replication/anti-entropy.ts";
+import { antiEntropyTiming } from "../../../src/cluster/replication/timing.ts";
 import { FakeParts, unreachable } from "./fake-parts.ts";
 
 const epoch = { counter: 1, nodeId: "a" };

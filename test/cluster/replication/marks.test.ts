@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import type { PeerRequest } from "../../../src/cluster/peers/messages.ts";
 import { MarkSweeps, sweptContextsMax } from "../../../src/cluster/replication/mark-sweeps.ts";
-import { replicationTiming } from "../../../src/cluster/replication/parts.ts";
+import { replicationTiming } from "../../../src/cluster/replication/timing.ts";
 import type { ReplicateItem, ReplicateResult } from "../../../src/cluster/rules/peer-messages.ts";
 import { placementOrder } from "../../../src/cluster/rules/placement.ts";
 import { append, hasher } from "../../support/ledger-world.ts";

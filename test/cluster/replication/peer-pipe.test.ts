@@ -3,7 +3,7 @@ import { LedgerError } from "../../../src/core/errors.ts";
 import { limits } from "../../../src/core/limits.ts";
 import { delay } from "../../../src/system/tasks/delay.ts";
 import { shortAdoptionsMax } from "../../../src/cluster/replication/adoption-queue.ts";
-import { replicationTiming } from "../../../src/cluster/replication/parts.ts";
+import { replicationTiming } from "../../../src/cluster/replication/timing.ts";
 import { PeerPipe, type PipedContext } from "../../../src/cluster/replication/peer-pipe.ts";
 import { Lead } from "../../../src/cluster/rules/lead.ts";
 import type { ReplicateItem, ReplicateResult } from "../../../src/cluster/rules/peer-messages.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import type { ContextReplica } from "../../../src/cluster/replication/context-replica.ts";
 import type { Found, Locations } from "../../../src/cluster/replication/locations.ts";
-import { ReplicationCounts } from "../../../src/cluster/replication/open-contexts.ts";
+import { ReplicationCounts } from "../../../src/cluster/replication/counts.ts";
 import { dropIfHeld, isAbandoned, Rebalancer, takeUp } from "../../../src/cluster/replication/rebalancer.ts";
 import type { Replicas } from "../../../src/cluster/replication/replicas.ts";
 import { noEpoch } from "../../../src/cluster/rules/epoch.ts";

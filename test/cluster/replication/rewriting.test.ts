@@ -2,7 +2,7 @@ import type { PeerAnswer } from "../../../src/cluster/peers/messages.ts";
 import { sharedOf } from "../../../src/cluster/replication/shared-context.ts";
 import { decodeEntry, encodeEntry } from "../../../src/core/entry-wire.ts";
 import { contentHash } from "../../../src/core/entry.ts";
-import { ReplicationCounts } from "../../../src/cluster/replication/open-contexts.ts";
+import { ReplicationCounts } from "../../../src/cluster/replication/counts.ts";
 import { Rewriter, type RewriterParts } from "../../../src/cluster/replication/repair-keeper.ts";
 import { contextId, flipped, type RepairNode, RepairWorld, textOf } from "./repair-world.ts";
 import { factsOf, hasher, input } from "../../support/ledger-world.ts";

@@ -1,7 +1,7 @@
 /** One of three nodes does not answer, and gossip still calls it alive. All times are simulated. */
 
 import { expect, spyOn, test } from "bun:test";
-import { replicationTiming } from "../../../src/cluster/replication/parts.ts";
+import { replicationTiming } from "../../../src/cluster/replication/timing.ts";
 import { assert } from "../../../src/core/assert.ts";
 import { CalmCluster } from "../../sim/ledger/calm-cluster.ts";
 import { contextsNamed, runningOn, ThreeNodes } from "./three-nodes.ts";

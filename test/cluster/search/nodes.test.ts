@@ -3,7 +3,7 @@
 import { Database } from "bun:sqlite";
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { createLedgerClient, type LedgerClient, type SearchOptions } from "../../../src/client/index.ts";
-import { rebalancerTiming } from "../../../src/cluster/replication/rebalancer.ts";
+import { rebalancerTiming } from "../../../src/cluster/replication/timing.ts";
 import { dataPaths } from "../../../src/record/store/data-directory.ts";
 import { expectOverview } from "../../search/overview/overview-checks.ts";
 import { expectSearchByConversation } from "../../search/search-checks.ts";

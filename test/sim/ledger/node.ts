@@ -1,9 +1,8 @@
 import type { ClusterLedger } from "../../../src/cluster/forwarding/cluster-ledger.ts";
 import type { SilenceDetector } from "../../../src/cluster/peers/silence-detector.ts";
-import type { AntiEntropyTiming } from "../../../src/cluster/replication/anti-entropy.ts";
+import type { AntiEntropyTiming, RebalancerTiming } from "../../../src/cluster/replication/timing.ts";
 import type { ReplicationParts } from "../../../src/cluster/replication/parts.ts";
 import type { SoleCopies } from "../../../src/cluster/replication/placed-copies.ts";
-import type { RebalancerTiming } from "../../../src/cluster/replication/rebalancer.ts";
 import type { PeerAnswers, Replication } from "../../../src/cluster/replication/replication.ts";
 import type { CopyRules } from "../../../src/cluster/rules/view.ts";
 import type { SharedLedger } from "../../../src/cluster/shared-ledger.ts";

@@ -13,7 +13,7 @@ import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
 import { ownDialectOf } from "../../../readers/formats/otel/own-dialect.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../../../record/ledger/ledger-api.ts";
 import { sha256Hex } from "../../../system/sha256.ts";
-import type { SpanFacts } from "../../../readers/formats/otel/span.ts";
+import type { SpanFacts } from "../../../readers/formats/otel/span-facts.ts";
 import { type ParsedRecord, sequencesOf, TraceReader } from "../../../readers/formats/otel/trace-reader.ts";
 import { entryMessageOf } from "../../../readers/ledger-port.ts";
 import { outlinePort, readTrace } from "../../../readers/read-context.ts";

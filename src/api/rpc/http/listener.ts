@@ -15,7 +15,8 @@ import { rawPath, refusal, refuseGrpc, refuseHost, refusePath } from "./refusals
 import { afterBody, hasRoomForBody } from "./received-body.ts";
 import type { FromFront } from "./tls-front.ts";
 import { onceEnded } from "./event-stream.ts";
-import { createRest, type RestParts } from "./rest/routes.ts";
+import { createRest } from "./rest/routes.ts";
+import type { RestParts } from "./rest/route.ts";
 import { cutVanishedClients, withKeepAlive } from "./vanished-clients.ts";
 import { createFastFetch, type FastFetchParts, type General } from "./fast-fetch.ts";
 import type { Pass } from "../../../record/access/pass.ts";

@@ -14,7 +14,7 @@ import { identify } from "../../../readers/members.ts";
 import { outlinePort } from "../../../readers/read-context.ts";
 import { isJsonText, utf8Of } from "../../../core/readable-payload.ts";
 import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
-import type { ImportOptions } from "../../commands/import.ts";
+import type { ImportOptions } from "../grammar.ts";
 import type { Session } from "../../session.ts";
 import { placeKey } from "../entry-maker.ts";
 import { hasEntries, isStored, storedAs } from "../is-stored.ts";

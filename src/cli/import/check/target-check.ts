@@ -6,7 +6,7 @@
 
 import { readFailure } from "../../../client/failure.ts";
 import { quote } from "../../../core/errors.ts";
-import type { ImportOptions } from "../../commands/import.ts";
+import type { ImportOptions } from "../grammar.ts";
 import { isCallError, type Session } from "../../session.ts";
 import { countText } from "../../text.ts";
 import type { ImportedEntry } from "../entry-maker.ts";

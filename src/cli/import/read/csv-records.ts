@@ -5,7 +5,7 @@
  */
 
 import { quote } from "../../../core/errors.ts";
-import type { ImportOptions } from "../../commands/import.ts";
+import type { ImportOptions } from "../grammar.ts";
 import { chatHeaderBelowTitle, checkSecondRow, joinedHeader } from "./csv-header.ts";
 import { DecimalCheck, withDecimalPoint } from "./csv-numbers.ts";
 import { type CsvRow, readCsvRows } from "./csv-rows.ts";

@@ -9,7 +9,7 @@ import { isMessage } from "../../../readers/formats/plain/import.ts";
 import { Fields } from "../../../readers/formats/record-fields.ts";
 import { quote } from "../../../core/errors.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
-import type { ImportOptions } from "../../commands/import.ts";
+import type { ImportOptions } from "../grammar.ts";
 import { columnNames, columnsNamed, looseName } from "./names.ts";
 import { isDate } from "./row-time.ts";
 import { Speakers } from "./speakers.ts";

@@ -7,7 +7,7 @@
 import { chatsPrefix, isMessage } from "../../../readers/formats/plain/import.ts";
 import { Fields } from "../../../readers/formats/record-fields.ts";
 import { quote } from "../../../core/errors.ts";
-import type { ImportOptions } from "../../commands/import.ts";
+import type { ImportOptions } from "../grammar.ts";
 import type { Session } from "../../session.ts";
 import { peek } from "../read/peek.ts";
 import type { SourceRecord } from "../read/record.ts";

@@ -1,4 +1,4 @@
-import type { ImportOptions } from "../../commands/import.ts";
+import type { ImportOptions } from "../grammar.ts";
 import { columnNames, looseName, usualRoleOf } from "./names.ts";
 
 /** Gives the cells of one column their roles. */

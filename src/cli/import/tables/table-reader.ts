@@ -9,7 +9,7 @@ import { chatsPrefix, isLongId } from "../../../readers/formats/plain/import.ts"
 import { Fields } from "../../../readers/formats/record-fields.ts";
 import { asError, quote } from "../../../core/errors.ts";
 import { fieldTimeNs } from "../../../core/field-time.ts";
-import type { ImportOptions } from "../../commands/import.ts";
+import type { ImportOptions } from "../grammar.ts";
 import { unreadableTimeText } from "../entry-maker.ts";
 import { writtenTimeName } from "../fingerprint.ts";
 import { LineError, type SourceRecord } from "../read/record.ts";

@@ -7,7 +7,7 @@
 import { jsonOf, type Message, type Part } from "../../message.ts";
 import type { Abridger } from "../abridger.ts";
 import type { Side, SpanContents } from "./span-contents.ts";
-import type { SpanFacts } from "./span.ts";
+import type { SpanFacts } from "./span-facts.ts";
 import { Values } from "./tool-likeness.ts";
 
 export class ContentsAbridger {

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { SpanFacts } from "./span.ts";
+import type { SpanFacts } from "./span-facts.ts";
 import { OpenStreams } from "./stream-halves.ts";
 
 /** The spans of one call. The first is the one that counts. */

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { SpanFacts } from "./span.ts";
+import type { SpanFacts } from "./span-facts.ts";
 
 /** The scope of that span. */
 export const wholeTraceScope = "converge-ledger.langfuse-trace";

@@ -15,7 +15,8 @@ import { agentEventOf } from "./coding-agents/records.ts";
 import { furtherCountsOf, hasSide, knownCountsIn } from "./sent-counts.ts";
 import { eventOf, messageEventsOf } from "./span-events.ts";
 import { modelOf, spanKindOf } from "./span-kind.ts";
-import { factsOf, type SpanFacts } from "./span.ts";
+import { factsOf } from "./span.ts";
+import type { SpanFacts } from "./span-facts.ts";
 import { nanosecondsOf, recordIn, type TelemetryRecord } from "./telemetry-record.ts";
 
 /** The tokens in a log record of any kind. `token-layers.ts` finds their call. */

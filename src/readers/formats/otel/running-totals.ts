@@ -8,9 +8,7 @@ import type { JsonObject } from "../../../core/json-values.ts";
 import type { Tokens } from "../../message.ts";
 import { runningTotals } from "./span-caveats.ts";
 import type { Span } from "./trace.ts";
-
-/** `request`: the span of one request to such a model, so several calls within it are one loop. `tool`: a tool that it may have run. */
-export type LoopPart = "request" | "tool";
+import type { LoopPart } from "./span-facts.ts";
 
 /** Its clients for MiniMax and Zhipu report each call by itself. */
 const modelsWithoutTotals = /^(?:minimax|abab|glm)/i;

@@ -5,69 +5,23 @@
  */
 
 import { asObject, firstText, type JsonObject, objectAt } from "../../../core/json-values.ts";
-import type { Finish, Tokens } from "../../message.ts";
 import { idText } from "../message-of.ts";
 import { decodedAttribute, factText, factValue } from "./attributes.ts";
-import type { AgentEvent } from "./coding-agents/event.ts";
 import { personOf } from "./coding-agents/person.ts";
 import { agentFactsOf } from "./coding-agents/records.ts";
 import { namesOf, runUserNames } from "./dialects.ts";
 import { resultIn, toolResultIn } from "./run-contents.ts";
-import { type LoopPart, loopPartOf } from "./running-totals.ts";
+import { loopPartOf } from "./running-totals.ts";
 import { toolOf } from "./span-fields.ts";
 import { modelOf, requestedModelOf, spanKindOf } from "./span-kind.ts";
 import { hasFailed, hasStatus, isWaiting, returnedErrorOf } from "./span-status.ts";
 import { costOfSpan, enclosingKinds, finishOfSpan, tokensOfSpan, usageOf } from "./span-usage.ts";
 import { asksForApproval, isRefusal } from "./stock-texts.ts";
-import { type StreamHalf, withStreamHalf } from "./stream-halves.ts";
+import { withStreamHalf } from "./stream-halves.ts";
 import { nanosecondsOf, type TelemetryRecord } from "./telemetry-record.ts";
-import { type Traffic, trafficOf } from "./traffic.ts";
+import { trafficOf } from "./traffic.ts";
 import { guessOf, isUnknownModelCall } from "./unknown-dialect.ts";
-
-/** Without contents, so a scan can keep those of a whole trace. */
-export interface SpanFacts {
-  readonly traceId: string;
-  readonly id: string;
-  readonly parentId: string;
-  /** Tells instrumentations apart: the name of the scope, and the conventions that the span follows. */
-  readonly scope: string;
-  /** As in `span.kind`, or `guardrail` or `evaluator`. */
-  readonly kind: string;
-  /** True if the span is in no known dialect, and only looks like a model's call. */
-  readonly isGuessed: boolean;
-  readonly startNs: bigint;
-  readonly endNs: bigint;
-  readonly isError: boolean;
-  /** The span has ended because its run waits for a person. */
-  readonly isInterrupted: boolean;
-  /** Set for a call of a model that has no status, tokens, finish or response id. */
-  readonly hasNoEnding?: true;
-  readonly tool: string | undefined;
-  readonly model: string | undefined;
-  /** The name that was asked for, if it is another one. */
-  readonly requestedModel?: string;
-  readonly tokens: Tokens | undefined;
-  /** Set if no known name has told them. */
-  readonly hasGuessedTokens?: true;
-  /** The usage that the span of an agent or chain reports. It includes that of the calls below it, if they are traced. */
-  readonly ownUsage: Tokens | undefined;
-  readonly cost: number | undefined;
-  readonly finish: Finish | undefined;
-  /** The agent that the span itself names. */
-  readonly agentName: string | undefined;
-  /** The name by which OpenInference tells applications apart, in place of the service. */
-  readonly project: string | undefined;
-  /** The response id of a model call, or the id of a tool call. */
-  readonly callId: string | undefined;
-  /** Set for a call of a model that the AI SDK has streamed. */
-  readonly isStreamed?: true;
-  readonly loopPart?: LoopPart;
-  readonly half?: StreamHalf;
-  /** Set for a web request or a database query. */
-  readonly traffic?: Traffic;
-  /** Set for the records of Claude Code and Codex. */
-  readonly agentEvent?: AgentEvent;
-}
+import type { SpanFacts } from "./span-facts.ts";
 
 const conventionNames = ["openinference.span.kind", "ai.operationId", "gen_ai.operation.name"];
 

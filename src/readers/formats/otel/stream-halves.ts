@@ -7,15 +7,8 @@
 
 import { firstText, type JsonObject } from "../../../core/json-values.ts";
 import { factName } from "./attributes.ts";
-import type { SpanFacts } from "./span.ts";
+import type { SpanFacts, StreamHalf } from "./span-facts.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
-
-/** A span that may be a half. Only the other half shows that it is one. */
-export interface StreamHalf {
-  readonly side: "request" | "outcome";
-  /** Tells apart the streams that run at the same time. */
-  readonly requestLength: number;
-}
 
 const secondsMax = 86_400;
 

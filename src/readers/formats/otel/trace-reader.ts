@@ -22,7 +22,8 @@ import { type ReadContents, SharedContents } from "./shared-contents.ts";
 import { contentsOf, type SpanContents } from "./span-contents.ts";
 import { eventOf } from "./span-events.ts";
 import type { SpanLabels } from "./span-labels.ts";
-import { factsOf, requestUserOf, type SpanFacts, userOf } from "./span.ts";
+import { factsOf, requestUserOf, userOf } from "./span.ts";
+import type { SpanFacts } from "./span-facts.ts";
 import { recordIn, type TelemetryRecord } from "./telemetry-record.ts";
 
 /** A span or a log record. */

@@ -13,7 +13,7 @@ import { detailsEvent } from "./logged-calls.ts";
 import { assignConversations, SpanUsers } from "./ownership.ts";
 import { undoRunningTotals } from "./running-totals.ts";
 import type { SpanContents } from "./span-contents.ts";
-import type { SpanFacts } from "./span.ts";
+import type { SpanFacts } from "./span-facts.ts";
 import { settleTokens } from "./token-layers.ts";
 import type { ParsedRecord } from "./trace-reader.ts";
 

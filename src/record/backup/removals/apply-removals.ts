@@ -13,7 +13,7 @@ import { encodeUtf8 } from "../../../core/utf8.ts";
 import { pagesOf } from "../../damage/stored-rows.ts";
 import { carryOutOffline } from "../../erasure/carry-out-offline.ts";
 import type { Head, Store } from "../../ledger/store-port.ts";
-import type { Progress } from "../backup-tools.ts";
+import type { Progress } from "../backup-ports.ts";
 import { ContextErasures } from "./context-erasures.ts";
 import { RecordAppender, type RecordContents } from "./record-appender.ts";
 import { revocationIn, revokedKey } from "./removal-finder.ts";

@@ -1,6 +1,6 @@
 import type { Access } from "../../copy/places.ts";
 import type { Hasher } from "../../../core/hasher.ts";
-import type { BackupServer } from "../backup-tools.ts";
+import type { BackupServer } from "../backup-ports.ts";
 import type { Waiting } from "../places/place.ts";
 import { openRemovalSource } from "./open-source.ts";
 import { formatList } from "./removal-list.ts";

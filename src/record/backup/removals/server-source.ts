@@ -2,7 +2,7 @@ import { logText } from "../../copy/log-copier.ts";
 import type { Hasher } from "../../../core/hasher.ts";
 import type { BackupPage } from "../../../gen/converge/ledger/v1/backup_pb.ts";
 import type { StoredEntry } from "../../ledger/store-port.ts";
-import type { BackupServer } from "../backup-tools.ts";
+import type { BackupServer } from "../backup-ports.ts";
 import { withPages } from "../log-fetcher.ts";
 import { rowsOf } from "../runs.ts";
 import { type ReadRows, RemovalFinder } from "./removal-finder.ts";

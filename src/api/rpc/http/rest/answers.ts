@@ -6,7 +6,7 @@ import { decodeStored } from "../../../../record/ledger/data-loss.ts";
 import type { StoredEntry } from "../../../../record/ledger/store-port.ts";
 import { callCode, challenge, toConnectError } from "../../connect-error.ts";
 import type { SchemaName } from "./openapi-schemas.ts";
-import type { Route } from "./routes.ts";
+import type { Route } from "./route.ts";
 
 /** Reasons that have a status of their own in HTTP. */
 const statuses = new Map([

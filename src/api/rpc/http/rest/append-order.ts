@@ -9,7 +9,7 @@ import { checkCauses } from "../../../../core/check-causes.ts";
 import { limits } from "../../../../core/limits.ts";
 import { readCause } from "../../../../core/json-lines/line-causes.ts";
 import { type QueryParameter, wrongParameter } from "./parameters.ts";
-import type { Asked } from "./routes.ts";
+import type { Asked } from "./route.ts";
 
 export const lamportHeader = "Ledger-Received-Lamport";
 const lamportParameter = "received_lamport";

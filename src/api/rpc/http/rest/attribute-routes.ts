@@ -9,7 +9,7 @@ import { namedFactList, namedFacts, spelledFact } from "../../../../core/attribu
 import { answersJson, jsonAnswer } from "./answers.ts";
 import { refuseForeignPage } from "./append.ts";
 import { flag, type QueryParameter } from "./parameters.ts";
-import type { Asked, Route } from "./routes.ts";
+import type { Asked, Route } from "./route.ts";
 
 const template = "/v1/attributes";
 const targetParameters: readonly QueryParameter[] = [

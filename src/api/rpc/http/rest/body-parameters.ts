@@ -12,7 +12,7 @@ import { utf8Of } from "../../../../core/readable-payload.ts";
 import { announcedLength, letPass } from "../received-body.ts";
 import { noteSubjects } from "./asked-subjects.ts";
 import { checkParameters, type Pair, type QueryParameter, type QueryValues } from "./parameters.ts";
-import type { Asked } from "./routes.ts";
+import type { Asked } from "./route.ts";
 
 /**
  * A list repeats a parameter, and `{"meta":{"NAME":"VALUE"}}` means `meta.NAME=VALUE`. An empty body has no parameters. Rejects with

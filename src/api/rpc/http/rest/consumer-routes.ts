@@ -10,7 +10,7 @@ import { timeText } from "../../../../core/json-lines/readable-line.ts";
 import { answersJson, jsonAnswer } from "./answers.ts";
 import { refuseForeignPage } from "./append.ts";
 import { upTo, wrongParameter } from "./parameters.ts";
-import type { Asked, Route } from "./routes.ts";
+import type { Asked, Route } from "./route.ts";
 
 const consumer = answersJson("Consumer", "The consumer.");
 

@@ -15,7 +15,7 @@ import { listedPrefix } from "../context-pattern.ts";
 import { jsonAnswer, jsonHeaders } from "./answers.ts";
 import { queriedFilters } from "./filter-parameters.ts";
 import { wrongParameter } from "./parameters.ts";
-import type { Asked } from "./routes.ts";
+import type { Asked } from "./route.ts";
 import { timeOf } from "./selection-parameters.ts";
 import { transcriptEnd } from "../../../../answers/transcript/response-forms.ts";
 

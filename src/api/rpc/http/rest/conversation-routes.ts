@@ -9,7 +9,7 @@ import { limits } from "../../../../core/limits.ts";
 import { answersJson } from "./answers.ts";
 import { filterParameters } from "./filter-parameters.ts";
 import { type QueryParameter, upTo } from "./parameters.ts";
-import type { Route } from "./routes.ts";
+import type { Route } from "./route.ts";
 
 const parameters: readonly QueryParameter[] = [
   ...filterParameters(conversationFilters),

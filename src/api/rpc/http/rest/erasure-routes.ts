@@ -15,7 +15,7 @@ import { announcedLength } from "../received-body.ts";
 import { answersJson, jsonAnswer, PartlyDone } from "./answers.ts";
 import { refuseForeignPage } from "./append.ts";
 import { flag, type QueryParameter } from "./parameters.ts";
-import type { Asked, Route } from "./routes.ts";
+import type { Asked, Route } from "./route.ts";
 
 const commonParameters: readonly QueryParameter[] = [
   { name: "dry_run", schema: flag, description: "true: plan and check the scopes, but erase nothing" },

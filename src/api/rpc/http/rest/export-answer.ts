@@ -7,7 +7,7 @@ import type { ExportPlan, FilePiece } from "../../../../gen/converge/ledger/v1/e
 import { streamOf } from "../../large/in-pieces.ts";
 import { PartlyDone } from "./answers.ts";
 import { exportHeaders } from "./export-routes.ts";
-import type { Asked } from "./routes.ts";
+import type { Asked } from "./route.ts";
 
 /** The plan is made before the answer begins, so its failures and gaps have their status. */
 export async function answerExport({ conversationErasures, pass, query, request }: Asked): Promise<Response> {

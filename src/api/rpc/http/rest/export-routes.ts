@@ -5,7 +5,7 @@
  */
 
 import { flag } from "./parameters.ts";
-import type { Route } from "./routes.ts";
+import type { Route } from "./route.ts";
 
 export const exportHeaders = {
   groupChats: "Ledger-Group-Chats",

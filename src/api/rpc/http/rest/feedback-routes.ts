@@ -11,7 +11,7 @@ import { answersJson, jsonAnswer } from "./answers.ts";
 import { refuseForeignPage } from "./append.ts";
 import { readBodyParameters } from "./body-parameters.ts";
 import { type QueryParameter, type QueryValues, upTo, wrongParameter } from "./parameters.ts";
-import type { Asked, Route } from "./routes.ts";
+import type { Asked, Route } from "./route.ts";
 
 const members: readonly QueryParameter[] = [
   { name: "thumb", description: "up, down, or none to take it back" },

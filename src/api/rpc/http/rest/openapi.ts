@@ -22,7 +22,7 @@ import {
 } from "./openapi-schemas.ts";
 import { prefixHeader } from "./otlp.ts";
 import type { QueryParameter } from "./parameters.ts";
-import type { Content, Route } from "./routes.ts";
+import type { Content, Route } from "./route.ts";
 
 /** Returns the OpenAPI document of a server. */
 export function openApi(routes: readonly Route[], version: string): Json {

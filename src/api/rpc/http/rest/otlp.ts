@@ -6,7 +6,6 @@
  */
 
 import { create, toBinary } from "@bufbuild/protobuf";
-import type { Pass } from "../../../../record/access/pass.ts";
 import { LedgerError } from "../../../../core/errors.ts";
 import { limits } from "../../../../core/limits.ts";
 import type { Log } from "../../../../core/log.ts";
@@ -19,6 +18,7 @@ import { StatusSchema } from "../../../../gen/google/rpc/status_pb.ts";
 import { toConnectError } from "../../connect-error.ts";
 import { problem } from "./answers.ts";
 import { textOf } from "./append.ts";
+import type { Receiver } from "./route.ts";
 
 export const langfuseApi = "/api/public/";
 /** The SDKs of Langfuse put this before the usual path. */
@@ -38,9 +38,6 @@ const statuses = new Map([
 
 /** Exporters drop their data after any other status. */
 export const retriedStatuses: readonly number[] = [429, 502, 503, 504];
-
-/** Throws what is to be answered with a Status. */
-export type Receiver = (request: Request, path: string, pass: Pass) => Promise<Response>;
 
 /** Both listeners share one receiver, and so its budget of memory. */
 export function lazyReceiver(requestMib: number, log: Pick<Log, "warn">, parts: LateRecordParts): Receiver {

@@ -12,7 +12,7 @@ import { previewOf } from "../../../../answers/search/overview/preview.ts";
 import { findInstallation } from "../../../../system/installation.ts";
 import { answersJson, jsonAnswer } from "./answers.ts";
 import { prefixParameter, type QueryParameter, upTo, wrongParameter } from "./parameters.ts";
-import type { Asked, Route } from "./routes.ts";
+import type { Asked, Route } from "./route.ts";
 
 /** The end of the year 9999. */
 const timeMsMax = 253_402_300_799_999;

@@ -10,7 +10,7 @@ import { furtherRates } from "../../../../core/price-rates.ts";
 import { announcedLength } from "../received-body.ts";
 import { answersJson, jsonAnswer } from "./answers.ts";
 import { refuseForeignPage } from "./append.ts";
-import type { Asked, Route } from "./routes.ts";
+import type { Asked, Route } from "./route.ts";
 
 const template = "/v1/prices";
 const listTemplate = "/v1/price-list";

@@ -16,7 +16,7 @@ import { entryJson, isKnown, jsonAnswer, jsonHeaders } from "./answers.ts";
 import { acceptsLines, prefixParameter, type QueryParameter, upTo } from "./parameters.ts";
 import { OutgoingAnswer, streamOf, TakenBody } from "../../large/in-pieces.ts";
 import { checkReadable, encoded, joined, used } from "../../large/large-message.ts";
-import type { Asked } from "./routes.ts";
+import type { Asked } from "./route.ts";
 import { timeOf } from "./selection-parameters.ts";
 
 const pageEntries = 100;

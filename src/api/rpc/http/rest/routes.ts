@@ -5,20 +5,12 @@
  * @module
  */
 
-import type { Consumers } from "../../../../record/consumers/consumers.ts";
-import type { ConversationErasures } from "../../../../answers/erasure/conversation-erasures.ts";
-import { type ConversationCall, conversationCall } from "../../../../answers/conversation-call.ts";
+import { conversationCall } from "../../../../answers/conversation-call.ts";
 import { refused } from "../../../../core/reasons.ts";
 import { quote } from "../../../../core/errors.ts";
 import { checkContextId } from "../../../../core/validate.ts";
-import type { Log } from "../../../../core/log.ts";
 import type { CallCode, Metrics, Operation } from "../../../../core/metrics.ts";
-import type { Holder } from "../../../../core/shared-pool.ts";
-import type { LedgerApi } from "../../../../record/ledger/ledger-api.ts";
-import type { ByteBudget } from "../../byte-budget.ts";
 import { callCode, toConnectError } from "../../connect-error.ts";
-import type { QueryParts } from "../../query-services.ts";
-import type { Shutdown } from "../../shutdown.ts";
 import { afterBody, BodyReader } from "../received-body.ts";
 import { unescaped } from "../query.ts";
 import { methodWrong, plainText, withAllow } from "../refusals.ts";
@@ -26,13 +18,7 @@ import { appendEntry, appendParameters, appendLines, refuseForeignPage } from ".
 import { noteSubjects } from "./asked-subjects.ts";
 import { attributeRoutes } from "./attribute-routes.ts";
 import { feedbackRoutes } from "./feedback-routes.ts";
-import {
-  sendsLines,
-  metadataPrefix,
-  type QueryParameter,
-  type QueryValues,
-  readParameters,
-} from "./parameters.ts";
+import { sendsLines, metadataPrefix, readParameters } from "./parameters.ts";
 import { consumerRoutes } from "./consumer-routes.ts";
 import { conversationRoutes } from "./conversation-routes.ts";
 import { usageRoutes } from "./usage-routes.ts";
@@ -44,8 +30,7 @@ import { searchRoutes } from "./search-routes.ts";
 import { scanRoutes } from "./scan-routes.ts";
 import { walkRoutes } from "./walk-routes.ts";
 import { openApi } from "./openapi.ts";
-import type { SchemaName } from "./openapi-schemas.ts";
-import { otlpPath, otlpRefusal, type Receiver, scorePaths } from "./otlp.ts";
+import { otlpPath, otlpRefusal, scorePaths } from "./otlp.ts";
 import { answersJson, jsonAnswer, PartlyDone, problem } from "./answers.ts";
 import {
   contextsParameters,
@@ -58,80 +43,7 @@ import {
 import type { Pass } from "../../../../record/access/pass.ts";
 import { readingMethod } from "../../../../record/access/reading-methods.ts";
 import { onContext } from "../../../../record/access/scopes.ts";
-
-export interface RestParts extends QueryParts {
-  readonly metrics: Metrics;
-  readonly consumers: Consumers;
-  readonly conversationErasures: Pick<ConversationErasures, "erase" | "exportUser">;
-  readonly shutdown: Shutdown;
-  /** Of requests that are being received. */
-  readonly budget: ByteBudget;
-  /** Origins whose pages may write; `*` for all. */
-  readonly corsOrigins: readonly string[];
-  readonly receiveOtlp: Receiver;
-  readonly log: Log;
-  /** Of the program. */
-  readonly version?: string;
-  /** The words that start this program. */
-  readonly ownCommand?: readonly string[] | undefined;
-}
-
-/** One request, with what its path and query say. */
-export interface Asked
-  extends
-    QueryParts,
-    Pick<
-      RestParts,
-      "budget" | "corsOrigins" | "consumers" | "conversationErasures" | "shutdown" | "ownCommand"
-    > {
-  readonly ledger: LedgerApi;
-  readonly pass: Pass;
-  readonly holder: Holder;
-  readonly bodies: BodyReader;
-  readonly request: Request;
-  /** As it came, without the query. */
-  readonly path: string;
-  readonly contextId: string;
-  readonly sequence: number;
-  readonly consumerName: string;
-  readonly query: QueryValues;
-  /** Returns the request as a call that has a place among the scans. */
-  readonly scanCall: (signal?: AbortSignal) => ConversationCall;
-}
-
-/** What is sent, by its type: its schema in `openapi-schemas.ts`; undefined for bytes. */
-export type Content = Readonly<Record<string, SchemaName | undefined>>;
-
-export interface Route {
-  readonly method: "GET" | "POST" | "PUT" | "DELETE";
-  /** As OpenAPI writes it. */
-  readonly template: string;
-  /** Of the route in programs that are made from the description. */
-  readonly name: string;
-  readonly summary: string;
-  readonly description?: string;
-  readonly parameters: readonly QueryParameter[];
-  readonly body?: Content;
-  /** By status, without refusals. */
-  readonly answers: Readonly<
-    Record<
-      string,
-      {
-        readonly description: string;
-        readonly content?: Content | undefined;
-        /** The descriptions of the headers that hold a number, by name. */
-        readonly counts?: Readonly<Record<string, string>>;
-      }
-    >
-  >;
-  /** As metrics count it. */
-  readonly operation: Operation;
-  /** Set if the call may be silent for minutes: the idle timeout of its connection is lifted. */
-  readonly runsLong?: true;
-  /** Set if it gives out no contents, although its operation does. */
-  readonly hasNoContents?: true;
-  readonly answer: (asked: Asked) => Promise<Response>;
-}
+import type { Asked, Receiver, RestParts, Route } from "./route.ts";
 
 export const routes: readonly Route[] = [
   {

@@ -16,7 +16,7 @@ import { callCode, toConnectError } from "../../connect-error.ts";
 import { streamOf } from "../../large/in-pieces.ts";
 import { jsonHeaders } from "./answers.ts";
 import { listValues, nextPathOf, wrongParameter } from "./parameters.ts";
-import type { Asked } from "./routes.ts";
+import type { Asked } from "./route.ts";
 import { readSelection } from "./selection-parameters.ts";
 
 /** Breaking an answer off discards what has not been sent. */

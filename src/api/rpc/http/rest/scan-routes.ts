@@ -8,7 +8,7 @@ import { limits } from "../../../../core/limits.ts";
 import { delimiterNames } from "../../../../answers/scan/output/csv.ts";
 import { answersJson } from "./answers.ts";
 import { flag, type QueryParameter, upTo } from "./parameters.ts";
-import type { Route } from "./routes.ts";
+import type { Route } from "./route.ts";
 import { selectionParameters } from "./selection-parameters.ts";
 
 const allowGaps: QueryParameter = {

@@ -12,7 +12,7 @@ import type { FoundEntry, Hit } from "../../../../answers/search/search-port.ts"
 import { answersJson, entryJson, jsonHeaders } from "./answers.ts";
 import { readBodyParameters } from "./body-parameters.ts";
 import { flag, type QueryParameter, type QueryValues, upTo } from "./parameters.ts";
-import type { Asked, Route } from "./routes.ts";
+import type { Asked, Route } from "./route.ts";
 import { readSelection, selectionParameters } from "./selection-parameters.ts";
 import { readVector, vectorParameters, withShortVector } from "./vector-parameters.ts";
 import { safeJson } from "../../../../core/utf8.ts";

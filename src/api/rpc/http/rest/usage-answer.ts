@@ -4,7 +4,7 @@ import { usageFilters } from "../../../../core/filters/tables.ts";
 import { listedPrefix } from "../context-pattern.ts";
 import { jsonAnswer } from "./answers.ts";
 import { queriedFilters } from "./filter-parameters.ts";
-import type { Asked } from "./routes.ts";
+import type { Asked } from "./route.ts";
 
 export async function answerUsage({ query, ledger, scanCall }: Asked): Promise<Response> {
   const filters = queriedFilters(usageFilters, query);

@@ -7,7 +7,7 @@
 import { usageFilters } from "../../../../core/filters/tables.ts";
 import { answersJson } from "./answers.ts";
 import { filterParameters } from "./filter-parameters.ts";
-import type { Route } from "./routes.ts";
+import type { Route } from "./route.ts";
 
 export const usageRoutes: readonly Route[] = [
   {

@@ -11,7 +11,7 @@ import { limits } from "../../../../core/limits.ts";
 import { readableLamport, timeText } from "../../../../core/json-lines/readable-line.ts";
 import { answersJson, jsonHeaders } from "./answers.ts";
 import { flag, type QueryParameter, upTo } from "./parameters.ts";
-import type { Asked, Route } from "./routes.ts";
+import type { Asked, Route } from "./route.ts";
 import { safeJson } from "../../../../core/utf8.ts";
 
 const parameters: readonly QueryParameter[] = [

@@ -11,7 +11,7 @@ import { programOf } from "../../../../core/telemetry-program.ts";
 import { jsonOf, type Message } from "../../../message.ts";
 import { textMessage } from "../../coding-agents.ts";
 import type { Side, SpanContents } from "../span-contents.ts";
-import type { SpanFacts } from "../span.ts";
+import type { SpanFacts } from "../span-facts.ts";
 import { nanosecondsOf, type TelemetryRecord } from "../telemetry-record.ts";
 import { claudeEventOf } from "./claude-events.ts";
 import { codexEventOf } from "./codex-events.ts";

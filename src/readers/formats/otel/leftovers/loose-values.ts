@@ -15,7 +15,7 @@ import type { ReadContents } from "../shared-contents.ts";
 import type { Side } from "../span-contents.ts";
 import { type Direction, eventOf, messageEventsOf, type SpanEvent } from "../span-events.ts";
 import { tokensOfSpan } from "../span-usage.ts";
-import type { SpanFacts } from "../span.ts";
+import type { SpanFacts } from "../span-facts.ts";
 import { isRedaction } from "../stock-texts.ts";
 import type { TelemetryRecord } from "../telemetry-record.ts";
 import { type Count, countNamed } from "../vocabulary.ts";

@@ -1,0 +1,9 @@
+import type { ListedRow, Row } from "../../readers/rows/row.ts";
+
+/** A conversation, with its twins if the question joins them. */
+export interface Chat<Half extends Row = ListedRow> {
+  /** The half whose id is listed: the first that has the prefix. */
+  readonly listed: Half;
+  /** The stored half is the first. */
+  readonly halves: readonly Half[];
+}
