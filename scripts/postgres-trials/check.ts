@@ -4,8 +4,14 @@
  * @module
  */
 
-import type { Append, FailedCall, FollowedOrder, History, Signed, Stored, Watch } from "./history.ts";
-import { prefixRoots } from "./prefix-roots.ts";
+import { duplicates, foreigners, lost, torn, unfitHashes } from "../trials/check/entries.ts";
+import type { Appended, Observed, Seen } from "../trials/check/history.ts";
+import { outOfOrder } from "../trials/check/order.ts";
+import { changedAcknowledgements } from "../trials/check/permanence.ts";
+import { prefixRoots } from "../trials/check/prefix-roots.ts";
+import { gapsInCopies, wrongRoots } from "../trials/check/replicas.ts";
+import { watchViolations } from "../trials/check/watches.ts";
+import type { Append, FailedCall, FollowedOrder, History, Signed } from "./history.ts";
 
 export type Kind =
   | "lost"
@@ -34,6 +40,20 @@ export interface Finding {
 
 type Found = Iterable<readonly [Kind, detail: string]>;
 
+/** The rules that also hold for a cluster. */
+const sharedRules: readonly (readonly [Kind, (observed: Observed) => readonly string[]])[] = [
+  ["lost", lost],
+  ["lost", changedAcknowledgements],
+  ["doubled", duplicates],
+  ["unasked", foreigners],
+  ["torn-batch", torn],
+  ["out-of-order", gapsInCopies],
+  ["out-of-order", outOfOrder],
+  ["watch-differs", watchViolations],
+  ["damage", unfitHashes],
+  ["damage", wrongRoots],
+];
+
 /** All that a client may hear of a fault. */
 const passing = new Set([
   "UNREACHABLE",
@@ -58,19 +78,18 @@ export function check(history: History): Finding[] {
     for (const [kind, detail] of found) findings.push({ kind, contextId, detail });
   };
   const { stored } = history;
-  const appends = Map.groupBy(history.appends, ({ contextId }) => contextId);
-  for (const id of new Set([...stored.keys(), ...appends.keys()])) {
-    add(id, checkEntries(appends.get(id) ?? [], stored.get(id) ?? []));
-    add(id, checkOrder(appends.get(id) ?? [], stored.get(id) ?? []));
+  for (const id of new Set([...stored.keys(), ...history.appends.map(({ contextId }) => contextId)])) {
+    const observed = observedOf(history, id);
+    for (const [kind, rule] of sharedRules) for (const detail of rule(observed)) add(id, [[kind, detail]]);
   }
   for (const [id, signed] of Map.groupBy(history.checkpoints, ({ contextId }) => contextId))
-    add(id, checkCheckpoints(signed, stored.get(id)));
-  for (const watch of history.watches)
-    add(watch.contextId, checkWatch(watch, stored.get(watch.contextId) ?? []));
+    add(id, checkCheckpoints(signed, stored.get(id)?.entries));
+  for (const { contextId, events } of history.watches)
+    if (events.some(({ kind }) => kind === "reset")) add(contextId, [["watch-reset", "a watch was reset"]]);
   if (history.order !== undefined) add("", checkFollowedOrder(history.order, stored));
   for (const failure of history.failures) add(failure.contextId, checkFailure(failure));
   for (const { contextId, wanted, hash } of history.reads)
-    if (hash !== wanted.hash)
+    if (hash !== wanted.contentHash)
       add(contextId, [["stale-read", `entry ${wanted.sequence} was read as ${hash ?? "missing"}`]]);
   for (const { contextId, flaw } of history.proofs)
     if (flaw !== undefined) add(contextId, [["invalid-proof", flaw]]);
@@ -78,53 +97,32 @@ export function check(history: History): Finding[] {
   return findings;
 }
 
-function* checkEntries(appends: readonly Append[], stored: readonly Stored[]): Found {
-  const byPayload = Map.groupBy(stored, ({ payload }) => payload);
-  const asked = new Set(appends.flatMap(({ payloads, isRefused }) => (isRefused ? [] : payloads)));
-  for (const [payload, copies] of byPayload) {
-    const where = `${payload} is at ${copies.map(({ sequence }) => sequence).join(" and ")}`;
-    if (copies.length > 1) yield ["doubled", where];
-    if (!asked.has(payload)) yield ["unasked", where];
-  }
-  for (const { payloads, answers } of appends) {
-    for (const [index, payload] of payloads.entries()) {
-      const copies = byPayload.get(payload) ?? [];
-      const told = answers.map(({ places }) => places[index]);
-      if (
-        !told.every((place) =>
-          copies.some(({ sequence, hash }) => sequence === place?.sequence && hash === place.hash),
-        )
-      )
-        yield [
-          "lost",
-          `${payload} was acknowledged at ${told.map((place) => place?.sequence).join(" and ")}`,
-        ];
-    }
-    const starts = new Set(
-      payloads.map((payload, index) => (byPayload.get(payload)?.[0]?.sequence ?? Infinity) - index),
-    );
-    if (starts.size > 1) yield ["torn-batch", `${payloads.join(" ")} do not follow each other`];
-  }
+/** A reset is a finding of its own kind, which a control may allow. */
+function observedOf({ appends, watches, stored }: History, id: string): Observed {
+  const own = <Item extends { readonly contextId: string }>(items: Iterable<Item>): Item[] =>
+    [...items].filter(({ contextId }) => contextId === id);
+  return {
+    sent: own(appends).flatMap(entriesOf),
+    watches: own(watches),
+    finals: own(stored.values()),
+    resetsMax: Infinity,
+  };
 }
 
-/** Sequences have no gaps, and no entry stands before one that was acknowledged before it was sent. */
-function* checkOrder(appends: readonly Append[], stored: readonly Stored[]): Found {
-  const appendOf = new Map(appends.flatMap((append) => append.payloads.map((payload) => [payload, append])));
-  let before = 0;
-  let lastSentMs = 0;
-  for (const { sequence, hash, payload } of stored) {
-    if (sequence !== before + 1) yield ["out-of-order", `entry ${sequence} follows ${before}`];
-    const { answers = [], sentMs = 0 } = appendOf.get(payload) ?? {};
-    if (answers.some(({ atMs, places }) => atMs < lastSentMs && places.some((place) => place.hash === hash)))
-      yield ["out-of-order", `${payload} at ${sequence} follows an entry that was sent after its answer`];
-    before = sequence;
-    lastSentMs = Math.max(lastSentMs, sentMs);
-  }
+/** Returns the entries once for each answer, since all answers must hold. What was refused must not be there. */
+function entriesOf({ contextId, payloads, sentMs, answers, isRefused }: Append): Appended[] {
+  if (isRefused) return [];
+  return (answers.length > 0 ? answers : [[]]).flatMap((answer, nth) =>
+    payloads.map((payload, index) => ({
+      ...{ contextId, payload, firstSentMs: sentMs, batch: `${payloads[0]}, answer ${nth + 1},` },
+      ...(answer[index] && { acknowledged: answer[index] }),
+    })),
+  );
 }
 
 /** Entries of the log of logs cannot be read: its checkpoints are linked by proofs alone. */
-function* checkCheckpoints(all: readonly Signed[], stored: readonly Stored[] | undefined): Found {
-  const rootAt = stored && prefixRoots(stored.map(({ hash }) => hash));
+function* checkCheckpoints(all: readonly Signed[], stored: readonly Seen[] | undefined): Found {
+  const rootAt = stored && prefixRoots(stored);
   for (const [origin, signed] of Map.groupBy(all, (one) => one.origin)) {
     const isCurrent = origin === all.at(-1)?.origin;
     if (!isCurrent) yield ["new-generation", `${origin} has ended`];
@@ -144,20 +142,11 @@ function* checkCheckpoints(all: readonly Signed[], stored: readonly Stored[] | u
   }
 }
 
-function* checkWatch({ entries, resets }: Watch, stored: readonly Stored[]): Found {
-  if (resets > 0) yield ["watch-reset", `a watch was reset ${resets} times`];
-  const wrong = entries.findIndex(
-    ({ sequence, hash }, i) => sequence !== stored[i]?.sequence || hash !== stored[i].hash,
-  );
-  if (wrong >= 0) yield ["watch-differs", `entry ${wrong + 1} of a watch is not the stored one`];
-  else if (entries.length < stored.length)
-    yield ["watch-differs", `a watch has ${entries.length} of ${stored.length} entries`];
-}
-
 function* checkFollowedOrder({ entries, resets }: FollowedOrder, stored: History["stored"]): Found {
   if (resets > 0) yield ["watch-reset", `the order got another id ${resets} times`];
   const followed = Map.groupBy(entries, ({ contextId }) => contextId);
-  for (const [contextId, { length }] of stored) {
+  for (const [contextId, copy] of stored) {
+    const { length } = copy.entries;
     const own = followed.get(contextId) ?? [];
     const wrong = own.findIndex(({ sequence }, index) => sequence !== index + 1);
     if (wrong >= 0) yield ["order-differs", `entry ${own[wrong]?.sequence} of ${contextId} follows ${wrong}`];

@@ -47,9 +47,9 @@ async function fallBehind(round: Round): Promise<() => Promise<void>> {
   const { world, history, victim } = round;
   await world.hosts.lag();
   await progress(round);
-  const hash = (await appendAt(round, victim)).answers[0]?.places[0]?.hash;
+  const hash = (await appendAt(round, victim)).answers[0]?.[0]?.contentHash;
   const isWatched = (): boolean =>
-    history.watches.some(({ entries }) => entries.some((one) => one.hash === hash));
+    history.watches.some(({ entries }) => entries.some((one) => one.contentHash === hash));
   await until("a watcher has the entry that will be lost", isWatched);
   const failures = history.failures.length;
   const { origin } = await victim.running.api.integrity.getCheckpoint({ contextId: aimedContext });

@@ -4,23 +4,19 @@
  * @module
  */
 
-export interface Place {
-  readonly sequence: number;
-  readonly hash: string;
-}
+import type { Answer, FinalCopy, Seen } from "../trials/check/history.ts";
+import type { WatchLog } from "../trials/record/watch-log.ts";
 
-export interface Stored extends Place {
-  /** No two appends have the same. */
-  readonly payload: string;
-}
+/** The servers share all data, so findings do not tell them apart. */
+export const anyServer = "a server";
 
 /** One entry or one batch, with all its attempts. */
 export interface Append {
   readonly contextId: string;
   readonly payloads: readonly string[];
   readonly sentMs: number;
-  /** Each has a place for every payload. */
-  readonly answers: { readonly atMs: number; readonly places: readonly Place[] }[];
+  /** Each has an item for every payload. */
+  readonly answers: (readonly Answer[])[];
   /** Its only attempt was told that nothing was written. */
   isRefused: boolean;
 }
@@ -28,15 +24,8 @@ export interface Append {
 /** A read of an entry that another server had acknowledged. */
 export interface Read {
   readonly contextId: string;
-  readonly wanted: Place;
+  readonly wanted: Seen;
   readonly hash: string | undefined;
-}
-
-export interface Watch {
-  readonly contextId: string;
-  /** Without those that a reset has taken back. */
-  readonly entries: Place[];
-  resets: number;
 }
 
 /** What a follower of the order over all contexts has seen since the order's id last changed. */
@@ -68,13 +57,13 @@ export interface FailedCall {
 export class History {
   readonly appends: Append[] = [];
   readonly reads: Read[] = [];
-  readonly watches: Watch[] = [];
+  readonly watches: WatchLog[] = [];
   /** In the order in which they were asked for. */
   readonly checkpoints: Signed[] = [];
   readonly proofs: Proof[] = [];
   readonly failures: FailedCall[] = [];
-  /** The entries of each context at the end. */
-  readonly stored = new Map<string, readonly Stored[]>();
+  /** Each context at the end. */
+  readonly stored = new Map<string, FinalCopy>();
   order: FollowedOrder | undefined;
   /** What `verify --store` has said if it has failed. */
   damage: string | undefined;

@@ -5,20 +5,21 @@
  */
 
 import { until } from "../../test/support/until.ts";
+import { finalCopyOf } from "../trials/record/final-copy.ts";
 import { Auditor } from "./auditor.ts";
 import { Calls } from "./calls.ts";
 import { sleepUpTo } from "./chance.ts";
 import { check, type Finding } from "./check.ts";
 import { type Control, takeAway } from "./controls.ts";
 import type { Fault } from "./faults.ts";
-import { History } from "./history.ts";
+import { anyServer, History } from "./history.ts";
 import type { Hosts } from "./hosts.ts";
 import { sharedContexts, startLoad } from "./load.ts";
 import { OrderFollower } from "./order-follower.ts";
 import { aimedContext, appendAt, progress } from "./round.ts";
 import { Watcher } from "./watcher.ts";
 import { startWorld, type World } from "./world.ts";
-import { placeOf, Writer } from "./writer.ts";
+import { Writer } from "./writer.ts";
 
 export interface TrialOptions {
   readonly fault: Fault;
@@ -122,24 +123,24 @@ async function auditAll(auditor: Auditor, { checkpoints, failures }: History): P
 async function readAll(calls: Calls): Promise<void> {
   const { appends, stored } = calls.history;
   for (const contextId of new Set(appends.map((append) => append.contextId))) {
-    const { answer, failure } = await calls.retried(contextId, (api, options) =>
-      api.contexts.get({ contextId }, options),
+    const { server, failure } = await calls.retried(contextId, (api, options) =>
+      api.contexts.get({ contextId, limit: 1 }, options),
     );
-    if (answer === undefined) throw new Error(`${contextId} cannot be read: ${failure?.message}`);
-    stored.set(
-      contextId,
-      answer.entries.map((entry) => ({ ...placeOf(entry), payload: Buffer.from(entry.payload).toString() })),
-    );
+    if (failure !== undefined) throw new Error(`${contextId} cannot be read: ${failure.message}`);
+    stored.set(contextId, await finalCopyOf({ name: anyServer, url: server.running.process.url }, contextId));
   }
 }
 
 async function letWatchersCatchUp({ watches, stored, order }: History): Promise<void> {
   const haveAll = (): boolean =>
     [...stored].every(
-      ([id, { length }]) =>
-        length === (order?.entries.findLast(({ contextId }) => contextId === id)?.sequence ?? 0),
+      ([id, { entries }]) =>
+        entries.length === (order?.entries.findLast(({ contextId }) => contextId === id)?.sequence ?? 0),
     ) &&
-    watches.every(({ contextId, entries }) => entries.at(-1)?.hash === stored.get(contextId)?.at(-1)?.hash);
+    watches.every(
+      ({ contextId, entries }) =>
+        entries.at(-1)?.contentHash === stored.get(contextId)?.entries.at(-1)?.contentHash,
+    );
   // The checker tells which one does not.
   await until("the watchers have everything", haveAll).catch(() => {});
 }

@@ -6,23 +6,21 @@
 
 import { beginsAgainAfter } from "../../src/client/replaced-history.ts";
 import { encodeResumeToken } from "../../src/core/cursor.ts";
+import { WatchLog } from "../trials/record/watch-log.ts";
 import type { Calls } from "./calls.ts";
 import { sleepUpTo } from "./chance.ts";
-import type { Place, Watch } from "./history.ts";
+import { anyServer } from "./history.ts";
 import type { Server } from "./server.ts";
-import { placeOf } from "./writer.ts";
+import { seenOf } from "./writer.ts";
 
-export class Watcher implements Watch, AsyncDisposable {
-  readonly contextId: string;
-  readonly entries: Place[] = [];
-  resets = 0;
+export class Watcher extends WatchLog implements AsyncDisposable {
   readonly #running: Promise<void>;
   #connection = new AbortController();
   #hasEnded = false;
 
   /** It changes the server by itself after every `stay` entries. */
   constructor(calls: Calls, contextId: string, stay = Infinity) {
-    this.contextId = contextId;
+    super(anyServer, contextId);
     calls.history.watches.push(this);
     this.#running = this.#run(calls, stay);
   }
@@ -41,7 +39,7 @@ export class Watcher implements Watch, AsyncDisposable {
       } catch (error) {
         if (this.#connection.signal.aborted) return;
         const kept = beginsAgainAfter(calls.failed(this.contextId, error));
-        if (kept !== undefined) this.#reset(kept);
+        if (kept !== undefined) this.reset(Number(kept));
       }
       this.#connection.abort();
       await sleepUpTo(40);
@@ -52,7 +50,7 @@ export class Watcher implements Watch, AsyncDisposable {
     const { contextId, entries } = this;
     const last = entries.at(-1);
     const cursor = last && {
-      resumeToken: encodeResumeToken(last.sequence, Uint8Array.fromBase64(last.hash)),
+      resumeToken: encodeResumeToken(last.sequence, Uint8Array.fromBase64(last.contentHash)),
     };
     const { signal } = this.#connection;
     const events = server.running.api.contexts.watch(
@@ -62,15 +60,10 @@ export class Watcher implements Watch, AsyncDisposable {
     let isLive = false;
     for await (const { entry, control } of events) {
       isLive ||= control.case === "caughtUp";
-      if (control.case === "reset") this.#reset(control.value.sequence);
+      if (control.case === "reset") this.reset(Number(control.value.sequence));
       if (entry === undefined) continue;
-      entries.push(placeOf(entry));
+      this.add(seenOf(entry));
       if (isLive && entries.length % stay === 0) return;
     }
-  }
-
-  #reset(kept: bigint): void {
-    this.entries.splice(Number(kept));
-    this.resets += 1;
   }
 }

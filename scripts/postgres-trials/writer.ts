@@ -4,8 +4,10 @@
  * @module
  */
 
+import { Code, ConnectError } from "@connectrpc/connect";
+import type { Seen } from "../trials/check/history.ts";
 import type { Call, Calls, Route } from "./calls.ts";
-import type { Append, Place } from "./history.ts";
+import { anyServer, type Append } from "./history.ts";
 import type { Server } from "./server.ts";
 
 export class Writer {
@@ -44,7 +46,7 @@ export class Writer {
   async andReadBack(append: Append): Promise<void> {
     const at = this.#calls.pick(await this.withKeys(append));
     const { contextId, answers } = append;
-    const wanted = answers[0]?.places.at(-1);
+    const wanted = answers[0]?.at(-1);
     if (wanted === undefined) return;
     const request = { contextId, afterSequence: BigInt(wanted.sequence - 1), limit: 1 };
     const { answer } = await this.#calls.retried(
@@ -67,14 +69,18 @@ export class Writer {
         entries.length === 1
           ? [(await contexts.append({ contextId, ...entries[0] }, options)).entry]
           : (await ledger.appendBatch({ contextId, entries }, options)).receipts;
-      answers.push({
-        atMs: performance.now(),
-        places: receipts.filter((one) => one !== undefined).map(placeOf),
-      });
+      if (receipts.length !== entries.length || receipts.includes(undefined))
+        throw new ConnectError("the answer lacks a receipt", Code.Internal);
+      const answer = { node: anyServer, atMs: performance.now() };
+      answers.push(receipts.filter((one) => one !== undefined).map((one) => ({ ...seenOf(one), ...answer })));
     };
   }
 }
 
-export function placeOf(entry: { readonly sequence: bigint; readonly contentHash: Uint8Array }): Place {
-  return { sequence: Number(entry.sequence), hash: entry.contentHash.toBase64() };
+export function seenOf(entry: {
+  readonly id: string;
+  readonly sequence: bigint;
+  readonly contentHash: Uint8Array;
+}): Seen {
+  return { id: entry.id, sequence: Number(entry.sequence), contentHash: entry.contentHash.toBase64() };
 }

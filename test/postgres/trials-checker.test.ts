@@ -1,40 +1,59 @@
 import { expect, test } from "bun:test";
 import { check, type Kind } from "../../scripts/postgres-trials/check.ts";
-import { type Append, History, type Signed, type Stored } from "../../scripts/postgres-trials/history.ts";
-import { prefixRoots } from "../../scripts/postgres-trials/prefix-roots.ts";
+import { type Append, History, type Signed } from "../../scripts/postgres-trials/history.ts";
+import type { FinalEntry } from "../../scripts/trials/check/history.ts";
+import { WatchLog } from "../../scripts/trials/record/watch-log.ts";
+import { prefixRoots } from "../../scripts/trials/check/prefix-roots.ts";
 import { expectedRoot } from "../support/expected-tree.ts";
 
 const contextId = "shared";
 
 /** Each letter is an entry. */
-function entries(letters: string, first = 1): Stored[] {
+function entries(letters: string, first = 1): FinalEntry[] {
   return letters.split("").map((payload, index) => {
     const sequence = first + index;
-    return { payload, sequence, hash: Bun.SHA256.hash(`${payload}${sequence}`, "base64") };
+    const id = `${payload}${sequence}`;
+    return {
+      id,
+      payload,
+      sequence,
+      contentHash: Bun.SHA256.hash(id, "base64"),
+      metadata: {},
+      hashFits: true,
+    };
   });
 }
 
 /** An append that was acknowledged at each of `sequences`, 10 ms after it was sent. */
 function sent(letters: string, sequences: number[] = [], sentMs = 0): Append {
-  const answers = sequences.map((first) => ({ atMs: sentMs + 10, places: entries(letters, first) }));
+  const answers = sequences.map((first) =>
+    entries(letters, first).map((one) => ({ ...one, node: "a", atMs: sentMs + 10 })),
+  );
   return { contextId, payloads: letters.split(""), sentMs, answers, isRefused: false };
 }
 
 function signed(letters: string, origin = "log"): Signed {
-  const root = expectedRoot(entries(letters).map(({ hash }) => Uint8Array.fromBase64(hash))).toBase64();
+  const root = expectedRoot(
+    entries(letters).map(({ contentHash }) => Uint8Array.fromBase64(contentHash)),
+  ).toBase64();
   return { contextId, origin, size: letters.length, root };
 }
 
-const stored = (all: Stored[]): Partial<History> => ({ stored: new Map([[contextId, all]]) });
-const watched = (all: Stored[], resets = 0): Partial<History> => ({
-  watches: [{ contextId, entries: all, resets }],
+const stored = (all: FinalEntry[], root = prefixRoots(all)(all.length)): Partial<History> => ({
+  stored: new Map([[contextId, { node: "a", contextId, entries: all, root }]]),
 });
+const watched = (all: FinalEntry[], resets = 0): Partial<History> => {
+  const watch = new WatchLog("a", contextId);
+  if (resets > 0) watch.reset(0);
+  for (const entry of all) watch.add(entry);
+  return { watches: [watch] };
+};
 const followed = (sequences: number[], resets = 0): Partial<History> => ({
   order: { entries: sequences.map((sequence) => ({ contextId, sequence })), resets },
 });
 const failed = (reason: string): Partial<History> => ({ failures: [{ contextId, reason, message: "" }] });
 const read = (hash?: string): Partial<History> => ({
-  reads: [{ contextId, wanted: { sequence: 1, hash: "a" }, hash }],
+  reads: [{ contextId, wanted: { id: "a1", sequence: 1, contentHash: "a" }, hash }],
 });
 
 /** How each history differs from one in which "abc" was acknowledged and stored. */
@@ -55,7 +74,7 @@ const cases: [string, Partial<History>, Kind[]][] = [
   ["a missing context", { stored: new Map() }, ["lost"]],
   ["a place that was given twice", { appends: [sent("abc", [1]), sent("d", [3])] }, ["lost"]],
   ["two places for one key", { appends: [sent("abc", [1, 4])] }, ["lost"]],
-  ["entries with other hashes", stored(entries("abc").map((one) => ({ ...one, hash: "" }))), ["lost"]],
+  ["entries with other hashes", stored(entries("abc").map((one) => ({ ...one, contentHash: "" }))), ["lost"]],
   ["an entry that is there twice", stored(entries("abca")), ["doubled"]],
   [
     "a later append before an earlier one",
@@ -95,6 +114,12 @@ const cases: [string, Partial<History>, Kind[]][] = [
     { checkpoints: [signed("ax"), signed("abc"), signed("abc", "log@2")] },
     ["new-generation", "inconsistent-checkpoint"],
   ],
+  ["a root of other entries", stored(entries("abc"), signed("ax").root), ["damage"]],
+  [
+    "a hash of other contents",
+    stored(entries("abc").map((one) => ({ ...one, hashFits: false }))),
+    ["damage"],
+  ],
   ["a database that does not verify", { damage: "entry 2 is damaged" }, ["damage"]],
 ];
 
@@ -111,7 +136,7 @@ for (const [name, difference, kinds] of cases)
 
 test("prefixRoots() gives the root at every size", () => {
   const letters = "abcdefghijklmnopqrstuvwxyz";
-  const rootAt = prefixRoots(entries(letters).map(({ hash }) => hash));
+  const rootAt = prefixRoots(entries(letters));
   for (let size = 0; size <= letters.length; size += 1)
     expect(rootAt(size)).toBe(signed(letters.slice(0, size)).root);
 });

@@ -1,10 +1,10 @@
 /** Every acknowledged entry is there exactly once, whatever the setting; nothing is there that nobody sent. */
 
-import type { History } from "./history.ts";
+import type { Observed } from "./history.ts";
 import { contextsOf, few, referenceOf } from "./reference.ts";
 
 /** Acknowledged entries that are in no final history. */
-export function lost(history: History): readonly string[] {
+export function lost(history: Observed): readonly string[] {
   const found = contextsOf(history).flatMap((contextId) => {
     const copy = referenceOf(history, contextId);
     const byId = new Map((copy?.entries ?? []).map((entry) => [entry.id, entry]));
@@ -21,7 +21,7 @@ export function lost(history: History): readonly string[] {
 }
 
 /** Ids or payloads that are there more than once. */
-export function duplicates(history: History): readonly string[] {
+export function duplicates(history: Observed): readonly string[] {
   const found = history.finals.flatMap(({ node, contextId, entries }) =>
     (["id", "payload"] as const).flatMap((field) =>
       [...Map.groupBy(entries, (entry) => entry[field])]
@@ -36,7 +36,7 @@ export function duplicates(history: History): readonly string[] {
 }
 
 /** Entries that nobody sent. */
-export function foreigners(history: History): readonly string[] {
+export function foreigners(history: Observed): readonly string[] {
   const sent = new Set(history.sent.map(({ contextId, payload }) => `${contextId}\n${payload}`));
   const found = history.finals.flatMap(({ node, contextId, entries }) =>
     entries
@@ -47,14 +47,17 @@ export function foreigners(history: History): readonly string[] {
 }
 
 /** Batches of which only a part is there, or not side by side. */
-export function torn(history: History): readonly string[] {
+export function torn(history: Observed): readonly string[] {
   const batches = Map.groupBy(
     history.sent.filter(({ batch }) => batch !== undefined),
     ({ batch }) => batch,
   );
   const found = contextsOf(history).flatMap((contextId) => {
     const there = new Map(
-      (referenceOf(history, contextId)?.entries ?? []).map(({ payload, sequence }) => [payload, sequence]),
+      // The first copy counts; a second one is a duplicate.
+      (referenceOf(history, contextId)?.entries ?? [])
+        .map(({ payload, sequence }) => [payload, sequence] as const)
+        .reverse(),
     );
     return [...batches.values()].flatMap((batch) => {
       if (batch[0]?.contextId !== contextId) return [];
@@ -71,7 +74,7 @@ export function torn(history: History): readonly string[] {
 }
 
 /** Entries whose hash is not that of their content. */
-export function unfitHashes(history: History): readonly string[] {
+export function unfitHashes(history: Observed): readonly string[] {
   const found = history.finals.flatMap(({ node, contextId, entries }) =>
     entries
       .filter(({ hashFits }) => !hashFits)

@@ -2,46 +2,55 @@
 
 import type { WriteCopies } from "../world/cluster.ts";
 
-export interface History {
-  readonly writeCopies: WriteCopies;
+/** What the clients of any trial know, on a cluster or on PostgreSQL. */
+export interface Observed {
   /** Everything that was sent, acknowledged or not. */
-  readonly sent: readonly Sent[];
+  readonly sent: readonly Appended[];
   readonly watches: readonly Watch[];
-  readonly reads: readonly Read[];
-  readonly repeats: readonly Repeat[];
-  readonly checkpoints: readonly Checkpoint[];
   /** One for each holder and context, after healing. */
   readonly finals: readonly FinalCopy[];
-  /** One for each node and context, after healing; none if nodes cannot tell. */
-  readonly statuses: readonly Status[];
   /** Resets that a watcher may be sent; 0 under majority and all. */
   readonly resetsMax: number;
 }
 
+export interface History extends Observed {
+  readonly writeCopies: WriteCopies;
+  readonly sent: readonly Sent[];
+  readonly reads: readonly Read[];
+  readonly repeats: readonly Repeat[];
+  readonly checkpoints: readonly Checkpoint[];
+  /** One for each node and context, after healing; none if nodes cannot tell. */
+  readonly statuses: readonly Status[];
+}
+
 /** One entry that a writer sent, once or again and again with one idempotency key. Payloads are unique texts. */
-export interface Sent {
-  readonly writer: string;
+export interface Appended {
   readonly contextId: string;
   readonly payload: string;
   /** Entries that were sent as one batch: all of them are there, or none. */
   readonly batch?: string;
   readonly firstSentMs: number;
+  readonly acknowledged?: Answer;
+}
+
+/** Likewise, to a cluster. */
+export interface Sent extends Appended {
+  readonly writer: string;
   readonly acknowledged?: Acknowledgement;
   /** Codes of the attempts that were not acknowledged: each of them means unknown. */
   readonly failures: readonly string[];
 }
 
-export interface Acknowledgement {
-  readonly id: string;
-  readonly sequence: number;
-  /** Base64, as everywhere here. */
-  readonly contentHash: string;
-  readonly copies: number;
-  readonly holders: number;
-  readonly duplicate: boolean;
+export interface Answer extends Seen {
   /** Name of the node that answered. */
   readonly node: string;
   readonly atMs: number;
+}
+
+export interface Acknowledgement extends Answer {
+  readonly copies: number;
+  readonly holders: number;
+  readonly duplicate: boolean;
 }
 
 /** An acknowledged entry that was sent again with its idempotency key after healing. */
@@ -56,6 +65,7 @@ export interface Repeat {
 export interface Seen {
   readonly id: string;
   readonly sequence: number;
+  /** Base64, as everywhere here. */
   readonly contentHash: string;
 }
 

@@ -1,30 +1,29 @@
 /** The order of entries. */
 
-import { type FinalEntry, type History, movedName, type Sent, type Watch } from "./history.ts";
+import { type FinalEntry, type Observed, movedName, type Watch } from "./history.ts";
 import { contextsOf, few, referenceOf } from "./reference.ts";
 
 /**
  * Under majority and all: what was acknowledged before something else was sent for the first time stands before it. That
  * holds for one writer as for several, since they have one clock.
  */
-export function outOfOrder(history: History): readonly string[] {
+export function outOfOrder(history: Observed): readonly string[] {
   const found = contextsOf(history).flatMap((contextId) => {
-    const acknowledged = history.sent.filter(
-      (sent) => sent.contextId === contextId && sent.acknowledged !== undefined,
+    const sent = Map.groupBy(
+      history.sent.filter((each) => each.contextId === contextId),
+      ({ payload }) => payload,
     );
-    const bySending = acknowledged.toSorted((a, b) => a.firstSentMs - b.firstSentMs);
-    const byAnswer = acknowledged.toSorted((a, b) => answeredMs(a) - answeredMs(b));
-    let next = 0;
-    let highest: Sent | undefined;
-    return bySending.flatMap((sent) => {
-      for (let before = byAnswer[next]; before !== undefined; before = byAnswer[next]) {
-        if (answeredMs(before) >= sent.firstSentMs) break;
-        if (sequenceOf(before) > sequenceOf(highest)) highest = before;
-        next += 1;
-      }
-      if (highest === undefined || sequenceOf(sent) > sequenceOf(highest)) return [];
+    let newest: { readonly entry: FinalEntry; readonly sentMs: number } | undefined;
+    return (referenceOf(history, contextId)?.entries ?? []).flatMap((entry) => {
+      const [own, before] = [sent.get(entry.payload) ?? [], newest];
+      const sentMs = own[0]?.firstSentMs ?? 0;
+      if (before === undefined || sentMs > before.sentMs) newest = { entry, sentMs };
+      const answers = own
+        .flatMap(({ acknowledged }) => acknowledged ?? [])
+        .filter(({ contentHash }) => contentHash === entry.contentHash);
+      if (before === undefined || answers.every(({ atMs }) => atMs >= before.sentMs)) return [];
       return [
-        `${contextId}: ${sent.payload} is at ${sequenceOf(sent)}, but ${highest.payload}, which was acknowledged before it was sent, is at ${sequenceOf(highest)}`,
+        `${contextId}: ${before.entry.payload} is at ${before.entry.sequence}, but ${entry.payload}, which was acknowledged before it was sent, is at ${entry.sequence}`,
       ];
     });
   });
@@ -35,7 +34,7 @@ export function outOfOrder(history: History): readonly string[] {
  * Under 1: entries of one superseded history that were moved behind the one that stands keep their order. Epochs are not
  * seen from outside; what one watcher was sent without a reset between is one history.
  */
-export function outOfOrderMoved(history: History): readonly string[] {
+export function outOfOrderMoved(history: Observed): readonly string[] {
   const found = contextsOf(history).flatMap((contextId) => {
     const final = new Map((referenceOf(history, contextId)?.entries ?? []).map((entry) => [entry.id, entry]));
     return history.watches
@@ -75,12 +74,4 @@ function viewsOf({ events }: Watch): { readonly id: string; readonly sequence: n
     else if (event.kind === "reset") views.push(view.filter(({ sequence }) => sequence <= event.sequence));
   }
   return views;
-}
-
-function answeredMs({ acknowledged }: Sent): number {
-  return acknowledged?.atMs ?? Number.POSITIVE_INFINITY;
-}
-
-function sequenceOf(sent: Sent | undefined): number {
-  return sent?.acknowledged?.sequence ?? 0;
 }

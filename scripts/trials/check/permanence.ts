@@ -1,10 +1,10 @@
 /** Under majority and all nothing that was acknowledged, read or watched ever changes; under 1 nothing vanishes. */
 
-import type { History, Seen } from "./history.ts";
+import type { History, Observed, Seen } from "./history.ts";
 import { contextsOf, few, finalEntries, referenceOf } from "./reference.ts";
 
 /** Acknowledged entries that stand elsewhere, or with another hash, than their acknowledgement said. */
-export function changedAcknowledgements(history: History): readonly string[] {
+export function changedAcknowledgements(history: Observed): readonly string[] {
   const found = contextsOf(history).flatMap((contextId) => {
     const byId = new Map((referenceOf(history, contextId)?.entries ?? []).map((entry) => [entry.id, entry]));
     return history.sent.flatMap(({ contextId: sentTo, acknowledged: said }) => {

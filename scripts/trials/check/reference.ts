@@ -1,7 +1,7 @@
-import type { FinalCopy, FinalEntry, History } from "./history.ts";
+import type { FinalCopy, FinalEntry, Observed } from "./history.ts";
 
 /** The copy that others are compared with: the longest one of a context. */
-export function referenceOf(history: History, contextId: string): FinalCopy | undefined {
+export function referenceOf(history: Observed, contextId: string): FinalCopy | undefined {
   return history.finals
     .filter((copy) => copy.contextId === contextId)
     .reduce<FinalCopy | undefined>(
@@ -11,13 +11,13 @@ export function referenceOf(history: History, contextId: string): FinalCopy | un
     );
 }
 
-export function contextsOf(history: History): readonly string[] {
+export function contextsOf(history: Observed): readonly string[] {
   const named = [...history.sent, ...history.finals, ...history.watches];
   return [...new Set(named.map(({ contextId }) => contextId))].sort();
 }
 
 /** The final entries of a context by sequence. */
-export function finalEntries(history: History, contextId: string): ReadonlyMap<number, FinalEntry> {
+export function finalEntries(history: Observed, contextId: string): ReadonlyMap<number, FinalEntry> {
   const entries = referenceOf(history, contextId)?.entries ?? [];
   return new Map(entries.map((entry) => [entry.sequence, entry]));
 }

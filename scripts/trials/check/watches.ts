@@ -1,11 +1,11 @@
-import type { FinalEntry, History, Seen, Watch } from "./history.ts";
+import type { FinalEntry, Observed, Seen, Watch } from "./history.ts";
 import { few, referenceOf } from "./reference.ts";
 
 /**
  * Every watcher was sent every entry once and in order. Where histories may be superseded it may have been sent resets,
  * after each of which everything followed.
  */
-export function watchViolations(history: History): readonly string[] {
+export function watchViolations(history: Observed): readonly string[] {
   return few(
     history.watches.flatMap((watch) => {
       const final = referenceOf(history, watch.contextId)?.entries ?? [];

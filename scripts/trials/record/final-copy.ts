@@ -6,7 +6,10 @@ import type { Target } from "./load.ts";
 const pageEntries = 1000;
 
 /** Reads all of a context as a node has it itself, and the root it gives. Throws if it cannot be read. */
-export async function finalCopyOf({ name, url }: Target, contextId: string): Promise<FinalCopy> {
+export async function finalCopyOf(
+  { name, url }: Pick<Target, "name" | "url">,
+  contextId: string,
+): Promise<FinalCopy> {
   const entries: FinalEntry[] = [];
   for (;;) {
     const page = (await mustCall({

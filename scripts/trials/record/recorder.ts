@@ -181,7 +181,11 @@ export class Recorder {
       const length = first?.entries.length ?? 0;
       return (
         copies.every(({ root, entries }) => root === first?.root && entries.length === length) &&
-        this.#watchers.every((watcher) => watcher.contextId !== contextId || watcher.length === length)
+        this.#watchers.every(
+          (watcher) =>
+            watcher.contextId !== contextId ||
+            watcher.entries.at(-1)?.sequence === first?.entries.at(-1)?.sequence,
+        )
       );
     });
   }

@@ -1,26 +1,13 @@
-import type { Seen, Watch, WatchEvent } from "../check/history.ts";
+import type { Seen } from "../check/history.ts";
 import { type Load, pause, type Target } from "./load.ts";
+import { WatchLog } from "./watch-log.ts";
 
 /** A watch that hears nothing for so long, heartbeats included, connects again. */
 const silenceMs = 12_000;
 
 /** A watch that is going on. */
-export class Watcher implements Watch {
-  readonly node: string;
-  readonly contextId: string;
-  readonly events: WatchEvent[] = [];
-  #length = 0;
+export class Watcher extends WatchLog {
   #lastEventId = "";
-
-  constructor(node: string, contextId: string) {
-    this.node = node;
-    this.contextId = contextId;
-  }
-
-  /** Entries it has now, resets taken into account. */
-  get length(): number {
-    return this.#length;
-  }
 
   /** Watches from the beginning, and goes on from its last event after every end of the connection, until the load ends. */
   async run(load: Load, target: Target): Promise<void> {
@@ -64,16 +51,10 @@ export class Watcher implements Watch {
     if (type === "") return;
     const data = JSON.parse(field("data")) as { readonly sequence?: string } & Partial<Seen>;
     const sequence = Number(data.sequence ?? 0);
-    const atMs = performance.now();
-    if (type === "reset") {
-      this.events.push({ kind: "reset", sequence, atMs });
-      this.#length = Math.min(this.#length, sequence);
-      return;
-    }
+    if (type === "reset") this.reset(sequence);
     if (type !== "entry") return;
     const { id = "", contentHash = "" } = data;
-    this.events.push({ kind: "entry", entry: { id, sequence, contentHash }, atMs });
-    this.#length = sequence;
+    this.add({ id, sequence, contentHash });
     this.#lastEventId = field("id");
   }
 }

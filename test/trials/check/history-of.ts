@@ -10,7 +10,7 @@ import type {
   Status,
   Watch,
 } from "../../../scripts/trials/check/history.ts";
-import { rootOf } from "../../../scripts/trials/check/replicas.ts";
+import { prefixRoots } from "../../../scripts/trials/check/prefix-roots.ts";
 
 /** The parts of a history in which everything is as promised, to be put together and broken by tests. */
 
@@ -24,10 +24,7 @@ export function entry(payload: string, sequence: number, metadata: Record<string
 }
 
 export function copy(node: string, entries: readonly FinalEntry[]): FinalCopy {
-  const root = rootOf(entries.map(({ contentHash }) => Buffer.from(contentHash, "base64"))).toString(
-    "base64",
-  );
-  return { node, contextId, entries, root };
+  return { node, contextId, entries, root: prefixRoots(entries)(entries.length) };
 }
 
 export function acknowledgement(seen: Seen, atMs: number): Acknowledgement {
