@@ -69,10 +69,10 @@ export class Writer {
         entries.length === 1
           ? [(await contexts.append({ contextId, ...entries[0] }, options)).entry]
           : (await ledger.appendBatch({ contextId, entries }, options)).receipts;
-      if (receipts.length !== entries.length || receipts.includes(undefined))
-        throw new ConnectError("the answer lacks a receipt", Code.Internal);
       const answer = { node: anyServer, atMs: performance.now() };
-      answers.push(receipts.filter((one) => one !== undefined).map((one) => ({ ...seenOf(one), ...answer })));
+      const told = receipts.filter((one) => one !== undefined).map((one) => ({ ...seenOf(one), ...answer }));
+      if (told.length !== entries.length) throw new ConnectError("the answer lacks a receipt", Code.Internal);
+      answers.push(told);
     };
   }
 }

@@ -1,10 +1,10 @@
 import type { Hasher } from "../../core/hasher.ts";
 import type { Clock } from "../../core/ports.ts";
-import { DamageList } from "../damage/damage-list.ts";
-import { RepairOrder } from "../erasure/repair-order.ts";
-import { Appender } from "./appender.ts";
-import { Committer } from "./committer.ts";
-import { ContextTable } from "./context-state.ts";
+import type { DamageList } from "../damage/damage-list.ts";
+import type { RepairOrder } from "../erasure/repair-order.ts";
+import type { Appender } from "./appender.ts";
+import type { Committer } from "./committer.ts";
+import type { ContextTable } from "./context-state.ts";
 import type { Origin } from "./plan-entries.ts";
 import type { Store } from "./store-port.ts";
 

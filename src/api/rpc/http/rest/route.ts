@@ -14,7 +14,7 @@ import type { LedgerApi } from "../../../../record/ledger/ledger-api.ts";
 import type { ByteBudget } from "../../byte-budget.ts";
 import type { QueryParts } from "../../query-services.ts";
 import type { Shutdown } from "../../shutdown.ts";
-import { BodyReader } from "../received-body.ts";
+import type { BodyReader } from "../received-body.ts";
 import type { QueryParameter, QueryValues } from "./parameters.ts";
 import type { SchemaName } from "./openapi-schemas.ts";
 import type { Pass } from "../../../../record/access/pass.ts";
