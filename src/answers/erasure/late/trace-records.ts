@@ -13,7 +13,7 @@ import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
 import { ownDialectOf } from "../../../readers/formats/otel/own-dialect.ts";
 import { getDefaults, type GetRequest, type LedgerApi } from "../../../record/ledger/ledger-api.ts";
 import { sha256Hex } from "../../../system/sha256.ts";
-import type { SpanFacts } from "../../../readers/formats/otel/span.ts";
+import type { SpanFacts } from "../../../readers/formats/otel/span-facts.ts";
 import { type ParsedRecord, sequencesOf, TraceReader } from "../../../readers/formats/otel/trace-reader.ts";
 import { entryMessageOf } from "../../../readers/ledger-port.ts";
 import { outlinePort, readTrace } from "../../../readers/read-context.ts";
@@ -22,6 +22,7 @@ import { digestOf } from "../halves/note.ts";
 import type { MarkParts } from "./mark-store.ts";
 import type { RecordLinks } from "./mark.ts";
 import { namedBy } from "./record-tree.ts";
+import { nextTurn } from "../../../system/tasks/next-turn.ts";
 
 export interface TraceRecord {
   links: RecordLinks;
@@ -152,8 +153,4 @@ function recordOf(contextId: string, record: ParsedRecord, facts: SpanFacts | un
 function segmentOf(name: unknown): string | undefined {
   const start = segmentStartOf(name);
   return start?.endsWith(hashMark) ? start + sha256Hex(String(name)) : start;
-}
-
-function nextTurn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
 }
