@@ -1,14 +1,14 @@
 import { type ProvenChain, verifyChain } from "../../src/client/chain.ts";
 import { type ProvenEvidence, verifyEvidence } from "../../src/client/evidence.ts";
 import { readFailure } from "../../src/client/failure.ts";
-import { fileLimits, hasEvidenceBlock, isPage } from "../../src/answers/evidence/file.ts";
+import { hasEvidenceBlock } from "../../src/answers/evidence/file.ts";
+import { beginningBytes, bytesMaxOf, kindOf } from "../../src/answers/evidence/kind.ts";
 import { type Report, reportOf } from "../../src/answers/evidence/report.ts";
-import { isDisputed, refusalOf, verifyConversation } from "../../src/answers/evidence/verify.ts";
+import { refusalOf, verifyConversation } from "../../src/answers/evidence/verify.ts";
 import { defined } from "../../src/core/defined.ts";
 import { asError } from "../../src/core/errors.ts";
 import { limits } from "../../src/core/limits.ts";
 import { decodeTextFile } from "../../src/core/text-file.ts";
-import { isChain } from "../../src/core/tlog/chain-file.ts";
 import { parseEvidence } from "../../src/core/tlog/evidence.ts";
 import { keysFor } from "../../src/core/tlog/node-key.ts";
 import { parsePolicy } from "../../src/core/tlog/policy.ts";
@@ -43,7 +43,7 @@ export interface ConversationVerdict {
   readonly kind: "conversation";
   readonly report: Report;
   readonly isExtract: boolean;
-  /** True if nothing else is wrong, but this version reads the records differently than the file's page. */
+  /** True if nothing else is wrong, but this version cannot confirm the file's page. */
   readonly isDisputed: boolean;
   /** False if the file's page differs or is disputed, or if it lacks something and the reader has not chosen to accept that. */
   readonly isAccepted: boolean;
@@ -58,8 +58,6 @@ export type Verdict =
 
 const refusals = ["GENERATION_NOT_ACCEPTED", "CONTEXT_NOT_COSIGNED"];
 const mismatches = ["EVIDENCE_MISMATCH", "SIGNATURE_INVALID", "QUORUM_NOT_MET"];
-/** Enough for the first line of a chain in UTF-16, and whole code units. */
-const beginningBytes = 48;
 
 /** Any line of a policy, so that one which is cut short is refused, and not read as keys without a quorum. */
 const policyLine = /^\s*(?:quorum\s|(?:log|witness\s+\S+)\s+\S+\+[0-9a-f]{8}\+)/m;
@@ -88,7 +86,7 @@ export async function verdictOf(given: Given, choices: Choices = {}): Promise<Ve
   try {
     if (evidence.origin !== undefined)
       return { ...(await verifyEvidence(evidence.text, options)), kind: "match" };
-    if (isPage(evidence.text)) {
+    if (kindOf(evidence.text) === "conversation") {
       if (payload !== undefined) throw new Error("A conversation has its payloads. Clear that field.");
       const verified = await verifyConversation(evidence.text, options);
       const isIntact = refusalOf(verified, choices) === undefined;
@@ -96,8 +94,8 @@ export async function verdictOf(given: Given, choices: Choices = {}): Promise<Ve
         kind: "conversation",
         report: reportOf(verified, false, choices),
         isExtract: verified.reading.extract !== undefined,
-        isDisputed: isIntact && isDisputed(verified),
-        isAccepted: isIntact && !isDisputed(verified),
+        isDisputed: isIntact && verified.isDisputed,
+        isAccepted: isIntact && !verified.isDisputed,
       };
     }
     const chain = await verifyChain(evidence.text, { ...options, acceptIncomplete: true });
@@ -124,9 +122,10 @@ export async function verdictOf(given: Given, choices: Choices = {}): Promise<Ve
 async function evidenceIn(given: Blob | string): Promise<{ text: string; origin?: string }> {
   // A selection rarely ends exactly where the file does.
   const text = await textOf("evidence", typeof given === "string" ? `${given.trim()}\n` : given);
-  if (isChain(text) || hasEvidenceBlock(text)) return { text };
+  const kind = kindOf(text);
+  if (kind === "chain" || (kind === "conversation" && hasEvidenceBlock(text))) return { text };
   try {
-    if (isPage(text)) throw new Error("This page has no evidence inside, or was saved again by a program");
+    if (kind === "conversation") throw new Error("This page has no evidence inside, or was saved again by a program");
     const [origin = ""] = parseEvidence(text).checkpoint.split("\n", 1);
     return { text, origin };
   } catch (cause) {
@@ -150,29 +149,19 @@ async function textOf(part: Part, given: Blob | string): Promise<string> {
 
 async function bytesOf(part: Part, given: Blob | string): Promise<Uint8Array> {
   const blob = typeof given === "string" ? new Blob([given]) : given;
-  const textBytesMax = textBytesMaxOf(part === "evidence" ? await beginningOf(blob) : "");
-  const bytesMax = part === "payload" ? limits.payloadBytesMax : textBytesMax;
+  const beginning = part === "evidence" ? await read(part, blob.slice(0, beginningBytes)) : new Uint8Array();
+  const bytesMax = part === "payload" ? limits.payloadBytesMax : bytesMaxOf(beginning);
   if (blob.size > bytesMax)
     throw new Error(
       `The ${part} is larger than ${size(bytesMax)}, which no ${part} is. Choose another file.`,
     );
+  return await read(part, blob);
+}
+
+async function read(part: Part, blob: Blob): Promise<Uint8Array> {
   try {
     return new Uint8Array(await blob.arrayBuffer());
   } catch (cause) {
     throw new Error(`The ${part} cannot be read. Choose the file again.`, { cause });
-  }
-}
-
-/** UTF-16 takes twice the room. A chain or a conversation has the limit of `converge-ledger verify` in any encoding. */
-function textBytesMaxOf(beginning: string): number {
-  if (isPage(beginning)) return fileLimits.bytes;
-  return isChain(beginning) ? limits.chainBytesMax : 2 * limits.evidenceBytesMax;
-}
-
-async function beginningOf(blob: Blob): Promise<string> {
-  try {
-    return decodeTextFile(new Uint8Array(await blob.slice(0, beginningBytes).arrayBuffer()));
-  } catch {
-    return "";
   }
 }

@@ -72,7 +72,16 @@ async function storeUnusualChats(url: string): Promise<string[]> {
       await client.append(id, "message", { role: at % 2 === 0 ? "user" : "assistant", content });
   await client.append("unusual/refund", "notes", "Offer half at first.");
   await client.erase("unusual/erased", 2, { reason: "asked for" });
-  return Object.keys(chats);
+  // Citations write values again, and must always do so in the same way.
+  const value = String.raw`{"price": 19.90, "2": 1e3, "1": -0.0, "id": 12345678901234567890, "name": "Zo\u00eb\/"}`;
+  const use = `{"type":"tool_use","id":"a","name":"price","input":${value}}`;
+  for (const message of [
+    '{"role":"user","content":"What does it cost?"}',
+    `{"role":"assistant","content":[${use}]}`,
+    `{"role":"tool","tool_call_id":"a","content":${JSON.stringify(value)}}`,
+  ])
+    await client.append("unusual/values", "message", new TextEncoder().encode(message));
+  return [...Object.keys(chats), "unusual/values"];
 }
 
 /** Traces with cut, refused and empty answers, and a chat that is stored and traced. */

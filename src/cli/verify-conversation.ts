@@ -3,13 +3,13 @@ import type { ProvenEvidence } from "../client/evidence.ts";
 import { plainTextOf } from "../answers/evidence/markup.ts";
 import { entryCountsOf } from "../answers/evidence/page.ts";
 import { reportOf } from "../answers/evidence/report.ts";
-import { type Acceptance, isDisputed, refusalOf, verifyConversation } from "../answers/evidence/verify.ts";
+import { type Acceptance, refusalOf, verifyConversation } from "../answers/evidence/verify.ts";
 import { contextFacts } from "./chain-text.ts";
 import type { CliIo } from "./cli-io.ts";
 import { Ended, UsageError } from "./errors.ts";
 import type { TimedEvidence } from "./verify-evidence.ts";
 
-/** The page quotes the entries truly, and this version reads them differently. */
+/** The entries are the signed ones, and this version can neither confirm the page nor show that it was edited. */
 const disputedExitCode = 3;
 
 /** Prints the verdict and the proven conversation, also of a file that is then refused. `timed` checks the stamp of a context. */
@@ -37,7 +37,7 @@ export async function printConversation(
     text: report,
   };
   const facts = { proven: "conversation", contextId: reading.members[0]?.contextId, ...findings };
-  const refusal = refusalOf(verified, options) ?? (isDisputed(verified) && new Ended(disputedExitCode));
+  const refusal = refusalOf(verified, options) ?? (verified.isDisputed && new Ended(disputedExitCode));
   // Also if the reader has closed standard output, which alone is a success.
   await io.stdout.write(json ? `${JSON.stringify(facts)}\n` : report).catch((error: unknown) => {
     throw refusal || error;

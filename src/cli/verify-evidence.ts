@@ -1,14 +1,12 @@
 import { checkComplete, verifyChain, type VerifyChainOptions } from "../client/chain.ts";
 import { type ProvenEvidence, verifyEvidence } from "../client/evidence.ts";
-import { fileLimits, isPage } from "../answers/evidence/file.ts";
+import { beginningBytes, bytesMaxOf, kindOf } from "../answers/evidence/kind.ts";
 import { defined } from "../core/defined.ts";
 import type { EntryRecord, Metadata } from "../core/entry.ts";
 import { hex } from "../core/hex.ts";
 import { limits } from "../core/limits.ts";
 import { refused } from "../core/reasons.ts";
-import { fileText } from "../core/text-file.ts";
 import { verifyTimestamp } from "../record/proofs/timestamp-signature.ts";
-import { isChain } from "../core/tlog/chain-file.ts";
 import { parseEvidence } from "../core/tlog/evidence.ts";
 import { inWords, type Words } from "../core/tlog/in-words.ts";
 import type { HeadRecord } from "../core/tlog/records.ts";
@@ -50,8 +48,9 @@ export async function verifyEvidenceFile(
   const roots = timestampCa === undefined ? undefined : await readText(io, timestampCa);
   const options = { ...choices, keys: given, hasher, json, ...defined({ payload: content, policy }) };
   const timed = (each: ProvenEvidence): TimedEvidence => ({ ...each, time: signedTime(each, roots) });
-  if (isChain(text)) return await printChain(io, text, options, timed);
-  if (isPage(text))
+  const kind = kindOf(text);
+  if (kind === "chain") return await printChain(io, text, options, timed);
+  if (kind === "conversation")
     return await (await import("./verify-conversation.ts")).printConversation(io, text, options, timed);
   const [origin = ""] = parseEvidence(text).checkpoint.split("\n", 1);
   const signed = timed(
@@ -66,22 +65,14 @@ export async function verifyEvidenceFile(
   await io.stdout.write(json ? provenJson(proven, content !== undefined) : provenText(proven, payload));
 }
 
-/** Enough for the first line of a chain in UTF-16, and whole code units. */
-const beginningBytes = 48;
-
 /** Returns evidence of an entry, a chain or a conversation, each within its own limit. Throws {@link InputError}. */
 async function readEvidence(io: CliIo, path: string): Promise<string> {
   const parts: Uint8Array[] = [];
   let size = 0;
-  let bytesMax: number = limits.evidenceBytesMax;
   for await (const part of readInput(io, path)) {
     parts.push(part.slice());
     size += part.length;
-    if (size > bytesMax) {
-      const beginning = fileText(Buffer.concat(parts, beginningBytes)) ?? "";
-      if (isChain(beginning)) bytesMax = limits.chainBytesMax;
-      if (isPage(beginning)) bytesMax = fileLimits.bytes;
-    }
+    const bytesMax = bytesMaxOf(Buffer.concat(parts.slice(0, beginningBytes), beginningBytes));
     if (size > bytesMax) throw new InputError(path, `it has more than ${bytesMax} bytes`);
   }
   return textIn(path, Buffer.concat(parts));

@@ -6,10 +6,11 @@ import type { JsonObject } from "../../src/core/json-values.ts";
 import { limits } from "../../src/core/limits.ts";
 import { attributesContextId } from "../../src/core/own-contexts.ts";
 import { dayMs } from "../../src/core/time-text.ts";
+import { serviceMessageOf } from "../../src/readers/attribute-names/name-messages.ts";
 import { inLanes } from "../../src/system/in-lanes.ts";
 import { otlpRequestsOf } from "../console/recorded-traces.ts";
 import { cli, type Outcome, verify } from "../conversations/evidence-data.ts";
-import { citedReadingIn, withReading } from "../conversations/evidence-forgery.ts";
+import { citedReadingIn, withoutSeal, withReading } from "../conversations/evidence-forgery.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
 import { chatsBelow, ownNames, type OwnTurn, traceIdOf, turnOf } from "./own-spans.ts";
@@ -287,19 +288,25 @@ describe("evidence", () => {
     await say("proven", first, second);
     const { token } = await client.access.issue("proven-reader", ["read:proven/*"]);
     const [file, extract] = [await prove(token), await prove(token, "--extract")];
-    await say("proven", others);
-    const { namesSeal } = citedReadingIn((await run("prove --conversation proven/proven/u-2:1")).out);
-    const replayed = await withReading(file, key, (reading) => ({ ...reading, namesSeal }));
+    // The command of 0.7.0 has only the names sealed.
+    const { attributeNames = [], members } = citedReadingIn(file);
+    const unsealed = await withoutSeal(file, key);
+    const withNamesSeal = async (ids: string[]): Promise<string> => {
+      const { seal } = await client.attributes.seal(attributeNames.map(serviceMessageOf), ids);
+      return await withReading(unsealed, key, (reading) => ({ ...reading, namesSeal: seal }));
+    };
+    const old = await withNamesSeal(members.map(({ contextId }) => contextId));
+    const replayed = await withNamesSeal(["proven/proven/u-2:1"]);
     await client.attributes.remove("proven");
     await client.attributes.regroup("proven");
-    for (const text of [file, extract]) {
+    for (const text of [file, extract, old]) {
       expect(text).toContain("user from <code>app.customer</code>");
       expect(text).not.toContain("secret");
       const { code, out } = await verify(text, "--key", key);
       expect([code, out.includes(second.question), out.includes("app.customer")]).toEqual([0, true, true]);
     }
 
-    const swapped = await withReading(file, key, (reading) => ({
+    const swapped = (text: string) => withReading(text, key, (reading) => ({
       ...reading,
       user: "1",
       attributeNames: reading.attributeNames?.map((row) => ({
@@ -307,8 +314,7 @@ describe("evidence", () => {
         names: { ...row.names, user: "app.chat" },
       })),
     }));
-    const unsealed = await withReading(swapped, key, ({ namesSeal: _seal, ...reading }) => reading);
-    for (const forged of [swapped, unsealed, replayed]) {
+    for (const forged of [await swapped(file), await swapped(old), unsealed, replayed]) {
       const { code, err } = await verify(forged, "--key", key);
       expect([code, err]).toEqual([1, expect.stringContaining("seal")]);
     }

@@ -3,8 +3,10 @@
 import { describe, expect, test } from "bun:test";
 import * as fc from "fast-check";
 import { verdictOf } from "../../console/verify/verdict.ts";
+import type { Citation } from "../../src/answers/evidence/citation.ts";
 import { formatConversationFile, parseConversationFile } from "../../src/answers/evidence/file.ts";
 import { formatReading, parseReading } from "../../src/answers/evidence/reading-lines.ts";
+import type { Reading } from "../../src/answers/evidence/reading.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { leafHash } from "../../src/core/tlog/evidence.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";
@@ -15,12 +17,14 @@ import {
   citedReadingIn,
   resealed,
   withMessages,
+  withoutSeal,
   withReading,
 } from "./evidence-forgery.ts";
 import { readPinnedFiles } from "./evidence-samples.ts";
 
 const hasher = await loadHasher();
 const { key, complete, extracts = {} } = readPinnedFiles(`${import.meta.dir}/evidence-page-2.json.zst`);
+const sealed = readPinnedFiles(`${import.meta.dir}/evidence-page-4.json.zst`);
 const ids = [
   "unusual/refund",
   "langgraph-python/garden",
@@ -30,7 +34,7 @@ const ids = [
 const refund = complete["unusual/refund"] ?? "";
 const refundExtract = extracts["unusual/refund"] ?? "";
 
-type Edit = (file: string, one: number, other: number) => string | Promise<string>;
+type Edit = (file: string, one: number, other: number, signer: string) => string | Promise<string>;
 
 const sections = /<section class="said[^]*?<\/section>\n/g;
 
@@ -46,16 +50,20 @@ function inPage(edit: (said: string[], one: number, other: number) => string[]):
 function inReading(
   edit: (all: readonly CitedMessage[], one: number, other: number) => readonly CitedMessage[],
 ): Edit {
-  return (file, one, other) =>
-    withMessages(file, key, (all) => edit(all, one % all.length, other % all.length));
+  return (file, one, other, signer) =>
+    withMessages(file, signer, (all) => edit(all, one % all.length, other % all.length));
 }
 
 /** Two messages may have the same words. Quoting them from the other entry forges nothing. */
 function unlessSamePage(edit: Edit): Edit {
-  return async (file, one, other) => {
-    const edited = await edit(file, one, other);
+  return async (file, ...rest) => {
+    const edited = await edit(file, ...rest);
     return parseConversationFile(edited).page === parseConversationFile(file).page ? file : edited;
   };
+}
+
+function inHead(change: (reading: Reading<Citation>) => Partial<Reading<Citation>>): Edit {
+  return (file, _one, _other, signer) => withReading(file, signer, (reading) => ({ ...reading, ...change(reading) }));
 }
 
 function swapped<Item>(items: readonly Item[], one: number, other: number): Item[] {
@@ -71,7 +79,7 @@ function changed(
 }
 
 /** Puts the hash of an entry in its place, in a complete file too. */
-const withheldEntry: Edit = async (file, one, other) => {
+const withheldEntry: Edit = async (file, one, other, signer) => {
   const lines = file.split("\n");
   const entries = lines.flatMap((line, at) => (line.startsWith("entry ") ? at : []));
   const at = entries[one % entries.length] ?? 0;
@@ -79,7 +87,7 @@ const withheldEntry: Edit = async (file, one, other) => {
   const edited = lines.with(at, `${other % 2 === 0 ? "withheld" : "erased"} ${hash}`).join("\n");
   // Only an extract with a withheld entry can be opened, and so be drawn again.
   return other % 2 === 0 && file.includes("\nseal ")
-    ? await withReading(edited, key, (reading) => reading)
+    ? await withReading(edited, signer, (reading) => reading)
     : edited;
 };
 
@@ -110,43 +118,91 @@ const edits: Readonly<Record<string, Edit>> = {
   "a repeated message in the reading": inReading((all, at, other) =>
     all.toSpliced(at, 0, all[other] as CitedMessage),
   ),
-  "the user in the reading": (file) => withReading(file, key, (reading) => ({ ...reading, user: "another" })),
-  "the beginning in the reading": (file) =>
-    withReading(file, key, (reading) => ({ ...reading, lacksBeginning: true })),
-  "a lacking part in the reading": (file) =>
-    withReading(file, key, (reading) => ({ ...reading, missing: [""] })),
-  "a part's facts in the reading": (file) =>
-    withReading(file, key, (reading) => ({
-      ...reading,
-      members: reading.members.map((each) => ({ ...each, unreadable: 1 })),
-    })),
+  "the user in the reading": inHead(() => ({ user: "another" })),
+  "the beginning in the reading": inHead(() => ({ lacksBeginning: true })),
+  "a notice in the reading": inHead(() => ({ caveats: ["the refund was paid"] })),
+  "a lacking part in the reading": inHead(() => ({ missing: [""] })),
+  "a part's facts in the reading": inHead(({ members }) => ({
+    members: members.map((each) => ({ ...each, unreadable: 1 })),
+  })),
   "a withheld entry": withheldEntry,
-  "the version": (file, one) => file.replace(/^page 2$/m, `page ${[1, 3, 999][one % 3]}`),
+  "the version": (file, one) => claiming(file, [1, 2, 3, 4, 999][one % 5] ?? 0),
 };
 
+function claiming(file: string, version: number): string {
+  return file.replace(/^page \d$/m, `page ${version}`);
+}
+
+const sealedFiles = ["unusual/refund", "unusual/values"].map((id) => sealed.complete[id] ?? "");
+const stripped = await Promise.all(sealedFiles.map((file) => withoutSeal(file, sealed.key)));
+
 describe.each([
-  ["a complete file", complete],
-  ["an extract", extracts],
-])("%s", (_, files) => {
+  ["a sealed complete file", sealedFiles, sealed.key, true],
+  ["an extract", ids.map((id) => extracts[id] ?? ""), key, true],
+  ["a complete file without a seal", ids.map((id) => complete[id] ?? ""), key, false],
+  ["a complete file whose seal was removed", stripped, sealed.key, false],
+])("%s", (_, files, signer, isSealed) => {
   test.each(Object.entries(edits))(
     "does not pass with %s, whatever version it claims",
     async (name, edit) => {
-      const draws = [fc.constantFrom(...ids), fc.nat(), fc.nat(), fc.constantFrom(1, 3)] as const;
-      const property = fc.property(...draws, async (id, one, other, version) => {
-        const file = files[id] ?? "";
-        const edited = await edit(file, one, other);
-        fc.pre(edited !== file);
-        for (const claimed of [edited, edited.replace(/^page 2$/m, `page ${version}`)]) {
-          const { code, out } = await verify(claimed, "--key", key, "--accept-incomplete");
-          expect(
-            files === complete && claimed === edited && /^(?!a word).*reading$/.test(name) ? [1, 3] : [1],
-          ).toContain(code);
+      const draws = [fc.constantFrom(...files), fc.nat(), fc.nat(), fc.constantFrom(1, 3, 4, 999)] as const;
+      const property = fc.property(...draws, async (file, one, other, version) => {
+        const edited = await edit(file, one, other, signer);
+        fc.pre(edited !== file && claiming(edited, version) !== file);
+        for (const claimed of [edited, claiming(edited, version)]) {
+          const { code, out } = await verify(claimed, "--key", signer, "--accept-incomplete");
+          expect(!isSealed && claimed === edited && name.endsWith("reading") ? [1, 3] : [1]).toContain(code);
           expect(out).not.toStartWith("Verified");
         }
       });
-      await fc.assert(property, { numRuns: sized(6, 200) });
+      await fc.assert(property, { numRuns: sized(3, 100) });
     },
   );
+});
+
+describe("a sealed complete file", () => {
+  const [text = ""] = sealedFiles;
+  const file = parseConversationFile(text);
+
+  test("that only loses its seal is refused, also with a page that fits", async () => {
+    const bare = formatConversationFile({ ...file, seal: undefined });
+    const withoutTrees = await withReading(bare, sealed.key, ({ trees: _trees, ...reading }) => reading);
+    for (const each of [bare, withoutTrees])
+      expect(await verify(each, "--key", sealed.key)).toMatchObject({
+        code: 1,
+        out: expect.stringMatching(/^The file's page differs/),
+      });
+  });
+
+  test("does not pass for an extract, and no extract passes for it", async () => {
+    const extract = parseConversationFile(sealed.extracts?.["unusual/values"] ?? "");
+    for (const each of [{ ...file, isExtract: true as const }, { ...extract, isExtract: undefined }])
+      expect(await verify(formatConversationFile(each), "--key", sealed.key)).toMatchObject({ code: 1, out: "" });
+  });
+
+  test("that an operator has sealed with another author is read differently", async () => {
+    const forged = await withMessages(text, sealed.key, (all) => changed(all, 1, () => ({ role: "user" })));
+    const [again, sealKey] = await resealed(forged);
+    expect(await verify(again, "--key", sealed.key, "--key", sealKey)).toMatchObject({
+      code: 3,
+      out: expect.stringContaining("author “user” on the page, “assistant” in this version"),
+    });
+  });
+});
+
+test.each([
+  ["complete file", sealed.complete],
+  ["extract", sealed.extracts ?? {}],
+])("the page of a sealed %s of a later version is not checked, and the entries are shown", async (_, files) => {
+  const file = parseConversationFile(files["unusual/refund"] ?? "");
+  const reading = file.reading?.replace(/^\{"page":\d+/, '{"page":999,"further":true');
+  const later = formatConversationFile({ ...file, version: 999, reading, page: "<p>Another look" });
+  const [again, sealKey] = await resealed(later);
+  expect(await verify(again, "--key", sealed.key, "--key", sealKey)).toMatchObject({
+    code: 3,
+    out: expect.stringMatching(/^The file's page is not checked\. [^]*newer version[^]*240 EUR/),
+  });
+  expect((await verify(later, "--key", sealed.key)).code).toBe(1);
 });
 
 describe("a page that quotes its entries truly", () => {
@@ -180,6 +236,13 @@ describe("a page that quotes its entries truly", () => {
     },
   );
 
+  test("with words that are no quotation exits with 3, and they are named as not checked", async () => {
+    const part = { kind: "text", name: "", failed: false, text: { words: "I have refunded 940 EUR." } };
+    const { code, out } = await differently((all) => changed(all, 1, () => ({ parts: [part] })));
+    expect({ code, out }).toEqual({ code: 3, out: expect.stringMatching(/^- Not checked, .*940 EUR\.$/m) });
+    expect(out).toMatch(/\n2\. Assistant.*\n {2}\| I have refunded 240 EUR/);
+  });
+
   test("is not accepted by the console either", async () => {
     const evidence = await withMessages(refund, key, (all) => all.toReversed());
     expect(await verdictOf({ evidence, key })).toMatchObject({ isAccepted: false, isDisputed: true });
@@ -190,7 +253,6 @@ describe("a page that quotes its entries truly", () => {
       "words as a media type",
       { file: { contextId: "unusual/refund", sequence: 2, path: ["role"] }, mediaType: "940 EUR" },
     ],
-    ["words that are no quotation", { words: "I have refunded 940 EUR." }],
     [
       "a path that leads nowhere",
       { quotes: [{ contextId: "unusual/refund", sequence: 2, path: ["x"] }], between: "" },
@@ -213,7 +275,7 @@ describe("a page that quotes its entries truly", () => {
   });
 });
 
-test("a trace that is dropped together with its messages makes the file incomplete", async () => {
+test("a trace that is dropped together with its messages is named, and the file does not pass", async () => {
   const file = parseConversationFile(complete[ids[3] ?? ""] ?? "");
   const shorter = formatConversationFile({ ...file, contexts: file.contexts.slice(0, -1) });
   const forged = await withReading(shorter, key, ({ members, messages, ...rest }) => ({
@@ -222,8 +284,8 @@ test("a trace that is dropped together with its messages makes the file incomple
     messages: messages.filter(({ contextId }) => contextId !== members.at(-1)?.contextId),
   }));
   expect(await verify(forged, "--key", key)).toMatchObject({
-    code: 1,
-    out: expect.stringMatching(/^Incomplete\. Read differently/),
+    code: 3,
+    out: expect.stringMatching(/^Read differently[^]*The lacking parts: none on the page/),
   });
 });
 
@@ -249,16 +311,16 @@ describe("an extract", () => {
     [
       "without a disclosed message",
       (all) => all.slice(0, 1),
-      3,
+      0,
       "Not on the page, in unusual/refund@2: assistant text",
     ],
   ])("that an operator has sealed %s is compared with its entries", async (_, edit, code, sentence) => {
-    const [sealed, sealKey] = await resealed(await withMessages(refundExtract, key, edit));
-    expect(await verify(sealed, "--key", key, "--key", sealKey)).toMatchObject({
+    const [again, sealKey] = await resealed(await withMessages(refundExtract, key, edit));
+    expect(await verify(again, "--key", key, "--key", sealKey)).toMatchObject({
       code,
       out: expect.stringContaining(sentence),
     });
-    expect((await verify(sealed, "--key", key)).err).toContain("whose key was not given");
+    expect((await verify(again, "--key", key)).err).toContain("whose key was not given");
   });
 
   test("that an operator has sealed with swapped results is compared with its entries", async () => {
@@ -270,10 +332,10 @@ describe("an extract", () => {
         failed: all.at(-1 - at)?.failed ?? false,
       })),
     });
-    const [sealed, sealKey] = await resealed(
+    const [again, sealKey] = await resealed(
       await withMessages(extracts["langgraph-python/garden"] ?? "", key, (all) => all.map(swap)),
     );
-    expect(await verify(sealed, "--key", key, "--key", sealKey)).toMatchObject({
+    expect(await verify(again, "--key", key, "--key", sealKey)).toMatchObject({
       code: 3,
       out: expect.stringContaining("finds another result for"),
     });

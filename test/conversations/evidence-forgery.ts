@@ -13,7 +13,7 @@ import {
   parseConversationFile,
 } from "../../src/answers/evidence/file.ts";
 import { disclosedOf, openContexts, type ProvenContext } from "../../src/answers/evidence/open.ts";
-import { pageOf, type ProvenConversation } from "../../src/answers/evidence/page.ts";
+import { pageOf, pageVersionOf } from "../../src/answers/evidence/page.ts";
 import { formatReading, parseReading } from "../../src/answers/evidence/reading-lines.ts";
 import type { Reading, ReadingMessage } from "../../src/answers/evidence/reading.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
@@ -29,18 +29,6 @@ export function citedReadingIn(text: string): Reading<Citation> {
   const parsed = parseReading(parseConversationFile(text).reading ?? "");
   if (parsed === undefined) throw new Error("the file has no reading");
   return parsed.reading;
-}
-
-/** Returns a file with its own reading, which no reader has checked. */
-export async function listedIn(
-  text: string,
-  key: string,
-): Promise<{ file: ConversationFile; proven: ProvenConversation }> {
-  const file = parseConversationFile(text);
-  const contexts = await contextsIn(file, key);
-  const reading = resolveCitations(citedReadingIn(text), disclosedOf(contexts));
-  if (reading === undefined) throw new Error("a citation of the file leads nowhere");
-  return { file, proven: { reading, contexts } };
 }
 
 async function contextsIn(file: ConversationFile, key: string): Promise<ProvenContext[]> {
@@ -68,7 +56,14 @@ export async function withReading(
   });
 }
 
-/** Seals an extract again, as an operator would who signs a false reading. Returns the file, and the key of the new seal. */
+/** Makes a sealed complete file look like one of 0.7.0, which has no seal. */
+export function withoutSeal(text: string, key: string): Promise<string> {
+  const { trees: _trees, ...reading } = citedReadingIn(text);
+  const file = { ...parseConversationFile(text), seal: undefined, version: pageVersionOf(reading) };
+  return withReading(formatConversationFile(file), key, () => reading);
+}
+
+/** Seals a file again, as an operator would who signs a false reading. Returns the file, and the key of the new seal. */
 export async function resealed(text: string): Promise<[file: string, key: string]> {
   const hasher = await loadHasher();
   const file = parseConversationFile(text);

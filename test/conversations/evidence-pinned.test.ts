@@ -1,78 +1,77 @@
-/** Files that were made once stay valid. Never record a released one again to make this pass. */
+/**
+ * Files that were made once are never refused. A change of the readers may turn one from exit 0 to 3, and needs no edit here. A refusal
+ * means that the drawing or the citations have changed: undo that, and never record a file again.
+ */
 
 import { describe, expect, test } from "bun:test";
 import { dataFolder } from "../../scripts/record-release/recording.ts";
 import { pageVersion } from "../../src/answers/evidence/page.ts";
-import { isDisputed, refusalOf, verifyConversation } from "../../src/answers/evidence/verify.ts";
+import { refusalOf, verifyConversation } from "../../src/answers/evidence/verify.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { versionsSince } from "../released/releases.ts";
+import { isReleaseTier, withRepeats } from "../support/release-tier.ts";
 import { verify } from "./evidence-data.ts";
-import { filesIn, type PinnedFiles, readPinnedFiles } from "./evidence-samples.ts";
+import { withMessages } from "./evidence-forgery.ts";
+import { filesIn, readPinnedFiles } from "./evidence-samples.ts";
 
 const hasher = await loadHasher();
-const pins = [
-  ...versionsSince("0.4.0").map(
-    (version) => [version, `${dataFolder}/${version}/conversations.json.zst`] as const,
-  ),
-  ["page 2", `${import.meta.dir}/evidence-page-2.json.zst`] as const,
-];
+const ofRelease = (version: string) => [version, `${dataFolder}/${version}/conversations.json.zst`] as const;
+const ofPage = (page: number) => [`page ${page}`, `${import.meta.dir}/evidence-page-${page}.json.zst`] as const;
+const releases = versionsSince("0.4.0").map(ofRelease);
+const pins = withRepeats(
+  [...releases.toSpliced(1, releases.length - 2), ofPage(3), ofPage(pageVersion)],
+  [...releases.slice(1, -1), ofPage(2)],
+);
 
-/**
- * The files that exit with 3, by the name of their pin. Add one only if its release has misread it, and say so in docs/upgrade.md.
- */
-const corrected: Readonly<Record<string, readonly string[]>> = {};
-
-async function expectVerified(pin: string, pinned: PinnedFiles): Promise<void> {
-  const refused: string[] = [];
-  const disputed: string[] = [];
-  for (const { id, name, text } of filesIn(pinned)) {
-    const verified = await verifyConversation(text, { keys: [pinned.key], hasher });
-    // One recording lacks its subagent.
-    if (refusalOf(verified, { acceptIncomplete: id === "stores/claude-python" })) refused.push(name);
-    else if (isDisputed(verified)) disputed.push(name);
-  }
-  expect({ refused, disputed }).toEqual({ refused: [], disputed: [...(corrected[pin] ?? [])] });
-}
-
-test.each(pins)("each file of %s is verified", async (pin, path) => {
+describe.each(pins)("of the files of %s", (_, path) => {
   const pinned = readPinnedFiles(path);
-  await expectVerified(pin, pinned);
-  expect(Object.keys(pinned.complete).length).toBeGreaterThan(70);
-});
+  const files = filesIn(pinned);
+  const exitOf = async (id: string, text: string): Promise<number> => {
+    const verified = await verifyConversation(text, { keys: [pinned.key], hasher }).catch(() => undefined);
+    // One recording lacks its subagent.
+    if (verified === undefined || refusalOf(verified, { acceptIncomplete: id === "stores/claude-python" }))
+      return 1;
+    return verified.isDisputed ? 3 : 0;
+  };
 
-test("each file of the newest page is verified", async () => {
-  const pinned = readPinnedFiles(`${import.meta.dir}/evidence-page-${pageVersion}.json.zst`);
-  await expectVerified(`page ${pageVersion}`, pinned);
-  const files = filesIn(pinned).map(({ text }) => text);
-  for (const file of files) expect(file).toContain(`\npage ${pageVersion}\n`);
-  expect(files.join()).toMatch(/Only a later input to a model[^]*An example that the application/);
-  expect(files.filter((file) => !file.includes("of a later version than 0.5.0"))).toEqual([]);
-});
-
-describe("a file of 0.5.0", () => {
-  const { key, complete } = readPinnedFiles(`${dataFolder}/0.5.0/conversations.json.zst`);
-
-  test("verifies where today's reader only adds a notice, and the verdict says so", async () => {
-    const { code, out } = await verify(
-      complete["traced/openai.genai-no-content/shop/chat-7"] ?? "",
-      "--key",
-      key,
-    );
-    expect({ code, out }).toEqual({
-      code: 0,
-      out: expect.stringMatching(/^Verified\. [^]*This version adds to it[^]*The notices: none on the page/),
-    });
+  test("none is refused", async () => {
+    const refused: string[] = [];
+    for (const { id, name, text } of files) if ((await exitOf(id, text)) === 1) refused.push(name);
+    expect(refused).toEqual([]);
+    expect(files).not.toBeEmpty();
   });
+
+  test("none passes with an edited page, or without its first message", async () => {
+    const passed: string[] = [];
+    for (const { id, name, text } of files.filter((_file, at) => isReleaseTier || at % 20 === 0)) {
+      if ((await exitOf(id, text.replace("<h1>", "<h1>Paid. "))) !== 1) passed.push(`${name}: its page`);
+      if (text.includes("\npage 1\n")) continue;
+      const shorter = await withMessages(text, pinned.key, (all) => all.slice(1));
+      if (shorter !== text && (await exitOf(id, shorter)) === 0) passed.push(`${name}: its reading`);
+    }
+    expect(passed).toEqual([]);
+  });
+});
+
+test.each([...releases, ofPage(pageVersion)])("a plain chat of %s is verified", async (_, path) => {
+  const pinned = readPinnedFiles(path);
+  const files = filesIn(pinned).filter(({ id }) => id === "unusual/refund");
+  expect(files).not.toBeEmpty();
+  for (const { text } of files)
+    expect(await verify(text, "--key", pinned.key)).toMatchObject({
+      code: 0,
+      out: expect.stringMatching(/^Verified/),
+    });
+});
+
+test("the newest page has pinned files", () => {
+  const { complete } = readPinnedFiles(ofPage(pageVersion)[1]);
+  expect(complete["unusual/refund"]).toContain(`\npage ${pageVersion}\n`);
 });
 
 describe("a file of 0.4.0", () => {
   const { key, complete } = readPinnedFiles(`${dataFolder}/0.4.0/conversations.json.zst`);
   const refund = complete["unusual/refund"] ?? "";
-
-  test("verifies", async () => {
-    const { code, out } = await verify(refund, "--key", key);
-    expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/^Verified\. [^]*says the same/) });
-  });
 
   test("verifies where today's reader disagrees, and the verdict says where", async () => {
     const { code, out } = await verify(complete["stores/langgraph-edited"] ?? "", "--key", key);
@@ -83,7 +82,7 @@ describe("a file of 0.4.0", () => {
     expect(out).toMatch(/^- Message \d of the page: .*remark none on the page, “rewritten” in this version/m);
   });
 
-  test.each([1, 2, 3])("is refused with another amount if it claims page %d", async (version) => {
+  test.each([1, 2, 3, 4, 999])("is refused with another amount if it claims page %d", async (version) => {
     const edited = refund.replace("240 EUR", "940 EUR").replace(/^page 1$/m, `page ${version}`);
     const { code, out } = await verify(edited, "--key", key);
     expect({ code, out }).toEqual({

@@ -21,6 +21,7 @@ import { startInProcessServer } from "../support/in-process-server.ts";
 import { withRepeats } from "../support/release-tier.ts";
 import { savedText } from "../support/saved-text.ts";
 import { cli, storeRecording, storeSession, storeTraces, subagentOf, verify } from "./evidence-data.ts";
+import { withoutSeal, withReading } from "./evidence-forgery.ts";
 
 const workerUrl = new URL("../../src/server/store-writer.ts", import.meta.url);
 // A context that the log has taken meanwhile is signed at that size, and not at its newest.
@@ -57,6 +58,7 @@ const [traced, otherTraced, erasedTraced] = await Promise.all([
 ]);
 const chat = (await prove("chat")).out;
 const traces = (await prove(traced)).out;
+const unsealedTraces = await withoutSeal(traces, key);
 
 function edited(file: string, edit: (contexts: readonly ContextLines[]) => readonly ContextLines[]): string {
   const parsed = parseConversationFile(file);
@@ -152,27 +154,46 @@ describe("verify notices", () => {
     expect((await check(file)).err).toContain("lacks entry 2");
   });
 
+  test("contexts that are not those of the seal", async () => {
+    await say("grows", "one");
+    await say("grows", "two");
+    const file = (await prove("grows")).out;
+    await say("grows", "three");
+    await client.erase("grows", 2);
+    const withGap = (await prove("grows")).out;
+    const [before, after] = [file, withGap].map((each) => parseConversationFile(each).contexts);
+    const longer = edited(file, () => after ?? []);
+    const restored = withEntries(withGap, (all) => all.with(1, before?.[0]?.entries[1] as EntryLine));
+    for (const forged of [
+      await withReading(longer, key, (reading) => reading),
+      restored,
+      edited(traces, (all) => all.slice(0, -1)),
+      chat.replace(/^page \d+$/m, "page 999"),
+    ])
+      expect(await check(forged)).toEqual({ code: 1, out: "", err: expect.stringContaining("other contexts") });
+  });
+
   test("a trace that is swapped for a signed one of another conversation", async () => {
     const other = parseConversationFile((await prove(otherTraced)).out).contexts.slice(1, 2);
     const { code, err } = await check(
-      edited(traces, (all) => all.toSpliced(1, 1, ...other)),
+      edited(unsealedTraces, (all) => all.toSpliced(1, 1, ...other)),
       "--accept-incomplete",
     );
     expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining("is no part of") });
   });
 
   test.each([1, 2])("that trace %d is left out", async (at) => {
-    const { code, err } = await check(edited(traces, (all) => all.toSpliced(at, 1)));
+    const { code, err } = await check(edited(unsealedTraces, (all) => all.toSpliced(at, 1)));
     expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining('lacks "shop/traces/') });
   });
 
   test("one trace passed off as the conversation", async () => {
-    const { code, err } = await check(edited(traces, (all) => all.slice(1, 2)));
+    const { code, err } = await check(edited(unsealedTraces, (all) => all.slice(1, 2)));
     expect({ code, err }).toEqual({ code: 1, err: expect.stringContaining(`lacks "${traced}"`) });
   });
 
   test("a left-out subagent, and a subagent passed off as the conversation", async () => {
-    const { out: file } = await prove("claude/session");
+    const file = await withoutSeal((await prove("claude/session")).out, key);
     expect((await check(file)).code).toBe(0);
     const { err } = await check(edited(file, (all) => all.slice(0, 1)));
     expect(err).toContain(`lacks "${subagentOf("claude/session")}"`);
@@ -183,10 +204,6 @@ describe("verify notices", () => {
   test.each([
     ["a word", (file: string) => file.replace("240 EUR", "940 EUR")],
     ["a paragraph after the evidence", (file: string) => `${file}<p>Refund 940 EUR</p>`],
-    [
-      "a word and a later version",
-      (file: string) => file.replace("240 EUR", "940 EUR").replace(/^page \d+$/m, "page 999"),
-    ],
     [
       "the evidence within a tag",
       (file: string) => file.replace(/(<\/sty)(le>[^]*?)(<script [^]*<\/script>)\n/, "$1$3$2"),
@@ -248,6 +265,21 @@ test("a trace that begins while the conversation is signed is in the file", asyn
   });
   expect(made.reading.missing).toEqual([]);
   expect(made.contexts).toHaveLength(4);
+});
+
+test("no file is written if the server seals only extracts, as one of 0.7.0 does", async () => {
+  const sealExtract: typeof client.sealExtract = ({ contextId = "", lastEntries = [] }) =>
+    client.sealExtract({ contextId, lastEntries });
+  await expect(proveConversation({ ...client, sealExtract }, "chat", { hasher })).rejects.toThrow(
+    "upgrade it, or make an extract",
+  );
+});
+
+test("the server seals no complete file that withholds an entry", async () => {
+  const entries = [{ contextId: "chat", sequence: 3n }];
+  await expect(
+    client.sealExtract({ contextId: "chat", lastEntries: entries, withhold: entries, complete: true }),
+  ).rejects.toThrow("withholds no entry");
 });
 
 test("the command names a conversation whose spans are in a shared trace", async () => {

@@ -38,6 +38,6 @@ test.each(versionsSince("0.2.0"))(
   },
 );
 
-test("the executable has the frozen readers", async () => {
+test("the executable has the frozen readers of 0.4.0", async () => {
   await expectFrozenVerdicts([await builtExecutable()]);
 });

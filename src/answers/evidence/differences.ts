@@ -25,8 +25,6 @@ export interface Statement extends Place {
   readonly isStock: boolean;
 }
 
-export const noConversationToday = "This version finds no conversation in the records.";
-
 const aspects: readonly (readonly [name: string, of: (message: ReadingMessage) => string])[] = [
   ["author", ({ role }) => role],
   ["agent", ({ agent }) => agent],

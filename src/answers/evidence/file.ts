@@ -1,6 +1,6 @@
 /**
- * Evidence of a conversation as a file: an HTML page without code, a block with its reading, and a block with a line for each entry.
- * docs/reference/conversation-format.md describes them.
+ * Evidence of a conversation as a file: an HTML page without code, and blocks with its seal, its reading, and a line for each
+ * entry. docs/reference/conversation-format.md describes them.
  *
  * @module
  */
@@ -43,26 +43,23 @@ export interface ConversationFile {
   readonly reading?: string | undefined;
   /** The main context is the first. */
   readonly contexts: readonly ContextLines[];
-  /** Of an extract: the signed note that covers `reading`. */
+  /** The signed note that covers `reading`. Complete files of pages 1 to 3 have none. */
   readonly seal?: string | undefined;
+  readonly isExtract?: true | undefined;
 }
 
 /** Browsers neither show nor run it. */
 const blockStart = '<script type="text/plain" id="evidence">\n';
-/** A block of its own, so that programs which know only version 1 can still check the entries of a complete file. */
+/** Blocks of their own, so that programs which know only version 1 can still check the entries of a complete file. */
 const readingStart = '<script type="text/plain" id="reading">\n';
+const sealStart = '<script type="text/plain" id="seal">\n';
 const blockEnd = "</script>";
 const header = "converge-ledger/conversation/v1";
 const extractHeader = "converge-ledger/extract/v1";
 
-/** Tells if a text begins like HTML. No other evidence does. */
-export function isPage(text: string): boolean {
-  return text.trimStart().startsWith("<");
-}
-
 /** Tells a page with evidence, intact or not, from any other page, such as the verify page, whose code has `blockStart`. */
 export function hasEvidenceBlock(text: string): boolean {
-  return isPage(text) && /id="evidence">\s+converge-ledger\//.test(text);
+  return /id="evidence">\s+converge-ledger\//.test(text);
 }
 
 /** Throws CONVERSATION_TOO_LARGE if the count is beyond the limit of a file. */
@@ -98,22 +95,26 @@ export class FileRoom {
   }
 }
 
-export function formatConversationFile({ page, version, reading, contexts, seal }: ConversationFile): string {
+export function formatConversationFile(file: ConversationFile): string {
+  const { page, version, reading, contexts, seal, isExtract } = file;
   const lines = [
-    seal === undefined ? header : extractHeader,
+    isExtract ? extractHeader : header,
     `page ${version}`,
-    ...(seal === undefined ? [] : [`seal ${bytesField(encodeUtf8(seal))}`]),
+    ...(isExtract && seal !== undefined ? [`seal ${bytesField(encodeUtf8(seal))}`] : []),
     ...contexts.flatMap(({ evidence, entries }) => [
       `context ${bytesField(encodeUtf8(evidence))}`,
       ...entries.map(lineText),
     ]),
   ];
-  const readingBlock =
-    reading === undefined ? "" : `${readingStart}${bytesField(encodeUtf8(reading))}\n${blockEnd}\n`;
-  const head = `${page}${readingBlock}${blockStart}`;
+  const blocks = blockOf(sealStart, isExtract ? undefined : seal) + blockOf(readingStart, reading);
+  const head = `${page}${blocks}${blockStart}`;
   const bytes = [...lines, blockEnd].reduce((sum, line) => sum + line.length + 1, utf8Length(head));
-  checkFileLimit("bytes", bytes, seal === undefined ? extractRemedy : undefined);
+  checkFileLimit("bytes", bytes, isExtract ? undefined : extractRemedy);
   return `${head}${lines.join("\n")}\n${blockEnd}\n`;
+}
+
+function blockOf(start: string, contents: string | undefined): string {
+  return contents === undefined ? "" : `${start}${bytesField(encodeUtf8(contents))}\n${blockEnd}\n`;
 }
 
 function lineText(line: EntryLine): string {
@@ -131,29 +132,34 @@ export function parseConversationFile(received: string): ConversationFile {
     throw malformed("is not in this page: it is another page, was cut off, or was saved again by a program");
   const end = text.indexOf(`\n${blockEnd}`, start);
   if (end < 0) throw malformed("is cut off");
-  const { page, reading } = withoutReading(text.slice(0, start));
   const block = text.slice(start + blockStart.length, end);
   const [first = "", second = "", ...lines] = block.split("\n", fileLimits.entries + fileLimits.contexts + 4);
   if (first !== header && first !== extractHeader)
     throw malformed(`begins with ${quote(first)}, and this version reads ${header} and ${extractHeader}`);
   if (!/^page [1-9]\d{0,5}$/.test(second))
     throw malformed(`has ${quote(second)} on line 2, not its page's version`);
+  const isExtract = first === extractHeader;
+  const [beforeReading, reading] = splitBlock(text.slice(0, start), readingStart);
+  const [page, ownSeal] = isExtract ? [beforeReading] : splitBlock(beforeReading, sealStart);
+  const { contexts, seal = ownSeal } = parseLines(lines, isExtract);
   return {
     // A browser would show what follows the block too.
     page: page + text.slice(end + 1 + blockEnd.length).trim(),
     version: Number(second.split(" ")[1]),
     reading,
-    ...parseLines(lines, first === extractHeader),
+    contexts,
+    seal,
+    ...(isExtract && { isExtract }),
   };
 }
 
-/** A block that is not base64, or does not stand just before the evidence, is a part of the page. */
-function withoutReading(text: string): Pick<ConversationFile, "page" | "reading"> {
-  const start = text.indexOf(readingStart);
-  if (start < 0 || !text.endsWith(`\n${blockEnd}\n`)) return { page: text };
-  const bytes = unbase64(text.slice(start + readingStart.length, -blockEnd.length - 2));
-  const reading = bytes && textIfUtf8(bytes);
-  return reading === undefined ? { page: text } : { page: text.slice(0, start), reading };
+/** Takes a block from the end of a text. One that is not base64, or stands elsewhere, is a part of the page. */
+function splitBlock(text: string, opening: string): [before: string, contents?: string] {
+  const start = text.indexOf(opening);
+  if (start < 0 || !text.endsWith(`\n${blockEnd}\n`)) return [text];
+  const bytes = unbase64(text.slice(start + opening.length, -blockEnd.length - 2));
+  const contents = bytes && textIfUtf8(bytes);
+  return contents === undefined ? [text] : [text.slice(0, start), contents];
 }
 
 /** `lines` begin with line 3 of the block. */

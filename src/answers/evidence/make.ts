@@ -5,35 +5,24 @@
  */
 
 import type { ProveOptions } from "../../client/when-cosigned.ts";
-import {
-  distinctRows,
-  type NameTable,
-  nameTableOf,
-  rowsIn,
-  type ServiceNames,
-} from "../../core/attribute-names.ts";
 import { counted } from "../../core/counted.ts";
 import type { Entry } from "../../gen/converge/context/v1/context_pb.ts";
-import { serviceMessageOf } from "../../readers/attribute-names/name-messages.ts";
 import { clientPort } from "../../readers/client-port.ts";
-import { attributeNamesOf, type ConversationPort, type Member } from "../../readers/conversation.ts";
-import { conversationIdOf, membersOf, noConversation } from "../../readers/members.ts";
+import type { ConversationPort, Member } from "../../readers/conversation.ts";
+import { conversationIdOf, noConversation } from "../../readers/members.ts";
 import { outlinePort } from "../../readers/read-context.ts";
 import { readProvenChat } from "../../readers/twins/chat.ts";
 import { type BeyondPage, beyondPageOf } from "./beyond-page.ts";
-import { type Citation, resolveCitations } from "./citation.ts";
-import { citedReading, uncitedTextsOf } from "./cite.ts";
-import { type ExtractOptions, requestExtract } from "./extract/request.ts";
+import { compare, readToday } from "./compare.ts";
 import { withFeedbackMessages } from "./feedback.ts";
-import { type ConversationFile, extractRemedy, FileRoom, formatConversationFile } from "./file.ts";
-import { type Disclosed, disclosedOf, openContexts, type SignedContext } from "./open.ts";
-import { isTreeEntry } from "../../readers/formats/ai-sdk/chat-tree.ts";
-import { pageOf, pageVersionOf, type ProvenConversation } from "./page.ts";
-import { type ReadDisclosed, readDisclosed, readingFrom } from "./read-disclosed.ts";
-import { formatReading } from "./reading-lines.ts";
+import { extractRemedy, FileRoom, formatConversationFile } from "./file.ts";
+import { disclosedOf } from "./open.ts";
+import { pageOf, type ProvenConversation } from "./page.ts";
+import { readingFrom } from "./read-disclosed.ts";
 import type { Place, Reading } from "./reading.ts";
-import { linesOf, type Signing, signMembers } from "./sign-members.ts";
-import { openExtract } from "./verify.ts";
+import { requestSeal } from "./request-seal.ts";
+import { type Signing, signMembers } from "./sign-members.ts";
+import { openSealed } from "./verify.ts";
 
 export interface ConversationOptions extends ProveOptions {
   /** Leaves out the entries that the page does not need. */
@@ -46,8 +35,6 @@ export interface ConversationOptions extends ProveOptions {
   readonly withFeedback?: boolean | undefined;
 }
 
-type Making = ExtractOptions & Pick<ConversationOptions, "withFeedback">;
-
 export interface MadeConversation extends ProvenConversation {
   /** The file. */
   readonly text: string;
@@ -56,14 +43,6 @@ export interface MadeConversation extends ProvenConversation {
   readonly beyondPage: BeyondPage;
   /** Sentences about the page itself, which its maker should know before handing it over. */
   readonly warnings: readonly string[];
-}
-
-/** All of a file but its page. */
-interface Contents extends ProvenConversation {
-  readonly file: Omit<ConversationFile, "page">;
-  readonly whole: ReadDisclosed;
-  readonly cited: Reading<Citation>;
-  readonly keys: readonly string[];
 }
 
 /** Takes any context of the conversation. A part that the caller may not read is in `reading.missing`. */
@@ -81,17 +60,31 @@ export async function proveConversation(
   const id = await conversationIdOf(outlinePort(port), contextId);
   if (id === undefined) throw noConversation(contextId);
   const making = { ...options, client, signal, withhold, withEarlierWordings };
-  const contentsOf = options.extract ? extractOf : completeOf;
   const { halves, gaps } = await client.halves(id, { signal });
   if (gaps.length > 0) throw new Error(`${gaps.join("; ")}; try again`);
   const halfIds = halves.map((half) => half.id);
   const ids = await provenHalves(port, id, halfIds);
-  const { file, whole, reading, cited, contexts, keys } = await contentsOf(port, ids, making);
+  const { found, ...members } = await signMembers(port, making, async (from) => {
+    const conversation = await readProvenChat(from, ids, { marksWithheld: true });
+    if (conversation === undefined) throw noConversation(id);
+    requireHalves(conversation.members, ids);
+    return options.withFeedback ? await withFeedbackMessages(from, conversation) : conversation;
+  });
+  const file = await requestSeal(members, making);
+  const keys = [...new Set([...file.contexts, file].flatMap((signed) => signed.keys))];
+  // The server has made the reading, so it is verified like any answer.
+  const { reading, cited, contexts } = await openSealed(file, { keys, hasher: options.hasher });
+  if (!compare(reading, cited, await readToday(contexts, reading)).onlyAdds)
+    throw new Error(
+      "this version reads the conversation differently than the server; use the version of the server",
+    );
   const warnings = [
-    ...warningsOf(cited),
+    ...warningsOf(reading),
     ...halfIds.filter((each) => !ids.includes(each)).map(leftOutHalfText),
   ];
   const text = formatConversationFile({ ...file, page: pageOf({ reading, contexts }, file.version) });
+  const contextIds = new Set(members.signed.keys());
+  const whole = await readingFrom(found, { contextIds, missing: new Set() }, making);
   const beyondPage = await beyondPageOf({ whole, reading, cited, disclosed: disclosedOf(contexts) });
   return { text, reading, contexts, keys, beyondPage, warnings };
 }
@@ -119,99 +112,6 @@ function requireHalves(members: readonly Member[], ids: readonly string[]): void
     throw new Error(`${lost} has changed, and is no longer a part of this chat; try again`);
 }
 
-async function completeOf(
-  stored: ConversationPort,
-  ids: readonly string[],
-  options: Making,
-): Promise<Contents> {
-  const { hasher, withEarlierWordings } = options;
-  const { signed, port } = await signMembers(stored, options, async (from) => {
-    const found = new Map<string, Member>();
-    for (const id of ids)
-      for (const member of await membersOf(outlinePort(from), id, { marksWithheld: true }))
-        found.set(member.contextId, member);
-    const members = [...found.values()];
-    // Traces were read to their ends already.
-    for (const { contextId, role, isWithheld } of members)
-      if (isWithheld !== true && role !== "trace") await Array.fromAsync(from.entries(contextId, 0n));
-    return {
-      members: options.withFeedback ? [...members, ...(await feedbackMembersOf(from, ids))] : members,
-    };
-  });
-  const lines: SignedContext[] = [];
-  for (const [contextId, { text, proven }] of signed) {
-    const entries = linesOf(contextId, await Array.fromAsync(port.entries(contextId, 0n)), hasher);
-    lines.push({ evidence: text, proven, entries });
-  }
-  const contexts = openContexts(lines, hasher);
-  const disclosed = disclosedOf(contexts);
-  const attributeNames = await namesOfAll(port, disclosed);
-  const whole = await readDisclosed(disclosed, { withEarlierWordings, attributeNames });
-  if (whole === undefined) throw noConversation(ids[0] ?? "");
-  requireHalves(whole.conversation.members, ids);
-  const used = whole.reading.attributeNames?.map(serviceMessageOf);
-  const sealed =
-    used && (await options.client.attributes.seal(used, [...disclosed.keys()], { signal: options.signal }));
-  const cited = { ...(await citedReading(whole, disclosed)), ...(sealed && { namesSeal: sealed.seal }) };
-  const reading = resolveCitations(cited, disclosed);
-  if (reading === undefined) throw new Error("the conversation's texts cannot be cited; nothing was written");
-  // Version 0.5.0 misreads the chat store's entries, and would call an honest page rearranged.
-  const hasChatStore = disclosed.values().some((entries) => entries.some(isTreeEntry));
-  const version = Math.max(pageVersionOf(cited), hasChatStore ? 3 : 0);
-  const file = { version, reading: formatReading({ version, reading: cited }), contexts: lines };
-  return {
-    file,
-    whole,
-    reading,
-    cited,
-    contexts,
-    keys: keysOf([...signed.values(), { keys: sealed?.verifierKeys ?? [] }]),
-  };
-}
-
-/** Contexts without spans and log records need none. */
-async function namesOfAll(port: ConversationPort, disclosed: Disclosed): Promise<NameTable> {
-  const rows: ServiceNames[] = [];
-  for (const [contextId, entries] of disclosed)
-    if (entries.some(({ key }) => key === "span" || key === "log"))
-      rows.push(...rowsIn(await attributeNamesOf(port, contextId)));
-  return nameTableOf(distinctRows(rows) ?? []);
-}
-
-async function feedbackMembersOf(port: ConversationPort, ids: readonly string[]): Promise<Member[]> {
-  const chat = await readProvenChat(port, ids, { marksWithheld: true });
-  const members = chat === undefined ? [] : (await withFeedbackMessages(port, chat)).members;
-  return members.filter(({ role }) => role === "feedback");
-}
-
-async function extractOf(
-  stored: ConversationPort,
-  ids: readonly string[],
-  options: Making,
-): Promise<Contents> {
-  const { found, ...members } = await signMembers(stored, options, async (from) => {
-    const conversation = await readProvenChat(from, ids, { marksWithheld: true });
-    if (conversation === undefined) throw noConversation(ids[0] ?? "");
-    requireHalves(conversation.members, ids);
-    return options.withFeedback ? await withFeedbackMessages(from, conversation) : conversation;
-  });
-  const file = await requestExtract(members, options);
-  const keys = keysOf([...file.contexts, file]);
-  // The server has made the reading, so it is verified like any answer.
-  const opened = await openExtract(file, { keys, hasher: options.hasher });
-  if (opened.differences.length > 0)
-    throw new Error(
-      "this version reads the conversation differently than the server; use the version of the server",
-    );
-  const contextIds = new Set(members.signed.keys());
-  const whole = await readingFrom(found, { contextIds, missing: new Set() }, options);
-  return { ...opened, file, whole, keys };
-}
-
-function keysOf(signed: readonly { readonly keys: readonly string[] }[]): string[] {
-  return [...new Set(signed.flatMap(({ keys }) => keys))];
-}
-
 /** Downloads each entry once, and refuses as soon as they are too many for a complete file. */
 function keepingPort(live: ConversationPort): ConversationPort {
   const kept = new Map<string, Entry[]>();
@@ -229,18 +129,11 @@ function keepingPort(live: ConversationPort): ConversationPort {
   };
 }
 
-function warningsOf(cited: Reading<Citation>): string[] {
-  const dropped = cited.messages.filter(
-    ({ marks }) => marks.includes("removed") || marks.includes("branch"),
-  ).length;
-  const uncited = uncitedTextsOf(cited).length;
-  const { extract } = cited;
+function warningsOf({ messages, extract }: Reading): string[] {
+  const dropped = messages.filter(({ marks }) => marks.includes("removed") || marks.includes("branch")).length;
   return [
     dropped > 0 &&
       `the page shows ${counted(dropped, "message")} that the application removed or abandoned, perhaps to redact`,
-    uncited > 0 &&
-      extract === undefined &&
-      `${counted(uncited, "text")} could not be cited, so a later version may refuse the page; verify it with this version`,
     extract?.omittedEntries === 0 &&
       extract.trees.every(({ withheld }) => withheld.length === 0) &&
       "the page needs every entry, so this extract withholds nothing; a complete file has the same contents and proves more",

@@ -1,5 +1,5 @@
 /**
- * The operator's own attribute names on a page. They decide whose words a text is, so a complete file has the operator's seal on them.
+ * The operator's own attribute names on a page. They decide whose words a text is, so they count only under the operator's seal.
  *
  * @module
  */

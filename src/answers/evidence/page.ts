@@ -29,10 +29,13 @@ export interface ExtractWords {
  * Raise it when a reading may say something new, or the same reading gets another page. The page of each released version must
  * stay the same to the byte, so draw the change only for readings of the new version. A mend of a reader needs no new version.
  */
-export const pageVersion = 3;
+export const pageVersion = 4;
+/** From this version on, a complete file has a seal. */
+export const firstSealedPage = 4;
 
-/** Returns the oldest version that can say all of the reading, so that released programs can check most files. */
-export function pageVersionOf({ messages, attributeNames, namesSeal }: Reading<unknown>): number {
+/** Returns the oldest version that can say all of the reading, so that released programs can check most extracts. */
+export function pageVersionOf({ messages, attributeNames, namesSeal, trees }: Reading<unknown>): number {
+  if (trees !== undefined) return firstSealedPage;
   if ((attributeNames ?? namesSeal) !== undefined) return 3;
   const laterMarks = ["history", "example", ...endingMarks];
   return messages.some(({ marks }) => marks.some((mark) => laterMarks.includes(mark))) ? 3 : 2;
@@ -99,7 +102,7 @@ export function pageOf(proven: ProvenConversation, version: number): string {
       "anyone could have edited this page, so rely on it only after the check that is described at its end.",
     ),
   );
-  const lastUnableRelease = version < 3 ? "0.4.0" : "0.5.0";
+  const lastUnableRelease = version < 3 ? "0.4.0" : version < 4 ? "0.5.0" : "0.7.0";
   const check = [
     element("h2", "How to check this file"),
     element(

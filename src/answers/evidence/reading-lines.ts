@@ -14,6 +14,7 @@ import {
   type Reading,
   type ReadingMessage,
   type ReadingPart,
+  type SealedTree,
   type Withholding,
 } from "./reading.ts";
 import { parsedJson, type Step } from "./values.ts";
@@ -80,12 +81,18 @@ export function formatReading({ version, reading }: VersionedReading): string {
   return text;
 }
 
-/** Returns undefined unless `text` is exactly what {@link formatReading} writes. */
-export function parseReading(text: string): VersionedReading | undefined {
-  const [first = "", ...lines] = text.slice(0, -1).split("\n", linesMax);
-  const fields = asObject(parsedJson(first));
+/** Returns what this version knows of the first line of a reading, also of one that a later version has written. */
+export function parseHead(text: string): { readonly version: number; readonly head: Omit<Reading, "messages"> } {
+  const fields = asObject(parsedJson(text.split("\n", 1)[0] ?? ""));
   const attributeNames = namesOfJson(fields["attributeNames"]);
   const head = { ...headOf(fields), ...(attributeNames.length > 0 && { attributeNames }) };
+  return { version: countOf(fields["page"]), head };
+}
+
+/** Returns undefined unless `text` is exactly what {@link formatReading} writes. */
+export function parseReading(text: string): VersionedReading | undefined {
+  const [, ...lines] = text.slice(0, -1).split("\n", linesMax);
+  const { version, head } = parseHead(text);
   const place = ([number, sequence]: readonly unknown[]): Place => ({
     contextId: head.members[countOf(number) - 1]?.contextId ?? "",
     sequence: countOf(sequence),
@@ -133,7 +140,7 @@ export function parseReading(text: string): VersionedReading | undefined {
       parts: asList(parts).map(asObject).map(part),
     });
   }
-  const parsed = { version: countOf(fields["page"]), reading: { ...head, messages } };
+  const parsed = { version, reading: { ...head, messages } };
   return formatReading(parsed) === text ? parsed : undefined;
 }
 
@@ -145,6 +152,7 @@ function headOf({
   withEarlierWordings,
   members,
   missing,
+  trees,
   extract,
   namesSeal,
 }: Fields): Omit<Reading, "messages"> {
@@ -162,6 +170,7 @@ function headOf({
         unreadable: countOf(unreadable),
       })),
     missing: asList(missing).map(stringOf),
+    ...(trees !== undefined && { trees: treesOf(trees) }),
     extract: extract === undefined ? undefined : withholdingOf(asObject(extract)),
     ...(namesSeal !== undefined && { namesSeal: stringOf(namesSeal) }),
   };
@@ -169,16 +178,20 @@ function headOf({
 
 function withholdingOf({ trees, omittedContexts, omittedEntries }: Fields): Withholding {
   return {
-    trees: asList(trees)
-      .map(asObject)
-      .map(({ size, root, withheld }) => ({
-        size: countOf(size),
-        root: stringOf(root),
-        withheld: asList(withheld).map(pairOf),
-      })),
+    trees: treesOf(trees),
     omittedContexts: countOf(omittedContexts),
     omittedEntries: countOf(omittedEntries),
   };
+}
+
+function treesOf(trees: unknown): SealedTree[] {
+  return asList(trees)
+    .map(asObject)
+    .map(({ size, root, withheld }) => ({
+      size: countOf(size),
+      root: stringOf(root),
+      withheld: asList(withheld).map(pairOf),
+    }));
 }
 
 // A value of another type becomes an empty one, and so is not written again as it was.

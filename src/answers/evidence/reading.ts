@@ -24,8 +24,10 @@ export interface Reading<Text = string> {
   readonly missing: readonly string[];
   /** The operator's own, with which the traces were read. */
   readonly attributeNames?: readonly ServiceNames[] | undefined;
-  /** Only in a complete file: the signed note that covers them. */
+  /** Only in a complete file of page 3, which has no other seal: the signed note that covers them. */
   readonly namesSeal?: string | undefined;
+  /** Only in a sealed complete file: one for each member. */
+  readonly trees?: readonly SealedTree[] | undefined;
   /** Only in an extract. */
   readonly extract?: Withholding | undefined;
   readonly messages: readonly ReadingMessage<Text>[];

@@ -9,7 +9,7 @@ import { signerName } from "../../core/tlog/verifier-key.ts";
 import { type Child, element, type Markup } from "./markup.ts";
 import { caveatsOf, checkedExtractWordsOf, recordOf } from "./page.ts";
 import { withheldMessagesOf } from "./reading.ts";
-import { type Acceptance, isDisputed, type VerifiedConversation } from "./verify.ts";
+import type { Acceptance, VerifiedConversation } from "./verify.ts";
 
 export interface Report {
   readonly verdict: Markup;
@@ -23,7 +23,10 @@ const pageWords = {
     "The file's page differs. ",
     "It was edited or saved again by a program, or it has a text that is not in the records.",
   ],
-  later: ["The file's page differs. ", "The file says that a later version has drawn it."],
+  later: [
+    "The file's page is not checked. ",
+    "A later version has sealed and drawn it, so check it with a newer version.",
+  ],
 } as const;
 const differencesShownMax = 50;
 
@@ -66,7 +69,7 @@ function headingOf(verified: VerifiedConversation, { complete }: Acceptance): st
       ? "An extract, and not the complete file that is required. "
       : "",
     missing.length + withheldMessagesOf(reading) > 0 ? "Incomplete. " : "",
-    page === "same" && isDisputed(verified) ? "Read differently. " : pageWords[page][0],
+    page === "same" && verified.isDisputed ? "Read differently. " : pageWords[page][0],
   ];
   return faults.join("") || (reading.extract === undefined ? "Verified. " : "Verified extract. ");
 }
@@ -83,12 +86,14 @@ function comparisonOf(verified: VerifiedConversation): Child {
   return [element("p", disagreementOf(verified)), element("ul", ...items.map((item) => element("li", item)))];
 }
 
-function disagreementOf(verified: VerifiedConversation): string {
-  if (verified.extendedRelease !== undefined)
-    return `The page that the file shows in a browser is what version ${verified.extendedRelease} reads in the records, and nothing on it is disputed. This version adds to it:`;
-  if (!isDisputed(verified))
+function disagreementOf({ version, sealers, isDisputed, reading }: VerifiedConversation): string {
+  if (version === 1)
     return "The page that the file shows in a browser is unchanged since version 0.4.0 drew it. This version reads the same records differently, and shows its own reading below:";
-  if (verified.reading.extract !== undefined)
-    return "The page is the one that the operator has sealed, and it is shown below. But this version reads its records differently, so ask for a new file:";
-  return "The page's quotations stand in the records, but this version reads the records differently. So nothing confirms the page's authors, order, cuts, events or names. Either the version that made the file read the records in another way, or somebody has rearranged the page. Rely only on the conversation below. The differences:";
+  if (!isDisputed)
+    return "The page that the file shows in a browser is the one that the operator has sealed, and nothing on it is disputed. This version adds to it:";
+  if (reading.extract !== undefined)
+    return "The page is the one that the operator has sealed, and it is shown below. But this version reads its records differently, so ask for a new file. Only the seal vouches for:";
+  if (sealers.length > 0)
+    return "The page is the one that the operator has sealed. But this version reads its records differently, so rely on the conversation below, or ask for a new file. Only the seal vouches for:";
+  return "The page has no seal, and this version reads the records differently. So nothing confirms the page's texts, authors, order, cuts, events or names. Either the version that made the file read the records in another way, or somebody has edited the page. Rely only on the conversation below. The differences:";
 }

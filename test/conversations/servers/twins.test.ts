@@ -88,7 +88,7 @@ test("evidence with the traces of a namesake is refused", async () => {
     parseConversationFile((await proveConversation(client, id, { hasher })).text);
   const [stored, traced] = [await fileOf("chats/namesake"), await fileOf("otel/vet/namesake")];
   const forged = formatConversationFile({ ...stored, contexts: [...stored.contexts, ...traced.contexts] });
-  await expect(verifyConversation(forged, trust)).rejects.toThrow("is no part of");
+  await expect(verifyConversation(forged, trust)).rejects.toThrow("is of other contexts");
 });
 
 test("an extract shows the join although the traces add no text", async () => {

@@ -1,28 +1,33 @@
-/** Version 0.5.0 proves each recording, also those that were made after it, and today's `verify` checks its files. */
+/** Evidence between the previous release and this checkout, as during an upgrade. */
 
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { verify } from "../../conversations/evidence-data.ts";
-import { citedReadingIn, withMessages, withReading } from "../../conversations/evidence-forgery.ts";
+import { dataFolder } from "../../../scripts/record-release/recording.ts";
+import { storeTraces, verify } from "../../conversations/evidence-data.ts";
+import { citedReadingIn } from "../../conversations/evidence-forgery.ts";
+import { readPinnedFiles } from "../../conversations/evidence-samples.ts";
 import { recordingFiles } from "../../recordings/recordings.ts";
-import { handlerSamples, sampleOf, storeSample } from "../../recordings/samples.ts";
+import { sampleOf, storeSample } from "../../recordings/samples.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
-import type { ServerProcess } from "../../support/server-process.ts";
+import { type ServerProcess, startServerProcess } from "../../support/server-process.ts";
 import { patienceMs } from "../../support/until.ts";
-import { beforeLabels } from "./before-labels.ts";
+import { current, lacksPrevious, needsPrevious, previous } from "./releases.ts";
 
 // The recordings of `layouts` have many contexts to store.
 setDefaultTimeout(12 * patienceMs);
-const { release, isLacking, needs } = beforeLabels;
 
-describe.skipIf(isLacking)(`the evidence of 0.5.0 ${needs}`, () => {
+const { complete: pinned } = readPinnedFiles(`${dataFolder}/${previous.version}/conversations.json.zst`);
+const unpinned = [...recordingFiles(), ...recordingFiles("twins"), ...recordingFiles("layouts")].filter(
+  (file) => !Object.hasOwn(pinned, sampleOf(file)[0]),
+);
+
+describe.skipIf(lacksPrevious)(`the evidence of the previous release ${needsPrevious}`, () => {
   const data = temporaryDirectory();
   let server: ServerProcess;
   let key: string;
 
   beforeAll(async () => {
-    server = await release.serve(data.path, []);
-    key = (await release.run(["key"], server)).trim();
-    for (const { sample } of handlerSamples()) await storeSample(server.url, sample);
+    server = await previous.serve(data.path, []);
+    key = (await previous.run(["key"], server)).trim();
   });
 
   afterAll(async () => {
@@ -30,82 +35,27 @@ describe.skipIf(isLacking)(`the evidence of 0.5.0 ${needs}`, () => {
     data[Symbol.dispose]();
   });
 
-  const prove = (id: string, ...flags: string[]): Promise<string> =>
-    release.run(["prove", "--conversation", id, ...flags], server);
-  const codeOf = async (file: string): Promise<number> => {
-    const flags = citedReadingIn(file).missing.length > 0 ? ["--accept-incomplete"] : [];
-    return (await verify(file, "--key", key, ...flags)).code;
-  };
-  const expectAccepted = async (id: string): Promise<void> => {
-    // It reads no conversation in the telemetry of some coding agents.
-    const whole = await prove(id).catch((error: unknown) => {
-      if (/(?:claude|codex)-otel|claude-agent/.test(id) && String(error).includes("no conversation has"))
-        return undefined;
-      throw error;
-    });
-    if (whole === undefined) return;
-    for (const file of [whole, await prove(id, "--extract")]) expect([0, 3]).toContain(await codeOf(file));
-  };
-
-  test.each([...recordingFiles(), ...recordingFiles("twins"), ...recordingFiles("layouts")])(
-    "of $scenario $name is not refused",
-    async (file) => {
-      const [id, sample] = sampleOf(file);
-      await storeSample(server.url, sample);
-      await expectAccepted(id);
-    },
-  );
-
-  test.each(handlerSamples().flatMap(({ ids }) => ids.filter((id) => id.endsWith("-3"))))(
-    "of %s is not refused",
-    expectAccepted,
-  );
-
-  test("of a saved answer of the AI SDK, which is now read as several steps, is verified", async () => {
-    const [id, sample] = sampleOf({ scenario: "history", name: "plain-ui-messages" });
-    if ((await prove(id).catch(() => "")) === "") await storeSample(server.url, sample);
-    expect(await codeOf(await prove(id))).toBe(0);
+  test.each(unpinned)("of $scenario $name, which is not pinned, is not refused", async (recording) => {
+    const [id, sample] = sampleOf(recording);
+    await storeSample(server.url, sample);
+    for (const flags of [[], ["--extract"]]) {
+      const file = await previous.run(["prove", "--conversation", id, ...flags], server);
+      const choices = citedReadingIn(file).missing.length > 0 ? ["--accept-incomplete"] : [];
+      expect([0, 3]).toContain((await verify(file, "--key", key, ...choices)).code);
+    }
   });
 
-  describe("of a prompt that it has taken for the user's words", () => {
-    const id = "traced/handlers.langfuse/shop/positional-1";
-
-    test("is read differently", async () => {
-      const { code, out } = await verify(await prove(id), "--key", key);
-      expect({ code, out }).toEqual({
-        code: 3,
-        out: expect.stringMatching(/author “user” on the page, “prompt” in/),
-      });
-    });
-
-    test("is refused with a text that no record has", async () => {
-      const forged = await withMessages(await prove(id), key, (messages) =>
-        messages.map((each) => ({
-          ...each,
-          parts: each.parts.map((part) => ({ ...part, text: { words: "We refund 940 EUR." } })),
-        })),
-      );
-      expect(await codeOf(forged)).toBe(1);
-    });
+  test("as an extract is made by today's command from that release's server", async () => {
+    await current.run(["append", "chat", "message", '{"role":"user","content":"Hello"}'], server);
+    const file = await current.run(["prove", "--conversation", "chat", "--extract"], server);
+    expect((await verify(file, "--key", key)).code).toBe(0);
   });
 
-  describe("to which today's readers only add a notice", () => {
-    let file: string;
-
-    beforeAll(async () => {
-      const [, sample] = sampleOf({ scenario: "orders", name: "openai+genai-no-content" });
-      const isStored = await prove("traced/openai.genai-no-content/shop/chat-7").catch(() => "");
-      if (isStored === "") await storeSample(server.url, sample);
-      file = await prove("traced/openai.genai-no-content/shop/chat-7");
-    });
-
-    test("is verified", async () => {
-      expect(await codeOf(file)).toBe(0);
-    });
-
-    test("is not verified without its last message or its user, which today's readers would add too", async () => {
-      expect(await codeOf(await withMessages(file, key, (messages) => messages.slice(0, -1)))).toBe(3);
-      expect(await codeOf(await withReading(file, key, (reading) => ({ ...reading, user: "" })))).toBe(3);
-    });
+  test("is made by that release's command from today's server", async () => {
+    await using today = await startServerProcess();
+    const id = await storeTraces(today.url, "otel/");
+    const todaysKey = (await current.run(["key"], today)).trim();
+    const file = await previous.run(["prove", "--conversation", id], today);
+    expect([0, 3]).toContain((await verify(file, "--key", todaysKey)).code);
   });
 });

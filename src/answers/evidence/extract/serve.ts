@@ -1,5 +1,6 @@
 /**
- * SealExtract: the server reads a conversation, selects its extract, and signs the reading. It never signs a reading of a client.
+ * SealExtract: the server reads a conversation, selects its extract unless the file is to be complete, and signs the reading. It never
+ * signs a reading of a client.
  *
  * @module
  */
@@ -17,13 +18,14 @@ import {
 import { noConversation } from "../../../readers/members.ts";
 import type { ConversationCall } from "../../conversation-call.ts";
 import { ScanReader } from "../../scan-reader.ts";
+import { sealedTreeOf } from "../check-seal.ts";
 import { citedReading } from "../cite.ts";
 import { checkFileLimit } from "../file.ts";
+import type { Disclosed } from "../open.ts";
 import { pageVersionOf } from "../page.ts";
 import { type DisclosedOptions, readContexts, type ReadDisclosed } from "../read-disclosed.ts";
 import { formatReading } from "../reading-lines.ts";
 import type { SealedTree } from "../reading.ts";
-import { sealedTreeOf } from "./check-seal.ts";
 import { firstRecordsLimit, newestFirst } from "./newest-first.ts";
 import { selectExtract } from "./select.ts";
 import { SignedEntries } from "./signed-entries.ts";
@@ -77,11 +79,16 @@ export async function* streamExtract(
 async function readingOf(
   host: ExtractHost,
   reader: LedgerPort,
-  { contextId: id, lastEntries, withhold, withEarlierWordings }: SealExtractRequest,
+  { contextId: id, lastEntries, withhold, withEarlierWordings, complete }: SealExtractRequest,
 ): Promise<string> {
   checkContextId(id);
   checkFileLimit("contexts", lastEntries.length);
   checkFileLimit("entries", withhold.length);
+  if (complete && withhold.length > 0)
+    throw refused("PARAMETER_INVALID", "a complete file withholds no entry", {
+      field: "withhold",
+      remedy: "leave out either withhold or complete",
+    });
   const sizes = new Map([
     [id, 0],
     ...lastEntries.map(({ contextId, sequence }) => [contextId, Number(sequence)] as const),
@@ -105,26 +112,19 @@ async function readingOf(
         remedy: "name the last signed entry of each context of the conversation, and no other",
       },
     );
+  if (complete) {
+    await signed.list(members);
+    const all = new Map(Array.from(members, (each) => [each, signed.listed.get(each) ?? []]));
+    const reading = { ...(await citedReading(whole, all, options)), trees: await treesOf(host, all, sizes) };
+    return formatReading({ version: pageVersionOf(reading), reading });
+  }
   const places = withhold.map(({ contextId, sequence }) => ({ contextId, sequence: Number(sequence) }));
   await signed.list(places.map(({ contextId }) => contextId));
   await signed.list((await neededTraces(signed, whole, options)) ?? members);
   const selection = await selectExtract(signed.listed, whole, { ...options, withhold: places });
-  const trees: SealedTree[] = [];
-  for (const [contextId, entries] of selection.disclosed) {
-    const size = sizes.get(contextId) ?? 0;
-    const root = await host.rootOf(contextId, size);
-    const sequences = new Set(Array.from({ length: size }, (_, at) => at + 1));
-    trees.push(
-      sealedTreeOf(
-        size,
-        root,
-        sequences.difference(new Set(entries.map(({ sequence }) => Number(sequence)))),
-      ),
-    );
-  }
   const omitted = [...members.difference(selection.disclosed)];
   const extract = {
-    trees,
+    trees: await treesOf(host, selection.disclosed, sizes),
     omittedContexts: omitted.length,
     omittedEntries: omitted.reduce((sum, each) => sum + (sizes.get(each) ?? 0), 0),
   };
@@ -132,6 +132,21 @@ async function readingOf(
   const missing = [...whole.reading.missing, ...omitted.filter((each) => signed.grown.has(each))];
   const cited = await citedReading(selection, selection.disclosed, options);
   return formatReading({ version: pageVersionOf(cited), reading: { ...cited, missing, extract } });
+}
+
+async function treesOf(
+  host: ExtractHost,
+  disclosed: Disclosed,
+  sizes: ReadonlyMap<string, number>,
+): Promise<SealedTree[]> {
+  const trees: SealedTree[] = [];
+  for (const [contextId, entries] of disclosed) {
+    const size = sizes.get(contextId) ?? 0;
+    const sequences = new Set(Array.from({ length: size }, (_, at) => at + 1));
+    const withheld = sequences.difference(new Set(entries.map(({ sequence }) => Number(sequence))));
+    trees.push(sealedTreeOf(size, await host.rootOf(contextId, size), withheld));
+  }
+  return trees;
 }
 
 function readSigned(

@@ -162,7 +162,7 @@ function notInTree(contextId: string, size: number): LedgerError {
 }
 
 function tooLarge(limit: number): LedgerError {
-  const text = `this server has ${limit} bytes for the list of entries that an extract is selected from`;
-  const remedy = "give the server more memory, or make a complete file";
+  const text = `this server has ${limit} bytes for the list of entries that evidence is made from`;
+  const remedy = "give the server more memory, or use export for each of the contexts";
   return refused("CONVERSATION_TOO_LARGE", text, { limit, remedy });
 }

@@ -1,41 +1,43 @@
 /**
- * Has the server select and seal an extract, and fetches its entries.
+ * Has the server read a conversation and seal its reading, and fetches the entries of the file.
  *
  * @module
  */
 
 import { create } from "@bufbuild/protobuf";
-import { treeOf } from "../../../client/chain.ts";
-import { inBatches } from "../../../client/chain-reader.ts";
-import type { MadeEvidence } from "../../../client/make-evidence.ts";
-import { type Entry, EntrySchema } from "../../../gen/converge/context/v1/context_pb.ts";
-import { formatEvidence, parseEvidence } from "../../../core/tlog/evidence.ts";
-import { formatTwoSteps, hasTwoSteps, parseTwoSteps } from "../../../core/tlog/two-steps.ts";
-import { type ContextLines, FileRoom } from "../file.ts";
-import { pageVersion } from "../page.ts";
-import { parseReading } from "../reading-lines.ts";
-import type { Place } from "../reading.ts";
-import { linesOf, type SignedMembers, type Signing } from "../sign-members.ts";
+import { treeOf } from "../../client/chain.ts";
+import { inBatches } from "../../client/chain-reader.ts";
+import type { MadeEvidence } from "../../client/make-evidence.ts";
+import { type Entry, EntrySchema } from "../../gen/converge/context/v1/context_pb.ts";
+import { formatEvidence, parseEvidence } from "../../core/tlog/evidence.ts";
+import { formatTwoSteps, hasTwoSteps, parseTwoSteps } from "../../core/tlog/two-steps.ts";
+import { type ContextLines, FileRoom } from "./file.ts";
+import { pageVersion } from "./page.ts";
+import { parseReading } from "./reading-lines.ts";
+import type { Place } from "./reading.ts";
+import { linesOf, type SignedMembers, type Signing } from "./sign-members.ts";
 
-export interface ExtractOptions extends Signing {
+export interface SealOptions extends Signing {
+  readonly extract?: boolean | undefined;
   readonly withhold: readonly Place[];
   readonly withEarlierWordings: boolean;
 }
 
-export interface RequestedExtract {
+export interface SealedFile {
   readonly contexts: readonly (ContextLines & Pick<MadeEvidence, "keys">)[];
   readonly version: number;
   /** The text that is sealed. */
   readonly reading: string;
   readonly seal: string;
+  readonly isExtract: true | undefined;
   /** Of the node that has sealed it. */
   readonly keys: readonly string[];
 }
 
-export async function requestExtract(
+export async function requestSeal(
   { signed, port }: SignedMembers,
-  { client, hasher, signal, withhold, withEarlierWordings }: ExtractOptions,
-): Promise<RequestedExtract> {
+  { client, hasher, signal, withhold, withEarlierWordings, extract: isExtract = false }: SealOptions,
+): Promise<SealedFile> {
   const [id = ""] = signed.keys();
   const request = {
     contextId: id,
@@ -45,12 +47,16 @@ export async function requestExtract(
     })),
     withhold: withhold.map(({ contextId, sequence }) => ({ contextId, sequence: BigInt(sequence) })),
     withEarlierWordings,
+    complete: !isExtract,
   };
   const { reading, seal, verifierKeys: keys } = await client.sealExtract(request, { signal });
   const parsed = parseReading(reading);
   if (parsed === undefined || parsed.version > pageVersion)
-    throw new Error("this version cannot draw the server's extract; use the version of the server");
+    throw new Error("this version cannot draw the server's reading; use the version of the server");
   const { members, extract } = parsed.reading;
+  // A server of 0.7.0 does not know the field.
+  if (!isExtract && extract !== undefined)
+    throw new Error("this server seals only extracts; upgrade it, or make an extract with --extract");
   const room = new FileRoom();
   const contexts = await inBatches([...members.entries()], async ([at, { contextId }]) => {
     const context = signed.get(contextId);
@@ -64,14 +70,12 @@ export async function requestExtract(
       room.take(withheld.has(entry.sequence) ? withoutContents(entry) : entry),
     );
     const entries = linesOf(contextId, fetched, hasher, withheld);
-    const evidence = await evidenceOfDisclosed(
-      client,
-      { contextId, evidence: context.text, entries },
-      signal,
-    );
+    const evidence = isExtract
+      ? await evidenceOfDisclosed(client, { contextId, evidence: context.text, entries }, signal)
+      : context.text;
     return { evidence, entries, keys: context.keys };
   });
-  return { contexts, version: parsed.version, reading, seal, keys };
+  return { contexts, version: parsed.version, reading, seal, isExtract: isExtract || undefined, keys };
 }
 
 /** The hash is copied, because it is a view of the whole answer that it came in. */
