@@ -125,7 +125,8 @@ async function evidenceIn(given: Blob | string): Promise<{ text: string; origin?
   const kind = kindOf(text);
   if (kind === "chain" || (kind === "conversation" && hasEvidenceBlock(text))) return { text };
   try {
-    if (kind === "conversation") throw new Error("This page has no evidence inside, or was saved again by a program");
+    if (kind === "conversation")
+      throw new Error("This page has no evidence inside, or was saved again by a program");
     const [origin = ""] = parseEvidence(text).checkpoint.split("\n", 1);
     return { text, origin };
   } catch (cause) {

@@ -306,14 +306,15 @@ describe("evidence", () => {
       expect([code, out.includes(second.question), out.includes("app.customer")]).toEqual([0, true, true]);
     }
 
-    const swapped = (text: string) => withReading(text, key, (reading) => ({
-      ...reading,
-      user: "1",
-      attributeNames: reading.attributeNames?.map((row) => ({
-        ...row,
-        names: { ...row.names, user: "app.chat" },
-      })),
-    }));
+    const swapped = (text: string) =>
+      withReading(text, key, (reading) => ({
+        ...reading,
+        user: "1",
+        attributeNames: reading.attributeNames?.map((row) => ({
+          ...row,
+          names: { ...row.names, user: "app.chat" },
+        })),
+      }));
     for (const forged of [await swapped(file), await swapped(old), unsealed, replayed]) {
       const { code, err } = await verify(forged, "--key", key);
       expect([code, err]).toEqual([1, expect.stringContaining("seal")]);

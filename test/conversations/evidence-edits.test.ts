@@ -63,7 +63,8 @@ function unlessSamePage(edit: Edit): Edit {
 }
 
 function inHead(change: (reading: Reading<Citation>) => Partial<Reading<Citation>>): Edit {
-  return (file, _one, _other, signer) => withReading(file, signer, (reading) => ({ ...reading, ...change(reading) }));
+  return (file, _one, _other, signer) =>
+    withReading(file, signer, (reading) => ({ ...reading, ...change(reading) }));
 }
 
 function swapped<Item>(items: readonly Item[], one: number, other: number): Item[] {
@@ -176,8 +177,14 @@ describe("a sealed complete file", () => {
 
   test("does not pass for an extract, and no extract passes for it", async () => {
     const extract = parseConversationFile(sealed.extracts?.["unusual/values"] ?? "");
-    for (const each of [{ ...file, isExtract: true as const }, { ...extract, isExtract: undefined }])
-      expect(await verify(formatConversationFile(each), "--key", sealed.key)).toMatchObject({ code: 1, out: "" });
+    for (const each of [
+      { ...file, isExtract: true as const },
+      { ...extract, isExtract: undefined },
+    ])
+      expect(await verify(formatConversationFile(each), "--key", sealed.key)).toMatchObject({
+        code: 1,
+        out: "",
+      });
   });
 
   test("that an operator has sealed with another author is read differently", async () => {
@@ -193,17 +200,20 @@ describe("a sealed complete file", () => {
 test.each([
   ["complete file", sealed.complete],
   ["extract", sealed.extracts ?? {}],
-])("the page of a sealed %s of a later version is not checked, and the entries are shown", async (_, files) => {
-  const file = parseConversationFile(files["unusual/refund"] ?? "");
-  const reading = file.reading?.replace(/^\{"page":\d+/, '{"page":999,"further":true');
-  const later = formatConversationFile({ ...file, version: 999, reading, page: "<p>Another look" });
-  const [again, sealKey] = await resealed(later);
-  expect(await verify(again, "--key", sealed.key, "--key", sealKey)).toMatchObject({
-    code: 3,
-    out: expect.stringMatching(/^The file's page is not checked\. [^]*newer version[^]*240 EUR/),
-  });
-  expect((await verify(later, "--key", sealed.key)).code).toBe(1);
-});
+])(
+  "the page of a sealed %s of a later version is not checked, and the entries are shown",
+  async (_, files) => {
+    const file = parseConversationFile(files["unusual/refund"] ?? "");
+    const reading = file.reading?.replace(/^\{"page":\d+/, '{"page":999,"further":true');
+    const later = formatConversationFile({ ...file, version: 999, reading, page: "<p>Another look" });
+    const [again, sealKey] = await resealed(later);
+    expect(await verify(again, "--key", sealed.key, "--key", sealKey)).toMatchObject({
+      code: 3,
+      out: expect.stringMatching(/^The file's page is not checked\. [^]*newer version[^]*240 EUR/),
+    });
+    expect((await verify(later, "--key", sealed.key)).code).toBe(1);
+  },
+);
 
 describe("a page that quotes its entries truly", () => {
   const differently = async (edit: Parameters<typeof withMessages>[2]) =>

@@ -16,7 +16,8 @@ import { filesIn, readPinnedFiles } from "./evidence-samples.ts";
 
 const hasher = await loadHasher();
 const ofRelease = (version: string) => [version, `${dataFolder}/${version}/conversations.json.zst`] as const;
-const ofPage = (page: number) => [`page ${page}`, `${import.meta.dir}/evidence-page-${page}.json.zst`] as const;
+const ofPage = (page: number) =>
+  [`page ${page}`, `${import.meta.dir}/evidence-page-${page}.json.zst`] as const;
 const releases = versionsSince("0.4.0").map(ofRelease);
 const pins = withRepeats(
   [...releases.toSpliced(1, releases.length - 2), ofPage(3), ofPage(pageVersion)],

@@ -22,7 +22,11 @@ function changeReaders(change: (reading: Reading) => Reading | undefined): void 
 }
 
 function withEachText(change: (text: string) => string): (reading: Reading) => Reading {
-  return (reading) => withTexts(reading, Array.from(textsOf(reading.messages), ({ text }) => change(text)));
+  return (reading) =>
+    withTexts(
+      reading,
+      Array.from(textsOf(reading.messages), ({ text }) => change(text)),
+    );
 }
 
 function withFurtherMessage(reading: Reading): Reading {
@@ -59,7 +63,11 @@ describe.each([
   ])("exits with 3 once the readers %s, and names it", async (_name, change, words) => {
     changeReaders(change);
     const { code, out, err } = await verify(file, "--key", key);
-    expect({ code, out, err }).toEqual({ code: 3, out: expect.stringMatching(/^Read differently\. /), err: "" });
+    expect({ code, out, err }).toEqual({
+      code: 3,
+      out: expect.stringMatching(/^Read differently\. /),
+      err: "",
+    });
     expect(out).toMatch(new RegExp(`^- .*${words}`, "m"));
     expect((await verify(file.replace("<h1>", "<h1>Paid. "), "--key", key)).code).toBe(1);
   });
@@ -73,16 +81,21 @@ describe.each([
   });
 });
 
-test.each([sealed, released])("a part that only today's readers miss exits with 3", async ({ complete, key }) => {
-  changeReaders((reading) => ({ ...reading, missing: ["a/trace"] }));
-  expect(await verify(complete[id] ?? "", "--key", key)).toMatchObject({
-    code: 3,
-    out: expect.stringMatching(/^- The lacking parts: .*a\/trace/m),
-  });
-});
+test.each([sealed, released])(
+  "a part that only today's readers miss exits with 3",
+  async ({ complete, key }) => {
+    changeReaders((reading) => ({ ...reading, missing: ["a/trace"] }));
+    expect(await verify(complete[id] ?? "", "--key", key)).toMatchObject({
+      code: 3,
+      out: expect.stringMatching(/^- The lacking parts: .*a\/trace/m),
+    });
+  },
+);
 
 test("a text without a citation that the readers no longer derive is named as not checked", async () => {
-  const file = Object.values(released.complete).find((each) => uncitedTextsOf(citedReadingIn(each)).length > 0);
+  const file = Object.values(released.complete).find(
+    (each) => uncitedTextsOf(citedReadingIn(each)).length > 0,
+  );
   changeReaders(withEachText((text) => `${text} (changed)`));
   expect(await verify(file ?? "", "--key", released.key)).toMatchObject({
     code: 3,

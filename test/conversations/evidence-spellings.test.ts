@@ -17,7 +17,12 @@ function readingOf(...messages: ReadingMessage[]): Reading {
   return { ...head, members: [], missing: [], messages };
 }
 
-function isSame(kind: string, listed: string, today: string, citation: Citation = { words: listed }): boolean {
+function isSame(
+  kind: string,
+  listed: string,
+  today: string,
+  citation: Citation = { words: listed },
+): boolean {
   const reading = readingOf(messageOf(kind, listed));
   const found = { reading: readingOf(messageOf(kind, today)) };
   return compare(reading, withTexts(reading, [citation]), found).differences.length === 0;
@@ -51,7 +56,10 @@ test.each([
 });
 
 test("a text may have any spelling that its own entry has", () => {
-  const quoteOf = (sequence: number): Citation => ({ quotes: [{ ...place, sequence, path: [] }], between: "" });
+  const quoteOf = (sequence: number): Citation => ({
+    quotes: [{ ...place, sequence, path: [] }],
+    between: "",
+  });
   expect(isSame("result", "19.90", "19.9", quoteOf(1))).toBe(true);
   expect(isSame("result", "2027-01-08T10:00:00+00:00", "2027-01-08T10:00:00Z", quoteOf(1))).toBe(true);
   expect(isSame("result", "19.90", "19.9", quoteOf(2))).toBe(false);

@@ -170,7 +170,11 @@ describe("verify notices", () => {
       edited(traces, (all) => all.slice(0, -1)),
       chat.replace(/^page \d+$/m, "page 999"),
     ])
-      expect(await check(forged)).toEqual({ code: 1, out: "", err: expect.stringContaining("other contexts") });
+      expect(await check(forged)).toEqual({
+        code: 1,
+        out: "",
+        err: expect.stringContaining("other contexts"),
+      });
   });
 
   test("a trace that is swapped for a signed one of another conversation", async () => {

@@ -18,7 +18,8 @@ import { type Reading, textsOf } from "./reading.ts";
 import { withSameSpellings, withWholeAnswers } from "./spellings.ts";
 
 /** Today's reading, or a sentence that says why there is none. */
-export type Today = { readonly reading: Reading } | { readonly reading?: undefined; readonly failure: string };
+export type Today =
+  { readonly reading: Reading } | { readonly reading?: undefined; readonly failure: string };
 
 export interface Comparison {
   /** A sentence for each way in which today's readers disagree with the file. */
@@ -50,7 +51,9 @@ export async function readToday(
 export function compare(reading: Reading, cited: Reading<Citation> | undefined, today: Today): Comparison {
   if (today.reading === undefined) return { differences: [today.failure], onlyAdds: false };
   const [differ, isExtended] =
-    reading.extract === undefined ? [differencesOf, isExtendedBy] : [extractDifferencesOf, isExtractExtendedBy];
+    reading.extract === undefined
+      ? [differencesOf, isExtendedBy]
+      : [extractDifferencesOf, isExtractExtendedBy];
   if (differ(reading, today.reading).length === 0) return agreement;
   const [listed, found] = withSameSpellings(reading, cited, today.reading);
   const differences = differ(listed, found);
@@ -60,7 +63,8 @@ export function compare(reading: Reading, cited: Reading<Citation> | undefined, 
   const underived = new Set(Array.from(textsOf(listed.messages), ({ text }) => text)).difference(derived);
   const unchecked = Array.from(
     underived.intersection(new Set(cited && uncitedTextsOf(cited))),
-    (text) => `Not checked, because it cites no record, and this version does not derive it: ${shortened(text)}`,
+    (text) =>
+      `Not checked, because it cites no record, and this version does not derive it: ${shortened(text)}`,
   );
   return { differences: [...unchecked, ...differences], onlyAdds: false };
 }

@@ -130,7 +130,9 @@ function keepingPort(live: ConversationPort): ConversationPort {
 }
 
 function warningsOf({ messages, extract }: Reading): string[] {
-  const dropped = messages.filter(({ marks }) => marks.includes("removed") || marks.includes("branch")).length;
+  const dropped = messages.filter(
+    ({ marks }) => marks.includes("removed") || marks.includes("branch"),
+  ).length;
   return [
     dropped > 0 &&
       `the page shows ${counted(dropped, "message")} that the application removed or abandoned, perhaps to redact`,

@@ -82,7 +82,10 @@ export function formatReading({ version, reading }: VersionedReading): string {
 }
 
 /** Returns what this version knows of the first line of a reading, also of one that a later version has written. */
-export function parseHead(text: string): { readonly version: number; readonly head: Omit<Reading, "messages"> } {
+export function parseHead(text: string): {
+  readonly version: number;
+  readonly head: Omit<Reading, "messages">;
+} {
   const fields = asObject(parsedJson(text.split("\n", 1)[0] ?? ""));
   const attributeNames = namesOfJson(fields["attributeNames"]);
   const head = { ...headOf(fields), ...(attributeNames.length > 0 && { attributeNames }) };

@@ -7,7 +7,14 @@
 
 import { digitsOf, parseWrittenNumbers } from "../../core/exact-json.ts";
 import type { Citation } from "./citation.ts";
-import { type PlacedText, placeText, type Reading, type ReadingMessage, textsOf, withTexts } from "./reading.ts";
+import {
+  type PlacedText,
+  placeText,
+  type Reading,
+  type ReadingMessage,
+  textsOf,
+  withTexts,
+} from "./reading.ts";
 import { isContainer, parsedJson } from "./values.ts";
 
 /** In other kinds of parts, `1.10` or a time is a person's wording. */
@@ -92,5 +99,7 @@ function numberKeyOf(written: string): string {
 /** The offset counts, because another one may show another day. */
 function timeKeyOf(text: string): string {
   const [, day, clock, fraction = "", offset = ""] = time.exec(text) ?? [];
-  return day === undefined ? text : `${day}T${clock}.${fraction.padEnd(9, "0")}${offset.replace("Z", "+00:00")}`;
+  return day === undefined
+    ? text
+    : `${day}T${clock}.${fraction.padEnd(9, "0")}${offset.replace("Z", "+00:00")}`;
 }

@@ -68,7 +68,15 @@ export async function verifyConversation(
   const today = await readToday(contexts, head);
   if (file.version <= pageVersion) return { ...facts, sealers, ...findingsOfSealed(file, contexts, today) };
   const reading = { ...(today.reading ?? unreadOf(contexts)), extract: head.extract };
-  return { ...facts, sealers, page: "later", reading, missing: head.missing, differences: [], isDisputed: true };
+  return {
+    ...facts,
+    sealers,
+    page: "later",
+    reading,
+    missing: head.missing,
+    differences: [],
+    isDisputed: true,
+  };
 }
 
 /** Returns why a file is not accepted at all. */
@@ -119,7 +127,11 @@ async function signedContextsOf({ contexts }: WithoutPage, options: VerifyOption
 }
 
 /** The seal shows that nobody has taken out what today's readers add. */
-function findingsOfSealed(file: ConversationFile, contexts: readonly ProvenContext[], today: Today): Findings {
+function findingsOfSealed(
+  file: ConversationFile,
+  contexts: readonly ProvenContext[],
+  today: Today,
+): Findings {
   const { reading: listed, cited } = sealedReadingOf(file, contexts);
   const own = { reading: file.isExtract ? listed : (today.reading ?? listed), missing: listed.missing };
   if (file.page !== pageOf({ reading: listed, contexts }, file.version))
@@ -188,7 +200,12 @@ function unreadOf(contexts: readonly ProvenContext[]): Reading {
     lacksBeginning: false,
     caveats: ["this version reads no conversation in the records"],
     withEarlierWordings: false,
-    members: contexts.map(({ contextId }) => ({ contextId, role: "not read", sharedWith: [], unreadable: 0 })),
+    members: contexts.map(({ contextId }) => ({
+      contextId,
+      role: "not read",
+      sharedWith: [],
+      unreadable: 0,
+    })),
     missing: [],
     messages: [],
   };
