@@ -17,7 +17,7 @@ import { checkFileLimit, type EntryLine } from "./file.ts";
 import { erasuresOf } from "./open.ts";
 
 export interface Signing extends ProveOptions {
-  readonly client: Pick<LedgerClient, "get" | "list" | "integrity" | "halves" | "sealExtract">;
+  readonly client: Pick<LedgerClient, "get" | "list" | "integrity" | "halves" | "sealExtract" | "attributes">;
   readonly signal: AbortSignal;
 }
 
