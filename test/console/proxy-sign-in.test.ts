@@ -2,6 +2,7 @@
 
 import { afterAll, describe, expect, test } from "bun:test";
 import type { Page } from "playwright-core";
+import { withRepeats } from "../support/release-tier.ts";
 import { expectAccessible, lacksChromium, until, useChromium } from "./browser.ts";
 import { startTeamLedger } from "./team-ledger.ts";
 
@@ -12,6 +13,7 @@ const { provider } = ledger;
 
 /** The token that the proxy adds to a call, or the proxy's own answer. */
 type Treatment = string | (() => Response);
+type Ending = [name: string, Treatment];
 
 /** Passes the console's own files whatever `treat` says, as if the browser had them in its cache. */
 function startProxy(treat: (path: string) => Treatment | Promise<Treatment>): Bun.Server<undefined> {
@@ -49,12 +51,14 @@ async function expectEnded(page: Page): Promise<void> {
 const expiredAgo = (seconds: number): Promise<string> =>
   provider.sign("support", { exp: Date.now() / 1000 - seconds });
 const loginPage = { "content-type": "text/html" };
-const endings: [string, Treatment][] = [
-  ["forwards a token that has just expired", await expiredAgo(1)],
-  ["answers 401", () => Response.json({}, { status: 401 })],
-  ["answers 403", () => new Response("<form>", { status: 403, headers: loginPage })],
-  ["redirects to the provider", () => Response.redirect(`${provider.issuer}/authorize`)],
-];
+const endings = withRepeats<Ending, Ending>(
+  [
+    ["forwards a token that has just expired", await expiredAgo(1)],
+    ["answers 403", () => new Response("<form>", { status: 403, headers: loginPage })],
+    ["redirects to the provider", () => Response.redirect(`${provider.issuer}/authorize`)],
+  ],
+  [["answers 401", () => Response.json({}, { status: 401 })]],
+);
 
 describe.skipIf(lacksChromium)("behind a proxy that signs people in (needs Chromium)", () => {
   test.each(endings)("the sign-in has ended, also after a reload, if the proxy %s", async (_, ending) => {
