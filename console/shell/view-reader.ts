@@ -51,7 +51,7 @@ export function viewReader(connection: Parameters<typeof ledgerTransport>[0] & V
     const responses = await Array.fromAsync(service.readConversation({ contextId, view }, { signal }));
     const last = responses.at(-1)?.view;
     if (last === undefined)
-      throw new Error("A server of an older version has answered. Try again when all are upgraded.");
+      throw new Error("The answer has no view of the conversation.");
     return {
       ...last,
       pieces: responses.flatMap((each) => each.view?.pieces ?? []),

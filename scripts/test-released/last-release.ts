@@ -1,7 +1,7 @@
 import { capture } from "../steps/run.ts";
 
 /** Its tests must pass with this checkout's programs, and there must be a way back to it. */
-export const lastRelease = { version: "0.6.0", commit: "125057affa48a316ec0875fd10913a27025f8996" };
+export const lastRelease = { version: "0.7.0", commit: "fba63194f77e02c3cb3a36cc319c6a251d3b8ca8" };
 
 /** Returns the full hash of a commit or tag; undefined without git, or if the history lacks it. */
 export async function findCommit(name: string): Promise<string | undefined> {

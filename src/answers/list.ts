@@ -5,7 +5,6 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import { revisionOf } from "../core/filters/request.ts";
 import { listFilters } from "../core/filters/tables.ts";
 import type { Backlog } from "../indexes/catalog/catalog-port.ts";
 import { openRows, type RowSource } from "../indexes/catalog/row-source.ts";
@@ -70,7 +69,8 @@ export async function listConversations(
     nextPageToken: next === undefined ? "" : formatListToken(next, question.sort),
     gaps: [...listCall.gaps, ...unansweredGaps(reader)],
     behind: rows.kind === "rows" ? rowsBehindOf(rows.view?.behind) : undefined,
-    revision: revisionOf(listFilters),
+    // With a lower revision, a client of 0.7.0 takes its filters for ignored.
+    revision: 2,
   });
 }
 

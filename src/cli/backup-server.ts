@@ -20,14 +20,7 @@ export function backupServer({ url, credentials, timeoutMs }: Target, signal: Ab
       const attemptsMax = method.name === BackupService.method.readBackupLogs.name ? Infinity : 3;
       return withRetries({ ...policy, attemptsMax }, signal, (limit) =>
         plain.unary(method, signal, limit.timeoutMs, headers, input),
-      ).catch((cause: unknown) => {
-        const { code, httpStatus } = readFailure(cause);
-        if (code !== "UNIMPLEMENTED" || httpStatus !== undefined) throw cause;
-        throw new Error(
-          "the server is of a version without backups; update it, or name an updated node with --url",
-          { cause },
-        );
-      });
+      );
     },
   };
   return createClient(BackupService, transport);

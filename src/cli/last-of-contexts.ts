@@ -6,7 +6,6 @@
 
 import type { ConsumedEntry } from "../client/consume.ts";
 import type { LedgerEntry } from "../client/entry.ts";
-import { readFailure } from "../client/failure.ts";
 import type { LedgerClient } from "../client/ledger-client.ts";
 import { limits } from "../core/limits.ts";
 import { RowHeap } from "../core/row-heap.ts";
@@ -94,16 +93,14 @@ async function* distinct(contexts: AsyncIterable<ContextInfo>): AsyncGenerator<C
   }
 }
 
-/** Yields the contexts by last change, the newest first. Where an older server or node cannot list so, all are listed and sorted here. */
+/** Yields the contexts by last change, the newest first. If a node does not answer, all are listed and sorted here. */
 async function* byLastChange(
   client: LedgerClient,
   prefix: string,
   signal: AbortSignal,
 ): AsyncGenerator<ContextInfo, void> {
-  let page = await client.listRecent({ prefix, signal }).catch((error: unknown) => {
-    if (readFailure(error).code !== "UNIMPLEMENTED") throw error;
-  });
-  if (page === undefined || page.unanswered.length > 0) {
+  let page = await client.listRecent({ prefix, signal });
+  if (page.unanswered.length > 0) {
     const contexts = await Array.fromAsync(client.list({ prefix, signal }));
     return yield* contexts.sort((a, b) => Number(b.lastAppendedAtNs - a.lastAppendedAtNs));
   }

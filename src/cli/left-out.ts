@@ -1,7 +1,9 @@
-import { clientErasurePort } from "../answers/erasure/client-port.ts";
-import { copiesOf } from "../answers/erasure/copies.ts";
+import { copiesOf, type CopyPort } from "../answers/erasure/copies.ts";
 import type { Part } from "../answers/erasure/parts.ts";
+import { clientPort } from "../readers/client-port.ts";
 import { identify, membersOfKnown } from "../readers/members.ts";
+import { outlinePort } from "../readers/read-context.ts";
+import { covers, parseScopes } from "../record/access/scopes.ts";
 import { notify } from "./notices.ts";
 import type { Session } from "./session.ts";
 import { countText, escapeText, wordText } from "./text.ts";
@@ -13,15 +15,13 @@ export async function tellLeftOut(
   command: "erase" | "prove",
 ): Promise<void> {
   const read = async (): Promise<Part[]> => {
-    const port = await clientErasurePort(session.client, session.signal);
-    const identity = await port.read((outlines) => identify(outlines, contextId));
+    const outlines = outlinePort(clientPort(session.client, { signal: session.signal }));
+    const identity = await identify(outlines, contextId);
     if (identity === undefined) return [];
-    const members = await port.read((outlines) =>
-      membersOfKnown(outlines, identity, { marksWithheld: true }),
-    );
+    const members = await membersOfKnown(outlines, identity, { marksWithheld: true });
     return command === "prove"
       ? members
-      : [...members, ...(await copiesOf(port, identity.id, identity.source, members))];
+      : [...members, ...(await copiesOf(await copyPort(session), identity.id, identity.source, members))];
   };
   // Who may erase need not be allowed to read, and what is damaged can be erased.
   const members = (await read().catch(() => session.signal.throwIfAborted())) ?? [];
@@ -35,4 +35,16 @@ export async function tellLeftOut(
   const covering = `converge-ledger ${command} --conversation ${wordText(id)}${command === "prove" ? " -o FILE.html" : ""}`;
   const message = `this leaves out ${counts.join(" and ")} of the conversation ${escapeText(id)}; for all of it: ${covering}`;
   await notify(session, "left-out", message, { conversation: id });
+}
+
+/** What it cannot read is not mentioned. */
+async function copyPort({ client, signal }: Session): Promise<CopyPort> {
+  const scopes = parseScopes((await client.access.whoAmI({ signal })).scopes);
+  return {
+    gaps: new Set(),
+    may: (scope) => covers(scopes, scope),
+    scan: (selection) => client.scan({ ...selection, keepParts: true, signal, onGap() {} }),
+    sequencesOf: (contextId, key, before) =>
+      Array.fromAsync(client.get(contextId, { key, before, signal }), ({ sequence }) => sequence),
+  };
 }

@@ -34,8 +34,7 @@ const unknownNamesText =
 /** Takes the problems of the conversations that lack text. No setting helps spans that a program writes itself. */
 export function notRecordedTextFor(problems: readonly string[]): string {
   const hasOwnNames = (problem: string): boolean =>
-    // Servers up to 0.6.0 have the second notice.
-    /no known instrumentation|but text in others/.test(problem);
+    problem.includes("no known instrumentation");
   return problems.every(hasOwnNames) ? unknownNamesText : notRecordedText;
 }
 

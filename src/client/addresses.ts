@@ -53,15 +53,10 @@ export class AddressRotation {
   }
 }
 
-/** Tells if a server does not know the call: the answer to a stream has status 200 whatever comes of it. */
-function isUnknownStream(status: number, init: RequestInit | undefined): boolean {
-  const type = new Headers(init?.headers).get("content-type") ?? "";
-  return status === 404 && type.startsWith("application/connect+");
-}
 
 /**
  * Returns a fetch that sends what is meant for the first address to the one that answered last. When a connection fails, or a proxy
- * says that its server is away, or an older server does not know a stream, the next call goes to the next address.
+ * says that its server is away, the next call goes to the next address.
  */
 export function fetchFromAny(
   addresses: readonly [string, ...string[]],
@@ -73,7 +68,7 @@ export function fetchFromAny(
     const moved = typeof input === "string" ? `${address}${input.slice(addresses[0].length)}` : input;
     try {
       const response = await (fetch ?? globalThis.fetch)(moved, init);
-      if (isAway(response.status) || isUnknownStream(response.status, init)) rotation.leave(address);
+      if (isAway(response.status)) rotation.leave(address);
       return response;
     } catch (error) {
       if (init?.signal?.aborted === true || isProgramError(error)) throw error;

@@ -76,7 +76,7 @@ export class AppendQueue {
 
   #sendTogether(calls: readonly UnaryCall[], { token, timeoutMs }: UnaryCall): void {
     const unanswered = (): UnaryCall[] => calls.filter(({ isOver }) => !isOver);
-    // Then each gets the answer that it would have got alone, also from an older server.
+    // Then each gets the answer that it would have got alone.
     const sendSingly = (): void => {
       for (const call of unanswered()) {
         this.#singlyUntilMs = performance.now() + singlyMs;

@@ -2,7 +2,6 @@ import type { Client } from "@connectrpc/connect";
 import type { NamedFact } from "../core/attribute-names.ts";
 import type * as wire from "../gen/converge/ledger/v1/attributes_pb.ts";
 import { readable, type Readable } from "./conversations.ts";
-import { explainUnimplemented } from "./failure.ts";
 import type { SendCall } from "./integrity-calls.ts";
 import type { CallOptions } from "./ledger-client.ts";
 
@@ -52,9 +51,8 @@ export interface AttributeCalls {
 
 export function attributeCalls(
   service: Client<typeof wire.AttributeService>,
-  callWithRetries: SendCall,
+  call: SendCall,
 ): AttributeCalls {
-  const call: SendCall = (signal, send) => callWithRetries(signal, send).catch(explain);
   return {
     async list({ signal } = {}) {
       return readable((await call(signal, (how) => service.listAttributes({}, how))).services);
@@ -94,6 +92,3 @@ export function attributeCalls(
   };
 }
 
-const explain = explainUnimplemented(
-  "the server keeps no attribute names: it is of version 0.5.0 or older, or no ledger; update it, or check the address",
-);

@@ -4,16 +4,12 @@
  * @module
  */
 
-import { Code, ConnectError } from "@connectrpc/connect";
 import { type NamedCause, parseReference, referenceText } from "../core/causes.ts";
 import { checkCauses } from "../core/check-causes.ts";
-import { causesMetadataName } from "../core/entry.ts";
 import { quote } from "../core/errors.ts";
 import { hashBytes } from "../core/hasher.ts";
 import { unhex } from "../core/hex.ts";
-import { refusesName } from "../core/parsed-sentences.ts";
 import { sameBytes } from "../core/same-bytes.ts";
-import { readFailure } from "./failure.ts";
 
 /** An entry, a receipt, or the place of an entry. With a hash, the stored entry must have that hash. */
 export type EntryPlace = ({ readonly context: string } | { readonly contextId: string }) & {
@@ -95,16 +91,4 @@ export function causeMessages(...lists: (readonly EntryReference[] | undefined)[
 export function checkedAppendOptions<Options extends object>(options: Options): Options {
   if ("cause" in options) throw new TypeError("an append has no option cause: write causes: [entry]");
   return options;
-}
-
-/** Explains how a server without causes refuses the metadata that is sent beside them. Returns any other error as it is. */
-export function explainedAppend(error: unknown): unknown {
-  const { reason, message } = readFailure(error);
-  return reason === "METADATA_NAME_RESERVED" && refusesName(message, causesMetadataName)
-    ? withoutCauses()
-    : error;
-}
-
-export function withoutCauses(): ConnectError {
-  return new ConnectError("this server is of a version without causes; update it", Code.Unimplemented);
 }

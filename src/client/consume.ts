@@ -9,7 +9,6 @@ import { defined } from "../core/defined.ts";
 import { quote } from "../core/errors.ts";
 import type { ConsumerCalls } from "./consumer-calls.ts";
 import { ConsumerPosition } from "./consumer-position.ts";
-import { isOrderCursor } from "./context-positions.ts";
 import type { LedgerEntry } from "./entry.ts";
 import { readFailure } from "./failure.ts";
 import { oncePerMinute } from "./once-per-minute.ts";
@@ -91,7 +90,6 @@ export async function consume(
       ...defined({ after }),
     })) {
       ending.signal.throwIfAborted();
-      requireOrderCursor(item.cursor);
       if (item.kind === "entry") await handler({ contextId: item.contextId, entry: item.entry });
       else await (options.onNotice ?? refuseGap)(item);
       await position.advance(item.cursor);
@@ -127,13 +125,6 @@ async function savedCursor(
   return cursor;
 }
 
-/** While a node of a cluster has no commit order, a watch has a position for each context, which no consumer keeps. */
-function requireOrderCursor(cursor: string): void {
-  if (isOrderCursor(cursor)) return;
-  const text =
-    "a server or node is of an older version, so no position could be saved: upgrade all servers before you start a worker";
-  throw new ConnectError(text, Code.Unimplemented);
-}
 
 function warnOfErased({ message }: ErasedNotice): void {
   // oxlint-disable-next-line no-console -- nobody else would learn of the loss

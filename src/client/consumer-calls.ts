@@ -1,7 +1,6 @@
 import type { Client } from "@connectrpc/connect";
 import { quote } from "../core/errors.ts";
 import type { Consumer, ConsumerService } from "../gen/converge/ledger/v1/consumer_pb.ts";
-import { explainUnimplemented } from "./failure.ts";
 import type { SendCall } from "./integrity-calls.ts";
 import type { CallOptions } from "./ledger-client.ts";
 
@@ -26,9 +25,8 @@ export interface ConsumerCalls {
 
 export function consumerCalls(
   service: Client<typeof ConsumerService>,
-  callWithRetries: SendCall,
+  call: SendCall,
 ): ConsumerCalls {
-  const call: SendCall = (signal, send) => callWithRetries(signal, send).catch(explain);
   return {
     async *list({ signal } = {}) {
       for (let startAfter: string | undefined = ""; startAfter !== undefined;) {
@@ -54,6 +52,3 @@ export function consumerCalls(
   };
 }
 
-const explain = explainUnimplemented(
-  "the server keeps no consumers: it is of an older version, or no ledger; update it, or check the address",
-);

@@ -5,7 +5,7 @@
  */
 
 import type { Message, MessageInitShape } from "@bufbuild/protobuf";
-import { type Client, Code, ConnectError } from "@connectrpc/connect";
+import type { Client } from "@connectrpc/connect";
 import { defined } from "../core/defined.ts";
 import {
   emptyFilterOf,
@@ -14,12 +14,12 @@ import {
   valuesOf,
   type Without,
 } from "../core/filters/filter.ts";
-import { type FilterRequest, ignoredFilterOf, requestOf } from "../core/filters/request.ts";
+import { type FilterRequest, requestOf } from "../core/filters/request.ts";
 import { countFilters, listFilters } from "../core/filters/tables.ts";
 import { limits } from "../core/limits.ts";
 import type * as wire from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { withJsonNumbers } from "./entry.ts";
-import { explainUnimplemented, readFailure } from "./failure.ts";
+import { readFailure } from "./failure.ts";
 import type { SendCall } from "./integrity-calls.ts";
 import { randomKey } from "./random-id.ts";
 import { boundOf, type PointInTime } from "./selection.ts";
@@ -107,27 +107,26 @@ export type SealedExtract = Pick<wire.SealExtractResponse, "reading" | "seal" | 
 export interface ConversationCalls {
   /** Returns a page of conversations, the newest first. It is full unless it is the last. */
   conversations(options?: ConversationsOptions): Promise<ConversationPage>;
-  /** Counts all conversations of a list, and its failed, waiting and flagged ones. Throws UNIMPLEMENTED up to version 0.4.0. */
+  /** Counts all conversations of a list, and its failed, waiting and flagged ones. */
   countConversations(options?: ConversationCountOptions): Promise<ConversationCounts>;
   /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
   conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
   /**
    * Sets the title of the conversation that a context belongs to; throws NOT_FOUND if there is none. An empty title returns to that of
-   * its source. Throws UNIMPLEMENTED up to version 0.5.0.
+   * its source.
    */
   setTitle(contextId: string, title: string, options?: TitleOptions): Promise<TitledConversation>;
-  /** Returns the ids of a stored chat and of its traces; none for any other context, and on servers up to version 0.4.0. */
+  /** Returns the ids of a stored chat and of its traces; none for any other context. */
   halves(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<HalfList>;
-  /** Lists the sources of data, with what their conversations lack. Throws UNIMPLEMENTED up to version 0.4.0. */
+  /** Lists the sources of data, with what their conversations lack. */
   senders(options?: SendersOptions): Promise<SenderList>;
-  /** Has the server select and seal an extract, as `prove --extract` does, without a time limit. Throws UNIMPLEMENTED up to version 0.4.0. */
+  /** Has the server select and seal an extract, as `prove --extract` does, without a time limit. */
   sealExtract(
     request: ExtractRequest,
     options?: Pick<ConversationsOptions, "signal">,
   ): Promise<SealedExtract>;
 }
 
-const firstCountingRevision = 1;
 
 export function conversationCalls(
   service: Client<typeof wire.ConversationService>,
@@ -146,8 +145,7 @@ export function conversationCalls(
       do {
         const size = Math.min(limit - conversations.length, limits.conversationsMax);
         const request = { ...filters, limit: size, pageToken };
-        const page = await call(signal, (how) => service.listConversations(request, how)).catch(explain);
-        refuseIgnored(listFilters, filters, page.revision);
+        const page = await call(signal, (how) => service.listConversations(request, how));
         conversations.push(...readable(page.conversations));
         for (const gap of page.gaps) gaps.add(gap);
         behind ??= readable(page.behind);
@@ -159,34 +157,26 @@ export function conversationCalls(
     },
     async countConversations(options = {}) {
       const request = { list: filterFields(countFilters, options), quick: options.quick ?? false };
-      // A count does not name its server's revision, so a list is asked if that matters.
-      if (ignoredFilterOf(listFilters, request.list, firstCountingRevision) !== undefined) {
-        const probe = call(options.signal, (how) =>
-          service.listConversations({ ...request.list, limit: 1 }, how),
-        );
-        refuseIgnored(listFilters, request.list, (await probe.catch(explain)).revision);
-      }
-      const counts = call(options.signal, (how) => service.countConversations(request, how));
-      return readable(await counts.catch(explainNoCounts));
+      return readable(await call(options.signal, (how) => service.countConversations(request, how)));
     },
     conversation: (contextId, { signal } = {}) =>
       call(signal, async (how) => {
         const responses: wire.ReadConversationResponse[] = [];
         for await (const response of service.readConversation({ contextId }, how)) responses.push(response);
         return readableTranscript(responses);
-      }).catch(explain),
+      }),
     async setTitle(conversationId, title, { idempotencyKey = randomKey(), signal } = {}) {
       // A missing title must not pass for an empty one.
       if (typeof title !== "string")
         throw new TypeError(`title is of type ${typeof title}: give text, or "" to take the title back`);
       const request = { conversationId, title, idempotencyKey };
-      return readable(await call(signal, (how) => service.setTitle(request, how)).catch(explainNoTitles));
+      return readable(await call(signal, (how) => service.setTitle(request, how)));
     },
     halves: (contextId, { signal } = {}) =>
       call(signal, (how) => service.listHalves({ contextId }, how)).then(readable, noHalves),
     async senders({ prefix = "", since, signal } = {}) {
       const request = { prefix, sinceNs: boundOf("since", since) };
-      return readable(await call(signal, (how) => service.listSenders(request, how)).catch(explainNoSenders));
+      return readable(await call(signal, (how) => service.listSenders(request, how)));
     },
     sealExtract: (request, { signal } = {}) =>
       call(signal, async () => {
@@ -194,7 +184,7 @@ export function conversationCalls(
         for await (const { reading, seal, verifierKeys } of service.sealExtract(request, defined({ signal })))
           sealed = { reading: sealed.reading + reading, seal, verifierKeys };
         return sealed;
-      }).catch(explainNoExtracts),
+      }),
   };
 }
 
@@ -209,20 +199,6 @@ export function filterFields<Table extends FilterTable>(table: Table, options: o
   return requestOf(table, values);
 }
 
-/** Throws UNIMPLEMENTED if a server of this revision has ignored one of the filters. */
-export function refuseIgnored(
-  table: FilterTable,
-  filters: Readonly<Record<string, unknown>>,
-  revision: number,
-): void {
-  const ignored = ignoredFilterOf(table, filters, revision);
-  if (ignored === undefined) return;
-  const { name, release } = ignored;
-  throw new ConnectError(
-    `"${name}" needs a server newer than ${release}; update it, or leave "${name}" out`,
-    Code.Unimplemented,
-  );
-}
 
 export function readableTranscript(responses: readonly wire.ReadConversationResponse[]): Transcript {
   const [first] = responses;
@@ -252,23 +228,7 @@ function readableField(name: string, value: unknown): unknown {
 }
 
 function noHalves(error: unknown): HalfList {
-  const { code, reason } = readFailure(error);
-  if (code === "UNIMPLEMENTED" || reason === "CONVERSATION_NOT_FOUND") return { halves: [], gaps: [] };
+  if (readFailure(error).reason === "CONVERSATION_NOT_FOUND") return { halves: [], gaps: [] };
   throw error;
 }
 
-const explain = explainUnimplemented(
-  "the server cannot list or read conversations: it is of version 0.3.0 or older, or no ledger; update it, or check the address",
-);
-const explainNoCounts = explainUnimplemented(
-  "the server cannot count conversations: it is of version 0.4.0 or older, or no ledger; update it, or check the address",
-);
-const explainNoExtracts = explainUnimplemented(
-  "the server cannot seal an extract: it is of version 0.4.0 or older; update it, or make a complete file",
-);
-const explainNoTitles = explainUnimplemented(
-  "the server cannot set a title: it is of version 0.5.0 or older, or no ledger; update it, or check the address",
-);
-const explainNoSenders = explainUnimplemented(
-  "the server cannot list senders: it is of version 0.4.0 or older, or no ledger; update it, or check the address",
-);

@@ -5,18 +5,17 @@
  */
 
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { Code, ConnectError } from "@connectrpc/connect";
 import { type Counts, countsOf } from "../core/counts.ts";
 import { parseDecimal } from "../core/decimal.ts";
 import { quote } from "../core/errors.ts";
 import { limits } from "../core/limits.ts";
-import { type Group, isAddedUpByServer, Tally, totalRow, type Totals } from "../core/tally.ts";
+import { type Group, Tally, totalRow, type Totals } from "../core/tally.ts";
 import type {
   CountEntriesRequestSchema,
   CountEntriesResponse,
   Totals as TotalsMessage,
 } from "../gen/converge/ledger/v1/search_pb.ts";
-import { explained, type GapOptions, gapTeller } from "./scan.ts";
+import { type GapOptions, gapTeller } from "./scan.ts";
 import { selectionMessage, type SelectionOptions } from "./selection.ts";
 
 export interface CountOptions extends SelectionOptions, GapOptions {
@@ -62,14 +61,7 @@ export async function count(
   const notices = new Set<string>();
   let pageToken = "";
   do {
-    const page = await send({ ...request, pageToken }).catch((error: unknown) => {
-      throw explained(error);
-    });
-    if (isAddedUpByServer(request) && !page.addedUp)
-      throw new ConnectError(
-        "median, p95, top and sort need a server newer than 0.4.0; update it",
-        Code.Unimplemented,
-      );
+    const page = await send({ ...request, pageToken });
     tell(page.gaps);
     for (const notice of page.notices) notices.add(notice);
     const [total, groups] = [totalsOf(page.totals), groupsOf(page)];

@@ -6,13 +6,9 @@
 
 import type { ErasureEvent } from "./erasure-report.ts";
 import { type EventStream, streamEvents } from "./event-stream.ts";
-import { explainUnimplemented } from "./failure.ts";
 
 export type ErasureStream = Pick<EventStream<ErasureEvent>, "open" | "policy" | "restarts">;
 
-const explain = explainUnimplemented(
-  'the server cannot erase conversations in one call: it is of version 0.4.0 or older, or no ledger; update it, or use "converge-ledger erase"',
-);
 
 /** Yields the events up to the outcome, or throws. The policy's `timeoutMs` bounds all attempts together. */
 export function streamErasure(
@@ -22,7 +18,7 @@ export function streamErasure(
   const isProgress = (event: ErasureEvent): boolean =>
     event.case === "erasure" && event.value.result?.duplicate === false;
   return streamEvents(
-    { ...stream, name: "erasure", remedy: "repeat it to erase the rest", explain, isProgress },
+    { ...stream, name: "erasure", remedy: "repeat it to erase the rest", isProgress },
     signal,
   );
 }

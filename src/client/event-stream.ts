@@ -19,8 +19,6 @@ export interface EventStream<Event extends AnyEvent> {
   /** What to do after the time limit. */
   readonly remedy: string;
   readonly open: (signal: AbortSignal) => AsyncIterable<{ readonly event: Event }>;
-  /** Throws the failure that ends the call. */
-  readonly explain: (error: unknown) => never;
   /** Tells if an event reports work that a repetition need not do again. */
   readonly isProgress?: (event: Event) => boolean;
   readonly policy: RetryPolicy;
@@ -61,7 +59,7 @@ export async function* streamEvents<Event extends AnyEvent>(
  * which the server has answered, as while the erasure waits for its turn.
  */
 async function* attempts<Event extends AnyEvent>(
-  { name, open, explain, isProgress, policy, restarts }: EventStream<Event>,
+  { name, open, isProgress, policy, restarts }: EventStream<Event>,
   signal: AbortSignal,
 ): AsyncGenerator<Event, void> {
   let failover = failoverOf(policy, policy.timeoutMs);
@@ -99,7 +97,7 @@ async function* attempts<Event extends AnyEvent>(
       const mayRenew = gotFurther && policy.renewsToken === true && failure.code === "UNAUTHENTICATED";
       // A proxy may end a broken answer as if it were whole.
       const mayPass = failure.transient || mayRenew || failure.message.includes("incomplete envelope");
-      if (!mayPass || isEnough(policy, failure, failures, failingSinceMs)) explain(error);
+      if (!mayPass || isEnough(policy, failure, failures, failingSinceMs)) throw error;
       await waitBefore(policy, signal, failure, failures);
     }
   }

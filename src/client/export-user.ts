@@ -10,7 +10,6 @@ import { quote } from "../core/errors.ts";
 import type { ErasureService } from "../gen/converge/ledger/v1/erasure_pb.ts";
 import { streamEvents } from "./event-stream.ts";
 import { type ExportReport, exportReportOf, IncompleteExportError } from "./export-report.ts";
-import { explainUnimplemented } from "./failure.ts";
 import type { RetryPolicy } from "./retry.ts";
 import { joinBytes } from "./split-value.ts";
 import {
@@ -48,9 +47,6 @@ const optionTypes: OptionTypes = {
 const safePath = /^(?:[a-z\d][a-z\d-]{0,99}\/)?[a-z\d][a-z\d-]{0,99}\.[a-z\d]{1,8}$/i;
 const windowsDevice = /(?:^|\/)(?:con|prn|aux|nul|com\d|lpt\d)[./]/i;
 
-const explain = explainUnimplemented(
-  "the server cannot export a person's data: it is of version 0.5.0 or older, or no ledger; update it, or check the address",
-);
 
 export function exportCalls(service: Client<typeof ErasureService>, policy: RetryPolicy): ExportCalls {
   return {
@@ -66,7 +62,6 @@ export function exportCalls(service: Client<typeof ErasureService>, policy: Retr
           name: "export",
           remedy: "allow more time",
           open: (signal) => service.exportUser(request, { signal }),
-          explain,
           policy,
           restarts: false,
         },

@@ -66,13 +66,6 @@ export function readFailure(thrown: unknown): Failure {
   return { ...common, transient, reason: info.reason, ...known };
 }
 
-/** Returns a handler of rejections that gives UNIMPLEMENTED, the answer of an older server, this message. */
-export function explainUnimplemented(message: string): (error: unknown) => never {
-  return (error) => {
-    const isUnimplemented = error instanceof ConnectError && error.code === Code.Unimplemented;
-    throw isUnimplemented ? new ConnectError(message, Code.Unimplemented) : error;
-  };
-}
 
 /** A watch obeys any wait, so a mistaken header must not stop it for days. */
 const retryAfterMsMax = 3_600_000;

@@ -4,11 +4,10 @@
  * @module
  */
 
-import { type Client, Code, ConnectError } from "@connectrpc/connect";
+import type { Client } from "@connectrpc/connect";
 import { defined } from "../core/defined.ts";
 import type { FeedbackService } from "../gen/converge/ledger/v1/feedback_pb.ts";
 import { readable, type TranscriptMessage } from "./conversations.ts";
-import { explainUnimplemented, readFailure } from "./failure.ts";
 import type { SendCall } from "./integrity-calls.ts";
 import { randomKey } from "./random-id.ts";
 
@@ -41,7 +40,7 @@ export interface FeedbackOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Both take any context of the conversation, and throw UNIMPLEMENTED up to version 0.4.0. */
+/** Both take any context of the conversation. */
 export interface FeedbackCalls {
   /** Adds a thumb, a score or a note to a message. */
   addFeedback(conversationId: string, options: FeedbackOptions): Promise<Feedback>;
@@ -60,29 +59,15 @@ export function feedbackCalls(service: Client<typeof FeedbackService>, call: Sen
       };
       const message = messageId === undefined ? entry : { ...entry, messageId };
       const request = { ...defined({ ...contents, message }), conversationId, idempotencyKey };
-      const { feedback } = await call(signal, (how) => service.addFeedback(request, how)).catch(
-        messageId === undefined ? explain : explainNoMessageIds,
-      );
+      const { feedback } = await call(signal, (how) => service.addFeedback(request, how));
       if (feedback === undefined) throw new Error("the answer has no feedback");
       return readable(feedback);
     },
     async feedback(conversationId, { signal } = {}) {
-      const list = await call(signal, (how) => service.listFeedback({ conversationId }, how)).catch(explain);
+      const list = await call(signal, (how) => service.listFeedback({ conversationId }, how));
       return readable(list.feedback);
     },
   };
 }
 
-/** A server that does not know the field looks for a message at sequence 0. */
-function explainNoMessageIds(error: unknown): never {
-  const { reason, field } = readFailure(error);
-  if (reason !== "MESSAGE_NOT_FOUND" || field !== "message") return explain(error);
-  throw new ConnectError(
-    '"messageId" needs a server newer than 0.5.0; update it, or give "message"',
-    Code.Unimplemented,
-  );
-}
 
-const explain = explainUnimplemented(
-  "the server has no feedback: it is of version 0.4.0 or older, or no ledger; update it, or check the address",
-);

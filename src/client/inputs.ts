@@ -17,7 +17,7 @@ import {
   type Readable,
   readable,
 } from "./conversations.ts";
-import { explainUnimplemented, readFailure } from "./failure.ts";
+import { readFailure } from "./failure.ts";
 import type { MessagePlace } from "./feedback.ts";
 import type { SendCall } from "./integrity-calls.ts";
 
@@ -39,7 +39,6 @@ export interface FlaggedAnswersOptions extends FilterOptions<typeof listFilters>
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Both throw UNIMPLEMENTED up to version 0.5.0. */
 export interface InputCalls {
   /** Returns what the model was given for an answer of a transcript, or for the last answer of the conversation with this id. */
   input(answer: MessagePlace | string, options?: InputOptions): Promise<ModelInput>;
@@ -122,7 +121,7 @@ async function* inputsOf(
     const { responses, first } = await call(signal, async (bounds) => {
       const opened = service.readInputs(request, { ...bounds, ...how })[Symbol.asyncIterator]();
       return { responses: opened, first: await opened.next() };
-    }).catch(explain);
+    });
     for (let next = first; next.done !== true; next = await responses.next())
       if (next.value.input !== undefined) yield readable(next.value.input);
   } finally {
@@ -131,6 +130,3 @@ async function* inputsOf(
   }
 }
 
-const explain = explainUnimplemented(
-  "the server cannot show the input of an answer: it is of version 0.5.0 or older, or no ledger; update it, or check the address",
-);

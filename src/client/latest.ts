@@ -9,7 +9,6 @@ import { limits } from "../core/limits.ts";
 import { EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
 import type { GetLatestRequestSchema, GetLatestResponse } from "../gen/converge/ledger/v1/latest_pb.ts";
 import { ledgerEntry } from "./entry.ts";
-import { explainUnimplemented } from "./failure.ts";
 import { type GapOptions, gapTeller, type ScannedEntry } from "./scan.ts";
 import { selectionMessage, type SelectionOptions } from "./selection.ts";
 
@@ -33,9 +32,6 @@ export interface LatestPage {
   readonly nextPageToken: string;
 }
 
-const explain = explainUnimplemented(
-  "latest needs a server newer than 0.3.0; update it, or check the address",
-);
 
 /** Joins the server's pages until the limit is reached. */
 export async function latest(
@@ -58,7 +54,7 @@ export async function latest(
   const entries = new Map<string, ScannedEntry>();
   for (let start = { offset, pageToken }; ;) {
     const limit = Math.min(wanted - entries.size, limits.latestEntriesMax);
-    const { nextPageToken, ...page } = await send({ ...request, ...start, limit }).catch(explain);
+    const { nextPageToken, ...page } = await send({ ...request, ...start, limit });
     tell(page.gaps);
     for (const { contextId, entry = create(EntrySchema) } of page.entries)
       entries.set(`${contextId}\n${entry.key}`, { contextId, entry: ledgerEntry(entry, contextId) });

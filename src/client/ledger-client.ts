@@ -47,7 +47,7 @@ import { AcknowledgedSequences } from "./acknowledged-sequences.ts";
 import { AddressRotation, readAddresses } from "./addresses.ts";
 import { type AttributeCalls, attributeCalls } from "./attribute-calls.ts";
 import { defaultBackoff } from "./backoff.ts";
-import { checkedAppendOptions, type EntryReference, explainedAppend } from "./causes.ts";
+import { checkedAppendOptions, type EntryReference } from "./causes.ts";
 import { clusterCalls, type ClusterCalls } from "./cluster-calls.ts";
 import { consume, type ConsumeHandler, type ConsumeOptions } from "./consume.ts";
 import { consumerCalls, type ConsumerCalls } from "./consumer-calls.ts";
@@ -222,7 +222,7 @@ export interface LedgerClient
   scan(options?: ScanOptions): AsyncGenerator<ScannedEntry, void>;
   /** Counts the selected entries and adds up their fields, in groups. */
   count(options?: CountOptions): Promise<Counts>;
-  /** Returns the newest entry of each key, if it is selected. Throws UNIMPLEMENTED with a server up to 0.3.0. */
+  /** Returns the newest entry of each key, if it is selected. */
   latest(options?: LatestOptions): Promise<LatestPage>;
   /** Returns the entries that led to an entry, or with `effects` those that were built on it. */
   why(entry: EntryReference, options?: WhyOptions): Promise<WhyResult>;
@@ -285,16 +285,6 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
     withRetries(bounds, signal, signal === undefined ? send : (limit) => send({ signal, ...limit }));
   // A frozen node makes the call when it wakes up, so a second node would make it too.
   const callOneNode: SendCall = (signal, send) => call(signal, send, { ...policy, nodes: undefined });
-  const write = <T>(
-    hasCauses: boolean,
-    signal: AbortSignal | undefined,
-    send: (how: ConnectOptions) => Promise<T>,
-  ): Promise<T> =>
-    hasCauses
-      ? call(signal, send).catch((error: unknown) => {
-          throw explainedAppend(error);
-        })
-      : call(signal, send);
   const acknowledged = new AcknowledgedSequences();
   const acknowledgedIn = (contextId: string): bigint =>
     options.readYourWrites === false ? 0n : acknowledged.of(contextId);
@@ -330,7 +320,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
       const [added, appending] = readAppend(given);
       const { signal, proof = false, minCopies = 0, salt = false, causes } = checkedAppendOptions(appending);
       const request = { ...entryMessage(added, causes), contextId, proof, minCopies, salt };
-      const answer = await write(request.causes !== undefined, signal, (how) =>
+      const answer = await call(signal, (how) =>
         contexts.append(request, how),
       );
       const entry = ledgerEntry(answer.entry ?? create(EntrySchema), contextId);
@@ -341,8 +331,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
       const { signal, proof = false, minCopies = 0, salt = false, causes } = checkedAppendOptions(appending);
       const sent = entries.map((entry) => entryMessage(entry, causes));
       const request = { contextId, entries: sent, proof, minCopies, salt };
-      const hasCauses = sent.some((entry) => entry.causes !== undefined);
-      const answer = await write(hasCauses, signal, (how) => ledger.appendBatch(request, how));
+      const answer = await call(signal, (how) => ledger.appendBatch(request, how));
       const context = contextProperty(contextId);
       for (const receipt of answer.receipts) {
         acknowledged.note(contextId, receipt.sequence);
@@ -359,7 +348,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
     },
     watch: (contextId, range = {}) => follow(contextId, range),
     entries: (contextId, range = {}) => entriesOf(follow(contextId, range)),
-    watchAll: (range = {}) => watchAll(ledger, range, policy, addresses.length),
+    watchAll: (range = {}) => watchAll(ledger, range, policy),
     consume: (name, range, handler) => consume(calls, name, range, handler),
     list: (range = {}) =>
       listPages(range, (page) => call(range.signal, (how) => ledger.listContexts(page, how))),

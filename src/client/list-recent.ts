@@ -1,6 +1,5 @@
 import { limits } from "../core/limits.ts";
 import type { ContextInfo, ListRecentContextsResponse } from "../gen/converge/ledger/v1/ledger_pb.ts";
-import { explainUnimplemented } from "./failure.ts";
 
 export interface ListRecentOptions {
   readonly prefix?: string;
@@ -15,7 +14,7 @@ export interface RecentContexts {
   readonly contexts: ContextInfo[];
   /** Empty on the last page. */
   readonly nextPageToken: string;
-  /** Nodes that did not answer, or are of an older version. Contexts stored only there are not listed. */
+  /** Nodes that did not answer. Contexts stored only there are not listed. */
   readonly unanswered: string[];
 }
 
@@ -32,7 +31,7 @@ export async function listRecent(
   const unanswered = new Set<string>();
   do {
     const size = Math.min(limit - contexts.length, limits.listContextsMax);
-    const page = await send({ prefix, limit: size, pageToken }).catch(explain);
+    const page = await send({ prefix, limit: size, pageToken });
     contexts.push(...page.contexts);
     for (const node of page.unanswered) unanswered.add(node);
     pageToken = page.nextPageToken;
@@ -40,6 +39,3 @@ export async function listRecent(
   return { contexts, nextPageToken: pageToken, unanswered: [...unanswered] };
 }
 
-const explain = explainUnimplemented(
-  "the server cannot list contexts by last change: it is of an older version, or no ledger; update it, or check the address",
-);

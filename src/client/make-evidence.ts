@@ -58,10 +58,9 @@ export async function cosignedEvidence(
   return { text, proven, keys, policy };
 }
 
-/** Tells if {@link cosignedEvidence} has failed because the node has no witnesses, or is of a version without them. */
+/** Tells if {@link cosignedEvidence} has failed because the node has no witnesses. */
 export function lacksWitnesses(error: unknown): boolean {
-  const { reason, code } = readFailure(error);
-  return ["WITNESSES_OFF", "PATH_UNKNOWN", "FORWARD_UNKNOWN"].includes(reason) || code === "UNIMPLEMENTED";
+  return readFailure(error).reason === "WITNESSES_OFF";
 }
 
 /** Returns verified evidence of an entry that the node alone has signed. */

@@ -45,8 +45,6 @@ export function entryMessage(entry: NewEntry, sharedCauses?: readonly EntryRefer
   if (ownCauses === undefined && sharedCauses === undefined && metadata?.[causesMetadataName] === undefined)
     return message as EntryMessage;
   const causes = causeMessages(ownCauses, sharedCauses);
-  // Servers that would ignore the causes refuse this name. Others drop it.
-  if (causes.length > 0) message.metadata[causesMetadataName] = "";
-  else delete message.metadata[causesMetadataName];
+  delete message.metadata[causesMetadataName];
   return { ...message, causes };
 }

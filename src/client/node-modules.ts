@@ -31,16 +31,7 @@ export interface NodeSocket extends NodeDuplex {
   unref(): this;
 }
 
-/** @deprecated The client does not use `node:http`. */
-export interface NodeResponse extends NodeReadable {
-  readonly statusCode: number;
-  readonly rawHeaders: readonly string[];
-}
 
-/** @deprecated The client does not use `node:http`. */
-export interface NodeRequest extends NodeDuplex {
-  readonly socket: NodeSocket;
-}
 
 interface NodeModules {
   "node:net": { connect(options: object): NodeSocket; isIP(host: string): number };

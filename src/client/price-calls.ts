@@ -1,8 +1,7 @@
 import type { Client } from "@connectrpc/connect";
-import { furtherRates, type FurtherRates } from "../core/price-rates.ts";
+import type { FurtherRates } from "../core/price-rates.ts";
 import type * as wire from "../gen/converge/ledger/v1/prices_pb.ts";
 import { readable, type Readable } from "./conversations.ts";
-import { explainUnimplemented } from "./failure.ts";
 import type { SendCall } from "./integrity-calls.ts";
 import type { CallOptions } from "./ledger-client.ts";
 
@@ -39,9 +38,7 @@ export interface PriceCalls {
   unload(options?: CallOptions): Promise<LoadedPriceList | undefined>;
 }
 
-export function priceCalls(service: Client<typeof wire.PriceService>, callWithRetries: SendCall): PriceCalls {
-  const call: SendCall = (signal, send) => callWithRetries(signal, send).catch(explain);
-  const callForList: SendCall = (signal, send) => callWithRetries(signal, send).catch(explainForList);
+export function priceCalls(service: Client<typeof wire.PriceService>, call: SendCall): PriceCalls {
   return {
     async list({ model = "", signal } = {}) {
       return readable(await call(signal, (how) => service.listPrices({ model }, how)));
@@ -49,11 +46,6 @@ export function priceCalls(service: Client<typeof wire.PriceService>, callWithRe
     async set(model, given, { signal } = {}) {
       // A price that was returned has the rates of its `like` too.
       const terms = "like" in given && "model" in given && given.like ? { like: given.like } : given;
-      if (isUnknownToOldServers(terms)) {
-        const { builtInDate } = await call(signal, (how) => service.listPrices({ model }, how));
-        if (builtInDate === "")
-          throw new Error(`the server knows only the rates input, output, cached and cacheWrite: ${update}`);
-      }
       const { price } = await call(signal, (how) =>
         service.setPrice({ price: { ...terms, model, from: given.from ?? "" } }, how),
       );
@@ -66,27 +58,13 @@ export function priceCalls(service: Client<typeof wire.PriceService>, callWithRe
     },
     async load(file, { signal } = {}) {
       const data = typeof file === "string" ? new TextEncoder().encode(file) : file;
-      return readable(await callForList(signal, (how) => service.loadPriceList({ data }, how)));
+      return readable(await call(signal, (how) => service.loadPriceList({ data }, how)));
     },
     async unload({ signal } = {}) {
-      const { removed } = await callForList(signal, (how) => service.unloadPriceList({}, how));
+      const { removed } = await call(signal, (how) => service.unloadPriceList({}, how));
       return removed && readable(removed);
     },
   };
 }
 
-/** Servers up to version 0.5.0 would drop these fields silently. */
-function isUnknownToOldServers(
-  terms: FurtherRates & { readonly like?: string | undefined; readonly from?: string | undefined },
-): boolean {
-  const isNew = (field: keyof FurtherRates): boolean => field !== "cached" && field !== "cacheWrite";
-  return (
-    terms.like !== undefined || furtherRates.some(({ field }) => isNew(field) && terms[field] !== undefined)
-  );
-}
 
-const update = "it is of version 0.5.0 or older; update it";
-const explainForList = explainUnimplemented(`the server cannot load a price list: ${update}`);
-const explain = explainUnimplemented(
-  "the server keeps no prices: it is of version 0.4.0 or older, or no ledger; update it, or check the address",
-);

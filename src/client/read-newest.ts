@@ -1,20 +1,10 @@
-/**
- * Reads entries with the newest first. Servers of version 0.1.0 always begin with the oldest: from them the same entries are read
- * in windows from the end.
- *
- * @module
- */
-
 import { encodeResumeToken } from "../core/cursor.ts";
-import { windowsFromEnd } from "../core/windows-from-end.ts";
 import { type GetResponse, Read } from "../gen/converge/context/v1/context_pb.ts";
 import { ledgerEntry, type LedgerEntry } from "./entry.ts";
 import { readFailure } from "./failure.ts";
-import { pageBytes, type PageRange, type PageRequest, readPages } from "./read-pages.ts";
+import { pageBytes, type PageRange, type PageRequest } from "./read-pages.ts";
 import { isBehind } from "./replaced-history.ts";
 
-/** Entries that are held at once while an older server is read. */
-const windowEntries = 256;
 
 /**
  * Reads entries, the newest first, one page at a time. Fails with HISTORY_REPLACED if the entries before a page are not those that
@@ -33,15 +23,12 @@ export async function* readNewest(
   for (let left = limit; left > 0;) {
     const bounds = { limit: left === Infinity ? 0 : Math.min(left, 2 ** 32 - 1), maxBytes: pageBytes };
     const page = await get({ ...fixed, ...bounds, newestFirst: true, beforeSequence: before });
-    const isOlder = !page.newestFirst && page.latestSequence > 0n;
-    const entries = isOlder
-      ? await newestOf(contextId, { ...range, after, before, limit: left }, page.latestSequence, get)
-      : page.entries.map((entry) => ledgerEntry(entry, contextId));
+    const entries = page.entries.map((entry) => ledgerEntry(entry, contextId));
     // The page is of the history that the entries before it are of, if their cursor is still good after it was read.
     if (from !== undefined) await checkCursor(from, { ...fixed, beforeSequence: before + 1n }, get);
     yield* entries;
     const last = entries.at(-1);
-    if (last === undefined || !(isOlder || page.more)) return;
+    if (last === undefined || !page.more) return;
     left -= entries.length;
     before = last.sequence;
     from = last;
@@ -62,30 +49,3 @@ async function checkCursor(
   }
 }
 
-/** Returns the newest entries of a range, as many as fit in a window, newest first. */
-async function newestOf(
-  contextId: string,
-  { after = 0n, before = 0n, limit = Infinity, ...range }: PageRange,
-  latestSequence: bigint,
-  get: (request: PageRequest) => Promise<GetResponse>,
-): Promise<LedgerEntry[]> {
-  const through = before === 0n || before > latestSequence ? latestSequence : before - 1n;
-  const wanted = Math.min(limit, windowEntries);
-  const isFiltered = range.key !== undefined && range.key !== "";
-  let found: LedgerEntry[] = [];
-  for (const window of windowsFromEnd(
-    { after: Number(after), through: Number(through) },
-    wanted,
-    isFiltered,
-  )) {
-    const bounds = { after: BigInt(window.after), limit: window.through - window.after };
-    const older: LedgerEntry[] = [];
-    for await (const entry of readPages(contextId, { ...range, ...bounds }, get)) {
-      if (entry.sequence > window.through) break;
-      older.push(entry);
-    }
-    found = [...older, ...found];
-    if (found.length >= wanted) break;
-  }
-  return found.slice(-wanted).toReversed();
-}

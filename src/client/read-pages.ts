@@ -73,11 +73,7 @@ export async function* readPages(
       }
       continue;
     }
-    for (const entry of page.entries) {
-      // Servers of version 0.1.0 know no bound.
-      if (before > 0n && entry.sequence >= before) return;
-      yield ledgerEntry(entry, contextId);
-    }
+    for (const entry of page.entries) yield ledgerEntry(entry, contextId);
     if (!page.more) return;
     left -= page.entries.length;
     cursor = { afterSequence: after, resumeToken: page.resumeToken };

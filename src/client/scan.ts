@@ -12,7 +12,7 @@ import { ledgerEntry, type LedgerEntry } from "./entry.ts";
 import { readFailure } from "./failure.ts";
 import { livelyStream } from "./lively-stream.ts";
 import { failoverOf, isEnough, type RetryPolicy, waitBefore } from "./retry.ts";
-import { selectionMessage, type SelectionOptions, stepsMember, explainedCall } from "./selection.ts";
+import { selectionMessage, type SelectionOptions, stepsMember } from "./selection.ts";
 
 export interface GapOptions {
   /** Called once for each damaged entry and each node that does not answer. Without it, these fail the call. */
@@ -89,7 +89,7 @@ export async function* scan(
         !(failure.transient || mayRenew || isCutShort) ||
         isEnough(bounds, failure, attempts, failingSinceMs)
       )
-        throw explained(error);
+        throw error;
       await waitBefore(policy, signal, failure, attempts);
     }
   }
@@ -106,7 +106,3 @@ export function gapTeller({ onGap }: GapOptions): (gaps: readonly string[]) => v
   };
 }
 
-/** Returns the error of a scan or count, in plain words if the server is too old for it. */
-export function explained(error: unknown): unknown {
-  return explainedCall(error, "scan or count entries");
-}

@@ -1,5 +1,4 @@
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { Code, ConnectError } from "@connectrpc/connect";
 import { timeFieldOfSearch } from "../core/period.ts";
 import { vectorBytes } from "../core/vector.ts";
 import { EntrySchema } from "../gen/converge/context/v1/context_pb.ts";
@@ -10,7 +9,7 @@ import type {
   SearchResponse,
 } from "../gen/converge/ledger/v1/search_pb.ts";
 import { ledgerEntry, type LedgerEntry } from "./entry.ts";
-import { selectionMessage, type SelectionOptions, stepsMember, explainedCall } from "./selection.ts";
+import { selectionMessage, type SelectionOptions, stepsMember } from "./selection.ts";
 import { checkedVector, type Embedding } from "./vector.ts";
 
 export interface SearchOptions extends SelectionOptions {
@@ -38,7 +37,7 @@ export interface SearchOptions extends SelectionOptions {
   readonly vectorModel?: string | undefined;
   /** False to rank by words alone on a server that has an embedding or rerank endpoint. */
   readonly meaning?: boolean | undefined;
-  /** Puts the messages in which a user or an assistant says a word before all other hits. Servers up to 0.6.0 ignore it. */
+  /** Puts the messages in which a user or an assistant says a word before all other hits. */
   readonly messagesFirst?: boolean | undefined;
   /** `nextPageToken` of the previous page. */
   readonly pageToken?: string | undefined;
@@ -109,15 +108,7 @@ export async function search(
     messagesFirst: options.messagesFirst ?? false,
     pageToken,
   };
-  const answer = await send(request).catch((error: unknown) => {
-    throw explainedCall(error, "search");
-  });
-  const { hits, gaps, nextPageToken } = answer;
-  if (current && !answer.current) throw tooOld("for the option current");
-  if (!answer.namesConversations && (request.conversation || request.user || request.groupBy) !== "")
-    throw tooOld("to search by conversation or user");
-  if (!answer.namesConversations && request.prefixes.length > 0)
-    throw tooOld("to search a project or several prefixes");
+  const { hits, gaps, nextPageToken } = await send(request);
   return { hits: hits.map(searchHit), complete: gaps.length === 0, gaps, nextPageToken };
 }
 
@@ -127,9 +118,6 @@ function checkedId(option: string, id: string | undefined): string {
   return id ?? "";
 }
 
-function tooOld(purpose: string): ConnectError {
-  return new ConnectError(`the server is too old ${purpose}: update it`, Code.Unimplemented);
-}
 
 function searchHit(hit: SearchHitMessage): SearchHit {
   const { contextId, conversation, title, user, score, replacedBy, retired } = hit;

@@ -5,13 +5,11 @@
  */
 
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { Code, ConnectError } from "@connectrpc/connect";
 import { referenceText } from "../core/causes.ts";
 import { LedgerError, quote } from "../core/errors.ts";
 import { isOperator, type Operator, operators } from "../core/filter-text.ts";
 import { labelFieldFilters, labelFieldPrefix } from "../core/label-filter.ts";
 import { limits } from "../core/limits.ts";
-import { refusesComparisons, refusesLabelFields, refusesStepFields } from "../core/parsed-sentences.ts";
 import { periodForms, periodOfSelection } from "../core/period.ts";
 import { parseTime, timeAdvice } from "../core/time-text.ts";
 import type { FieldFilterSchema, SelectionSchema, StepFields } from "../gen/converge/ledger/v1/search_pb.ts";
@@ -153,21 +151,4 @@ function nanosecondsOf(time: Date | bigint): bigint | undefined {
 
 export function stepsMember(steps: readonly StepFields[]): { steps?: StepFields["fields"][] } {
   return steps.length === 0 ? {} : { steps: steps.map(({ fields }) => fields) };
-}
-
-const newerFeatures = [
-  [refusesLabelFields, "labels and step.finish", "0.5.0"],
-  [refusesStepFields, "the fields step.NAME", "0.3.0"],
-  [refusesComparisons, "filters with !=, < or >", "0.3.0"],
-] as const;
-
-/** Returns the error of a call with a selection, in plain words if the server is too old for it. */
-export function explainedCall(error: unknown, action: string): unknown {
-  if (!(error instanceof ConnectError)) return error;
-  const advice = "it is of an older version, or no ledger; update it, or check the address";
-  if (error.code === Code.Unimplemented)
-    return new ConnectError(`the server cannot ${action}: ${advice}`, error.code);
-  const [, feature, release] = newerFeatures.find(([refuses]) => refuses(error.rawMessage)) ?? [];
-  if (feature === undefined) return error;
-  return new ConnectError(`${feature} need a server newer than ${release}; update it`, Code.Unimplemented);
 }

@@ -13,9 +13,7 @@ import {
   type FilterOptions,
   type Readable,
   readable,
-  refuseIgnored,
 } from "./conversations.ts";
-import { explainUnimplemented } from "./failure.ts";
 import type { SendCall } from "./integrity-calls.ts";
 
 export interface UsageOptions
@@ -38,7 +36,7 @@ export type ModelNameUsage = Readable<wire.ModelNameUsage>;
 export type Spender = Readable<wire.Spender>;
 
 export interface UsageCalls {
-  /** Reports the failures, cost and durations of `during`, or else of all time. Throws UNIMPLEMENTED up to version 0.4.0. */
+  /** Reports the failures, cost and durations of `during`, or else of all time. */
   usage(options?: UsageOptions): Promise<UsageReport>;
 }
 
@@ -50,13 +48,9 @@ export function usageCalls(service: Client<typeof wire.UsageService>, call: Send
       let pageToken = "";
       do {
         const request = { ...filters, pageToken };
-        const response = await call(signal, (how) => service.getUsageReport(request, how)).catch(explain);
+        const response = await call(signal, (how) => service.getUsageReport(request, how));
         const report = readable(response.report);
-        if (report?.totals !== undefined) {
-          // The first revision of the filters came with the outcomes.
-          refuseIgnored(usageFilters, filters, report.totals.outcomes === undefined ? 0 : 1);
-          return { ...report, totals: report.totals };
-        }
+        if (report?.totals !== undefined) return { ...report, totals: report.totals };
         pageToken = response.nextPageToken;
         await options.onProgress?.();
       } while (pageToken !== "");
@@ -65,6 +59,3 @@ export function usageCalls(service: Client<typeof wire.UsageService>, call: Send
   };
 }
 
-const explain = explainUnimplemented(
-  "the server cannot report usage: it is of version 0.4.0 or older, or no ledger; update it, or check the address",
-);

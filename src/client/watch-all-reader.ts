@@ -4,14 +4,13 @@
  * @module
  */
 
-import { Code, ConnectError } from "@connectrpc/connect";
+import { ConnectError } from "@connectrpc/connect";
 import { encodeResumeToken } from "../core/cursor.ts";
 import { quote } from "../core/errors.ts";
 import type {
   ErasedEntries,
   FollowContextsResponse,
   FollowEvent,
-  WatchContextsResponse,
 } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import {
   ContextPositions,
@@ -43,8 +42,8 @@ export type WatchAllEvent =
 /** An event, and where the reader is after it. */
 export type WatchAllItem = WatchAllEvent & {
   /**
-   * Where a later `watchAll` continues: after this item. Its size does not depend on the number of contexts. Only from a server of
-   * version 0.2.0, and for a while after one of its cursors, it names every context, and is known until 4,096 other items have come.
+   * Where a later `watchAll` continues: after this item. Its size does not depend on the number of contexts. Only for a while after
+   * a saved cursor that names every context, it does so too, and is known until 4,096 other items have come.
    */
   readonly cursor: string;
 };
@@ -62,7 +61,7 @@ export type ReadItem = WatchAllItem | (ErasedNotice & { readonly cursor: string 
 
 export type WatchAllProgress = (cursor: string) => void;
 
-type ServerEvent = FollowEvent["event"] | WatchContextsResponse["event"];
+type ServerEvent = FollowEvent["event"];
 
 interface RequestedPosition {
   readonly contextId: string;
@@ -75,7 +74,6 @@ const newest = 2n ** 64n - 1n;
 
 /** Keeps a position for each context until the server sends its first cursor. */
 export class WatchAllReader {
-  readonly #isFiltered: boolean;
   readonly #reportsErased: boolean;
   readonly #onProgress: WatchAllProgress | undefined;
   #orderCursor = "";
@@ -84,9 +82,8 @@ export class WatchAllReader {
   #wasCaughtUp = false;
 
   /** Throws TypeError for what is no cursor. */
-  constructor(options: { after?: string; key?: string; onErased?: unknown; onProgress?: WatchAllProgress }) {
-    const { after, key = "" } = options;
-    this.#isFiltered = key !== "";
+  constructor(options: { after?: string; onErased?: unknown; onProgress?: WatchAllProgress }) {
+    const { after } = options;
     this.#reportsErased = options.onErased !== undefined;
     this.#onProgress = options.onProgress;
     if (after === undefined || after === "now") {
@@ -108,12 +105,6 @@ export class WatchAllReader {
     return { after: this.#orderCursor, positions, onlyNew: this.#onlyNew };
   }
 
-  /** Yields the items of a message. The reader's position moves as they are taken. */
-  *read(message: FollowContextsResponse | WatchContextsResponse): Generator<ReadItem, void> {
-    if (!("events" in message)) {
-      this.#checkOrder(message.event);
-      return yield* this.#readByPositions(message.event);
-    }
     for (const { event, cursor, erased } of message.events) {
       const notice = this.#reportsErased && erased !== undefined ? erasedEvent(erased) : undefined;
       if (cursor === "") {
@@ -190,16 +181,6 @@ export class WatchAllReader {
     }
   }
 
-  /** Throws OUT_OF_RANGE if entries of WatchContexts were left out or repeated, whoever on the way did it. */
-  #checkOrder(event: ServerEvent): void {
-    if (event.case !== "entry" || event.value.entry === undefined) return;
-    const { contextId } = event.value;
-    const { sequence } = event.value.entry;
-    const expected = (this.#positions.all.get(contextId)?.sequence ?? 0n) + 1n;
-    if (sequence === expected || (this.#isFiltered && sequence > expected)) return;
-    const what = `expected entry ${expected} of context ${JSON.stringify(contextId)}, but ${sequence} arrived`;
-    throw new ConnectError(what, Code.OutOfRange);
-  }
 }
 
 function erasedEvent({

@@ -5,12 +5,8 @@
  * @module
  */
 
-import { type Client, Code, ConnectError } from "@connectrpc/connect";
-import type {
-  FollowContextsResponse,
-  LedgerService,
-  WatchContextsResponse,
-} from "../gen/converge/ledger/v1/ledger_pb.ts";
+import type { Client } from "@connectrpc/connect";
+import type { FollowContextsResponse, LedgerService } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { reconnecting, type Watching } from "./lively-stream.ts";
 import type { RetryPolicy } from "./retry.ts";
 import {
@@ -44,21 +40,19 @@ export interface WatchAllOptions {
 }
 
 /** The calls that a watch makes. */
-export type WatchAllCalls = Pick<Client<typeof LedgerService>, "followContexts" | "watchContexts">;
+export type WatchAllCalls = Pick<Client<typeof LedgerService>, "followContexts">;
 
-type Message = FollowContextsResponse | WatchContextsResponse;
 
 /**
- * Returns the items of all contexts below a prefix until the signal is aborted or the server refuses. `servers` is how many addresses
- * there are: some may be those of older servers, which do not know the call. Throws TypeError for what is no cursor.
+ * Returns the items of all contexts below a prefix until the signal is aborted or the server refuses.
+ * Throws TypeError for what is no cursor.
  */
 export function watchAll(
   calls: WatchAllCalls,
   options: WatchAllOptions,
   policy: RetryPolicy,
-  servers: number,
 ): AsyncGenerator<WatchAllItem, never> {
-  const items = follow(calls, options, policy, servers, new WatchAllReader(options));
+  const items = follow(calls, options, policy, new WatchAllReader(options));
   // Without the callback, the reader returns no such items.
   return options.onErased === undefined
     ? (items as AsyncGenerator<WatchAllItem, never>)
@@ -82,61 +76,18 @@ async function* follow(
   calls: WatchAllCalls,
   { prefix = "", key = "", heartbeatMs = 15_000, signal }: WatchAllOptions,
   policy: RetryPolicy,
-  servers: number,
   reader: WatchAllReader,
 ): AsyncGenerator<ReadItem, never> {
-  const watching: Watching<Message, ReadItem> = {
-    open: (both) => open(calls, { prefix, key, heartbeatMs, ...reader.request }, servers, both),
+  const watching: Watching<FollowContextsResponse, ReadItem> = {
+    open: (both) => calls.followContexts({ prefix, key, heartbeatMs, ...reader.request }, { signal: both }),
     *read(message) {
       for (const item of reader.read(message)) {
         signal?.throwIfAborted();
         yield item;
       }
     },
-    // While a cluster is updated, an older node may answer in the place of the one that served it.
-    mayPass: ({ code }, wasConnected, attempts) =>
-      code === "UNIMPLEMENTED" && (wasConnected || attempts < servers),
     heartbeatMs,
     signal,
   };
-  try {
-    return yield* reconnecting(watching, policy);
-  } catch (error) {
-    throw explained(error, reader.request.after !== "");
-  }
-}
-
-/** Opens one connection: FollowContexts, or WatchContexts where only that is served and the reader has a position for each context. */
-async function* open(
-  calls: WatchAllCalls,
-  request: WatchAllReader["request"] & { prefix: string; key: string; heartbeatMs: number },
-  servers: number,
-  signal: AbortSignal,
-): AsyncGenerator<Message, void> {
-  try {
-    return yield* calls.followContexts(request, { signal });
-  } catch (error) {
-    if (request.after !== "" || !isUnimplemented(error)) throw error;
-  }
-  // Each refusal moves on to the next address, so one attempt could miss the only server that has the call every time.
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      return yield* calls.watchContexts(request, { signal });
-    } catch (error) {
-      if (attempt >= servers || !isUnimplemented(error)) throw error;
-    }
-  }
-}
-
-function isUnimplemented(error: unknown): boolean {
-  return error instanceof ConnectError && error.code === Code.Unimplemented;
-}
-
-function explained(error: unknown, hasOrderCursor: boolean): unknown {
-  if (!isUnimplemented(error)) return error;
-  // What servers of version 0.1.0 answer, others answer too.
-  const text = hasOrderCursor
-    ? "the server cannot continue after this cursor: it is of an older version than the server that made the cursor, or no ledger; update it, or check the address"
-    : "the server cannot follow many contexts with one call: it is of an older version, or no ledger; update it, check the address, or watch the contexts one by one";
-  return new ConnectError(text, Code.Unimplemented);
+  return yield* reconnecting(watching, policy);
 }

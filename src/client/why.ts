@@ -5,7 +5,6 @@
  */
 
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import { Code, ConnectError } from "@connectrpc/connect";
 import { referenceText } from "../core/causes.ts";
 import { type ReadableMark, readableMark } from "../core/erasure.ts";
 import { quote } from "../core/errors.ts";
@@ -19,7 +18,7 @@ import {
   type WalkCausesRequestSchema,
   type WalkCausesResponse,
 } from "../gen/converge/ledger/v1/causes_pb.ts";
-import { type EntryReference, readReference, withoutCauses } from "./causes.ts";
+import { type EntryReference, readReference } from "./causes.ts";
 import { withJsonNumbers } from "./entry.ts";
 
 export interface WhyOptions {
@@ -76,8 +75,6 @@ export interface WhyResult {
   /** The bounds that were in force. */
   readonly depth: number;
   readonly limit: number;
-  /** Set if `inferred` was asked of a server before 0.4.0, which follows named links alone. */
-  readonly namedOnly?: true;
 }
 
 const states: Readonly<Partial<Record<LinkStateMessage, LinkState>>> = {
@@ -95,15 +92,13 @@ export async function why(
   send: (request: MessageInitShape<typeof WalkCausesRequestSchema>) => Promise<WalkCausesResponse>,
 ): Promise<WhyResult> {
   const named = readReference(reference, "the entry");
-  const { entries, gaps, depth, limit, inferred } = await send({
+  const { entries, gaps, depth, limit } = await send({
     contextId: named.contextId,
     sequence: BigInt(named.sequence),
     effects: options.effects ?? false,
     inferred: options.inferred ?? false,
     depth: boundOf("depth", options.depth, limits.walkDepthMax),
     limit: boundOf("limit", options.limit, limits.walkEntriesMax),
-  }).catch((error: unknown) => {
-    throw error instanceof ConnectError && error.code === Code.Unimplemented ? withoutCauses() : error;
   });
   const [first] = entries;
   if (first && named.contentHash && !sameBytes(first.contentHash, named.contentHash))
@@ -114,7 +109,6 @@ export async function why(
     gaps,
     depth,
     limit,
-    ...(options.inferred === true && !inferred && { namedOnly: true }),
   };
 }
 

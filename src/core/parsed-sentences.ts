@@ -54,30 +54,14 @@ export function reservedNameRefusal(name: string): string {
   return `metadata name ${quote(name)} begins with "converge-ledger/", which is reserved`;
 }
 
-/** For a refusal with the reason METADATA_NAME_RESERVED. */
-export function refusesName(message: string, name: string): boolean {
-  return message.includes(quote(name));
-}
 
-/** Without its last two words, clients would take the server for version 0.3.0. */
+/** Without its last two words, a client of 0.7.0 would say that the server is too old. */
 export function emptyFilterRefusal(field: string): string {
   return `the filter on ${quote(field)} has no value to match`;
 }
 
-/** Version 0.3.0 refuses a comparison as a filter without a value. */
-export function refusesComparisons(message: string): boolean {
-  return /^the filter on .*" has no value(?! to match)/s.test(message);
-}
 
-/** Version 0.3.0 refuses a field of steps as unknown. Later versions list the fields of steps, and not `span.NAME`. */
-export function refusesStepFields(message: string): boolean {
-  return /(?:no field|grouped by) "step\..*span\.NAME/s.test(message);
-}
 
-/** Versions up to 0.5.0 refuse these fields as unknown. */
-export function refusesLabelFields(message: string): boolean {
-  return /no field "step\.(?:finish"|label\.[^"])/.test(message);
-}
 
 /** Ends the refusal of telemetry that the token does not cover. */
 export const prefixAdvice = "name a prefix that it covers in the header Ledger-Prefix";

@@ -1,6 +1,5 @@
-import { readFailure } from "../client/failure.ts";
 import type { LedgerClient } from "../client/ledger-client.ts";
-import { nameTableOf, type NameTable, noNames } from "../core/attribute-names.ts";
+import { nameTableOf, type NameTable } from "../core/attribute-names.ts";
 import { defined } from "../core/defined.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import { serviceNamesOf } from "./attribute-names/name-messages.ts";
@@ -12,14 +11,8 @@ export function clientPort(
 ): ConversationPort {
   const how = defined({ signal: options.signal });
   const tables = new Map<string, Promise<NameTable>>();
-  const fetchNames = async (context: string): Promise<NameTable> => {
-    try {
-      return nameTableOf((await client.attributes.ofContext(context, how)).map(serviceNamesOf));
-    } catch (error) {
-      if (readFailure(error).code === "UNIMPLEMENTED") return noNames;
-      throw error;
-    }
-  };
+  const fetchNames = async (context: string): Promise<NameTable> =>
+    nameTableOf((await client.attributes.ofContext(context, how)).map(serviceNamesOf));
   return {
     attributeNames(contextId) {
       const prefix = tracePrefixOf(contextId);

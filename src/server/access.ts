@@ -54,7 +54,6 @@ export function accessFeature(
     log,
     ...callers,
     inherited: () => server.storage.store.inheritedAccess(),
-    olderServers: () => server.local.erasures.olderServers(),
   };
   const keeper = postgres && new RevocationKeeper({ ...parts, register: () => register });
   const register: Register = new Register({ ...parts, keeper });

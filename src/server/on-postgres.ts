@@ -15,6 +15,7 @@ export function postgresFeature(server: Foundation): Feature | undefined {
   const { postgres, signer } = server;
   if (postgres === undefined) return undefined;
   const name = `${hostname()}-${postgres.processId.slice(0, 8)}`;
+  // Without `readsPatches`, a server of 0.7.0 would rewrite whole segments of the index for each erasure.
   const describe = (): string =>
     JSON.stringify({ ...({ name, ...addressesOf(server) } satisfies ServerDescription), readsPatches: true });
   return {

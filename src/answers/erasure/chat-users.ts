@@ -69,7 +69,7 @@ export class ChatUsers {
   /** Returns the conversations with the name of `id` by their members. A conversation without namesakes may be lacking. */
   rowsNamed(id: string): Promise<Map<string, Row>> {
     return this.#rows.getOrInsertComputed(chatNameOf(id), async () => {
-      const rows = (await this.#port.links?.namesakesOf(id)) ?? [];
+      const rows = await this.#port.links.namesakesOf(id);
       return new Map(rows.flatMap((row) => row.members.map((member) => [member, row])));
     });
   }

@@ -9,7 +9,6 @@ import { limits } from "../../core/limits.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { unlessDenied } from "../../readers/members.ts";
 import { readTrace } from "../../readers/read-context.ts";
-import { ownNamesOf } from "./port.ts";
 import type { Erasure } from "./request.ts";
 
 const tracesMax = 1000;
@@ -19,7 +18,7 @@ export async function conversationsCombining(
   { port, notices }: Erasure,
   values: readonly string[],
 ): Promise<Set<string>> {
-  const combinations = rowsIn(await ownNamesOf(port))
+  const combinations = rowsIn(await port.attributeNames())
     .flatMap(({ groupings }) => groupings.map(({ conversation }) => attributesOfConversation(conversation)))
     .filter(({ length }) => length > 1);
   const traceIds = new Set<string>();

@@ -19,12 +19,14 @@ import type { Part } from "./parts.ts";
 import { rangesOf } from "./ranges.ts";
 import type { ErasurePort } from "./port.ts";
 
+export type CopyPort = Pick<ErasurePort, "gaps" | "may" | "scan" | "sequencesOf">;
+
 const agentSessionId = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
 const codexLogScope = "codex_otel.log_only";
 
 /** Without a source, as after the erasure of the main context, every framework is asked. */
 export async function copiesOf(
-  port: ErasurePort,
+  port: CopyPort,
   id: string,
   source: ConversationSource | undefined,
   members: readonly Part[],
@@ -55,7 +57,7 @@ async function selectionOf({ selection, digest }: Copies): Promise<EntrySelectio
  * must be gone before the user's id is.
  */
 function logsWithoutTrace(
-  port: ErasurePort,
+  port: CopyPort,
   id: string,
   source: ConversationSource | undefined,
   members: readonly Part[],
@@ -80,7 +82,7 @@ function logsWithoutTrace(
 
 /** Returns the selected entries by context. The parts of a split value come before its entry, which alone leads to them. */
 export async function selectedParts(
-  port: ErasurePort,
+  port: CopyPort,
   role: Part["role"],
   selection: EntrySelection,
 ): Promise<Part[]> {
@@ -97,7 +99,7 @@ export async function selectedParts(
 }
 
 async function sequencesByContext(
-  port: ErasurePort,
+  port: CopyPort,
   selection: EntrySelection,
 ): Promise<Map<string, bigint[]>> {
   const found = new Map<string, bigint[]>();

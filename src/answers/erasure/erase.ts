@@ -76,7 +76,7 @@ async function begin(port: ErasurePort, given: ErasureRequest): Promise<Erasure>
     notices: new Set(),
     tracedOutside: new Set(),
     async notePending(pending) {
-      await port.unconfirmed?.add(subjectOf(request), { ...pending, prefix: request.prefix ?? "" });
+      await port.unconfirmed.add(subjectOf(request), { ...pending, prefix: request.prefix ?? "" });
     },
   };
 }
@@ -122,9 +122,9 @@ async function* checkRest(erasure: Erasure, isFinished: boolean): AsyncGenerator
   if (!isFinished) return;
   // No list has the chats of an earlier attempt, nor a chat its traces. A node that has missed it still has their contents.
   const awaitsOthers = user !== undefined && port.series === undefined;
-  await port.unconfirmed?.confirm(subjectOf(request), { prefix, awaitsOthers });
+  await port.unconfirmed.confirm(subjectOf(request), { prefix, awaitsOthers });
   if (user !== undefined)
-    for (const node of (await port.silentNodes?.()) ?? []) port.gaps.add(unansweredGap(node));
+    for (const node of await port.silentNodes()) port.gaps.add(unansweredGap(node));
 }
 
 function subjectOf({ user, conversationId }: ErasureRequest): string {

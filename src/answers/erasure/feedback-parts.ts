@@ -99,8 +99,8 @@ export async function stayingFeedbackOf(port: ErasurePort, sessions: readonly st
   for (const contextId of new Set(sessions.flatMap((id) => feedbackContextsOf(id, true, [])))) {
     const hasFeedback = port.may(onContext("read", contextId))
       ? (await port.read((outlines) => readAllFeedback(outlines, contextId))).length > 0
-      : await port.hasFeedback?.(contextId);
-    if (hasFeedback === true)
+      : await port.hasFeedback(contextId);
+    if (hasFeedback)
       stays.push({
         contextId,
         why: "has feedback on a session of which one trace is erased; erase it if it is about that trace",
@@ -134,7 +134,7 @@ async function partOf(
 /** Adds a gap if the context has feedback that the caller may not read. */
 async function isReadable(port: ErasurePort, contextId: string): Promise<boolean> {
   if (port.may(onContext("read", contextId))) return true;
-  if (await port.hasFeedback?.(contextId))
+  if (await port.hasFeedback(contextId))
     port.gaps.add(
       `the feedback in ${contextId} stays, because this token may not read it; erase that context with another token`,
     );

@@ -26,7 +26,7 @@ const uncheckedText =
 /** Adds a gap for the traces and log records of the chats, and of the request's user, that the caller may not read. */
 export async function reportHiddenRecords(erasure: Erasure, chats: readonly Chat[]): Promise<void> {
   const { port, request } = erasure;
-  const reads = port.may(onAll("read")) ? undefined : port.unrestricted?.();
+  const reads = port.may(onAll("read")) ? undefined : port.unrestricted();
   if (reads === undefined) return;
   try {
     for (const chat of chats)

@@ -30,7 +30,7 @@ import { copiesOf } from "./copies.ts";
 import { feedbackOnTraces, feedbackPartsOf, stayingFeedbackOf } from "./feedback-parts.ts";
 import { nameIn } from "./names.ts";
 import { ownRecords, type Part, type Stay } from "./parts.ts";
-import { type ErasurePort, ownNamesOf } from "./port.ts";
+import type { ErasurePort } from "./port.ts";
 import type { Erasure } from "./request.ts";
 import type { Person } from "./shared-ids/person.ts";
 import { conversationsToErase, sharedTraceGap } from "./traces-without-pointers.ts";
@@ -278,7 +278,7 @@ export async function tracesNaming(port: ErasurePort, contextId: string): Promis
   const prefix = /^(.*?)[^/]+\/[^/]+$/s.exec(contextId)?.[1];
   if (prefix === undefined || tracePrefixOf(contextId) !== undefined) return [];
   const contextIds = new Set<string>();
-  for (const where of filtersOfName(await ownNamesOf(port), prefix, contextId))
+  for (const where of filtersOfName(await port.attributeNames(), prefix, contextId))
     for (const id of (await unlessDenied(port.contextsWith({ prefix: `${prefix}traces/`, where }))) ?? [])
       contextIds.add(id);
   return [...contextIds].filter((trace) => tracePrefixOf(trace) === prefix);

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { type NameTable, noNames } from "../../core/attribute-names.ts";
+import type { NameTable } from "../../core/attribute-names.ts";
 import type { Scope } from "../../record/access/scopes.ts";
 import type { ErasureSeries } from "../../record/erasure/series.ts";
 import type { EntryReference } from "../../core/causes.ts";
@@ -84,7 +84,7 @@ export interface Confirmation {
   readonly awaitsOthers: boolean;
 }
 
-/** The parts of an erasure that were pending, by its subject: a user, a conversation or an entry. Only a server has them. Failures become gaps. */
+/** The parts of an erasure that were pending, by its subject: a user, a conversation or an entry. Failures become gaps. */
 export interface UnconfirmedErasures {
   add(subject: string, record: UnconfirmedRecord): Promise<void>;
   /** Asks again about those that the prefix may cover and the caller may erase, and adds a gap for a node that has still not finished. */
@@ -99,13 +99,13 @@ export interface UnrestrictedReads {
   readonly callersPrefixes: readonly string[];
 }
 
-/** Methods reject with the failure of the ledger or of the client, which `readFailure` reads. */
+/** Methods reject with the failure of the ledger. */
 export interface ErasurePort {
   readonly signal: AbortSignal;
   /** The reasons why something was not read or not erased. The port and its user add to them. */
   readonly gaps: Set<string>;
-  readonly links?: HalfLinks;
-  readonly unconfirmed?: UnconfirmedErasures;
+  readonly links: HalfLinks;
+  readonly unconfirmed: UnconfirmedErasures;
   /** If it has one, `erase` leaves indexes and files to its clean-up. */
   readonly series?: ErasureSeries | undefined;
   may(scope: Scope): boolean;
@@ -113,8 +113,8 @@ export interface ErasurePort {
   mayReadWithin(prefix: string): boolean;
   /** Gives `work` fresh outlines of contexts. It may hold the turn of large reads, so it must not list or read conversations. */
   read<Result>(work: (outlines: ConversationPort) => Promise<Result>, options?: ReadOptions): Promise<Result>;
-  /** It may be called during a scan. Only a server has it. */
-  attributeNames?(): Promise<NameTable>;
+  /** It may be called during a scan. */
+  attributeNames(): Promise<NameTable>;
   /** Returns undefined if the context has no entries. */
   stateOf(contextId: string): Promise<ContextState | undefined>;
   /** Yields a split value as it is stored, part by part. */
@@ -128,22 +128,21 @@ export interface ErasurePort {
   recordsOf(user: string, prefix?: string): AsyncIterable<FoundEntry>;
   /** Counts the listed chats that name no user. Returns undefined if that is not known. */
   countWithoutUser(prefix: string): Promise<number | undefined>;
-  /** Like `countWithoutUser`, but it does not wait for other people's running chats. Only a server has it. */
-  recentCountWithoutUser?(prefix: string): Promise<ChatCount | undefined>;
+  /** Like `countWithoutUser`, but it does not wait for other people's running chats. */
+  recentCountWithoutUser(prefix: string): Promise<ChatCount | undefined>;
   /** Takes words, or a phrase in quotation marks. */
   search(text: string, limit: number, scope?: SearchScope): Promise<PhraseHits>;
-  /** Returns those of the contexts that an entry of another one may quote. Only a server has it. */
-  quotableAmong?(contextIds: ReadonlySet<string>): Promise<string[]>;
-  /** Takes a traced conversation. Only a server has it. */
-  questionsOf?(id: string): Promise<Question[]>;
-  /** Returns the other conversations with text that have a record of a model call of these. Only a server has it. */
-  duplicatesOf?(halves: readonly Plan[], isOfUser: boolean): Promise<Map<string, string[]>>;
-  /** Answers for any context, whatever the caller's scopes. Only a server has it. */
-  hasFeedback?(contextId: string): Promise<boolean>;
-  /** Only a server has it. */
-  unrestricted?(): UnrestrictedReads;
-  /** Returns the nodes of a cluster that do not answer, dead ones too. Only a server has it. */
-  silentNodes?(): Promise<readonly string[]>;
+  /** Returns those of the contexts that an entry of another one may quote. */
+  quotableAmong(contextIds: ReadonlySet<string>): Promise<string[]>;
+  /** Takes a traced conversation. */
+  questionsOf(id: string): Promise<Question[]>;
+  /** Returns the other conversations with text that have a record of a model call of these. */
+  duplicatesOf(halves: readonly Plan[], isOfUser: boolean): Promise<Map<string, string[]>>;
+  /** Answers for any context, whatever the caller's scopes. */
+  hasFeedback(contextId: string): Promise<boolean>;
+  unrestricted(): UnrestrictedReads;
+  /** Returns the nodes of a cluster that do not answer, dead ones too. */
+  silentNodes(): Promise<readonly string[]>;
   chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage>;
   /** Returns none unless the context belongs to a chat that is stored and traced. */
   halvesOf(id: string): Promise<readonly Half[]>;
@@ -156,9 +155,6 @@ export interface ErasurePort {
   ): Promise<EraseResponse>;
 }
 
-export async function ownNamesOf(port: ErasurePort): Promise<NameTable> {
-  return (await port.attributeNames?.()) ?? noNames;
-}
 
 export const allRecords: EntrySelection = { where: { key: ["span", "log"] } };
 

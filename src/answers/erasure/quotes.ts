@@ -13,7 +13,7 @@ export async function* contextsQuoting(
   { port, notices }: Erasure,
   erased: ReadonlySet<string>,
 ): AsyncGenerator<string, void> {
-  const quotable = await port.quotableAmong?.(erased).catch(() => {});
+  const quotable = await port.quotableAmong(erased).catch(() => {});
   for (const id of quotable ?? erased) {
     const found = await port.search(`"${id}"`, hitsMax).catch(() => {});
     const reference = new RegExp(String.raw`(?<![\w/-])${RegExp.escape(id)}@\d`);

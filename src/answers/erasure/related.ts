@@ -71,7 +71,7 @@ async function countStayingWithoutUser(
   { port, notices, request: { prefix = "" } }: Erasure,
   chats: readonly Chat[],
 ): Promise<number | undefined> {
-  const { count: listed, isExact } = (await port.recentCountWithoutUser?.(prefix)) ?? {};
+  const { count: listed, isExact } = (await port.recentCountWithoutUser(prefix)) ?? {};
   if (isExact === false) notices.add(inexactText);
   const erased = new Set(chats.flatMap((chat) => chat.idsWithoutUser).filter((id) => id.startsWith(prefix)));
   if (listed === undefined || listed === 0) return listed;

@@ -67,7 +67,7 @@ export class SameIds {
     const { port, request, notices } = this.#erasure;
     if ([...this.#plans.values()].flat().every(({ source }) => source === "otel")) return;
     for (const prefix of foldersOf(request.prefix ?? "").map((folder) => `${folder}otel/traces/`)) {
-      const listed = port.mayReadWithin(prefix) ? await port.recentCountWithoutUser?.(prefix) : undefined;
+      const listed = port.mayReadWithin(prefix) ? await port.recentCountWithoutUser(prefix) : undefined;
       if (listed === undefined || (listed.isExact && listed.count === 0)) continue;
       const owners: string[] = [];
       for (const traceId of await this.#loneTracesIn(prefix)) {

@@ -48,7 +48,7 @@ async function duplicatesAmong(
     .filter(({ source, keepsTraces }) => source !== undefined && keepsTraces !== true);
   try {
     const isOfUser = request.user !== undefined;
-    const found = halves.length === 0 ? undefined : await port.duplicatesOf?.(halves, isOfUser);
+    const found = halves.length === 0 ? undefined : await port.duplicatesOf(halves, isOfUser);
     return found ?? new Map();
   } catch {
     port.signal.throwIfAborted();
@@ -82,7 +82,7 @@ class StraySearch {
     const port = this.#port;
     const probes = this.#probes.getOrInsert(id.slice(0, id.lastIndexOf("/")), { left: probesMax });
     if (probes.left === 0) return;
-    const questions = (await port.questionsOf?.(id)) ?? [];
+    const questions = await port.questionsOf(id);
     if (questions.length === 0) probes.left -= 1;
     for (const question of questions) {
       for (const { contextId } of (await port.search(`"${question.phrase}"`, hitsMax, question)).hits) {

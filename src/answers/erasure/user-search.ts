@@ -6,7 +6,7 @@ import { parseJson } from "../../readers/formats/values.ts";
 import type { Application } from "./application.ts";
 import type { ChatUsers } from "./chat-users.ts";
 import type { Part } from "./parts.ts";
-import { type ErasurePort, type FoundEntry, ownNamesOf } from "./port.ts";
+import type { ErasurePort, FoundEntry } from "./port.ts";
 import type { Erasure } from "./request.ts";
 import type { Stays } from "./stays.ts";
 
@@ -62,6 +62,6 @@ export async function recordNaming(
   { contextId, entry }: FoundEntry,
 ): Promise<TelemetryRecord | undefined> {
   const stored = recordIn(parseJson(entry.payload));
-  const record = stored && ownDialectOf(await ownNamesOf(port), contextId)(stored, entry.appendedAtNs);
+  const record = stored && ownDialectOf(await port.attributeNames(), contextId)(stored, entry.appendedAtNs);
   return record !== undefined && userOf(record) === user ? record : undefined;
 }

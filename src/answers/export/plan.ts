@@ -90,7 +90,7 @@ export function reworded(text: string): string {
 async function reportUnreadableStores({ port, request }: Erasure, chats: readonly Chat[]): Promise<void> {
   const plans = chats.flatMap((chat) => chat.plans);
   for (const store of usualStoresOf(request, plans).filter((each) => !port.mayReadWithin(each)))
-    await port.unrestricted?.().port.read(async (outlines) => {
+    await port.unrestricted().port.read(async (outlines) => {
       for await (const _ of outlines.contexts(store))
         return port.gaps.add(`the user's items need the scope read:${store}*`);
       return undefined;
@@ -103,7 +103,7 @@ async function reportUnreadable(port: ErasurePort, parts: readonly Part[]): Prom
   for (const { contextId, role } of parts) {
     const feedbackId = feedbackContextOf(contextId);
     if (role === "feedback" || port.may(onContext("read", feedbackId))) continue;
-    if (await port.hasFeedback?.(feedbackId)) missing.add(`read:${feedbackId}`);
+    if (await port.hasFeedback(feedbackId)) missing.add(`read:${feedbackId}`);
   }
   for (const scope of missing) port.gaps.add(`a part of a conversation needs the scope ${scope}`);
 }

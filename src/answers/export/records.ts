@@ -10,7 +10,7 @@ import { textOf } from "../../core/json-view.ts";
 import { tracePrefixOf } from "../../core/trace-contexts.ts";
 import { ownDialectOf } from "../../readers/formats/otel/own-dialect.ts";
 import type { Part } from "../erasure/parts.ts";
-import { type ErasurePort, ownNamesOf } from "../erasure/port.ts";
+import type { ErasurePort } from "../erasure/port.ts";
 import { contentsOfLog } from "../../readers/formats/otel/log-contents.ts";
 import { isLogOfConversation } from "../../readers/formats/otel/logged-calls.ts";
 import { eventOf } from "../../readers/formats/otel/span-events.ts";
@@ -35,7 +35,7 @@ export async function* recordsIn(
   user: string,
   told: ReadonlySet<string>,
 ): AsyncGenerator<object, void> {
-  const names = await ownNamesOf(port);
+  const names = await port.attributeNames();
   for (const [context, ranges] of rangesByContext(parts))
     for await (const { key, payload, sequence, timeNs } of valuesIn(port, context, ranges)) {
       const stored = key === "log" || key === "span" ? recordIn(parseJson(payload)) : undefined;

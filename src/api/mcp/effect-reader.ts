@@ -1,6 +1,5 @@
 /**
- * Reads the entries that name others as causes. It uses only filters and reads that every server with a search has, because `mcp`
- * may call an older server.
+ * Reads the entries that name others as causes.
  *
  * @module
  */

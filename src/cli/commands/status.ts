@@ -155,11 +155,7 @@ async function askReplication({ client, signal }: Session): Promise<ReplicationS
   } catch (error) {
     if (signal.aborted) throw error;
     const { readFailure } = await import("../../client/failure.ts");
-    const { code, message } = readFailure(error);
-    return {
-      state: "unknown",
-      error: code === "UNIMPLEMENTED" ? "this node's version does not count replicas" : message,
-    };
+    return { state: "unknown", error: readFailure(error).message };
   }
 }
 
@@ -167,7 +163,7 @@ function replicationLine(summary: ReplicationSummary): string {
   if ("error" in summary) return `replication unknown: ${summary.error}`;
   const { state, contexts, replicated, replicas, unanswered } = summary;
   if (state === "unknown")
-    return `replication unknown: no count from ${unanswered.join(", ")} (down, or an older version)`;
+    return `replication unknown: no count from ${unanswered.join(", ")}`;
   const count = `${replicated} of ${contexts} contexts have ${replicas} ${replicas === 1 ? "replica" : "replicas"}`;
   const share = state === "complete" ? "" : ` (${Math.floor((100 * replicated) / contexts)}%)`;
   return `replication ${state}: ${count}${share}`;

@@ -43,7 +43,7 @@ export const whyCommand = serverCommand(grammar, async (session, reference, opti
   const { client, io, json, signal } = session;
   const { effects = false, depth, limit } = options;
   const inferred = options.namedOnly !== true;
-  const { namedOnly, ...result } = await client.why(entryReference(reference), {
+  const result = await client.why(entryReference(reference), {
     effects,
     inferred,
     depth,
@@ -52,12 +52,6 @@ export const whyCommand = serverCommand(grammar, async (session, reference, opti
   });
   if (json) await io.stdout.write(`${JSON.stringify(result)}\n`);
   else await printTree(session, result, effects ? "effects" : "causes");
-  if (namedOnly && result.entries.length === 1)
-    await notify(
-      session,
-      "named-only",
-      "this server follows only named causes: inferred links need version 0.4.0",
-    );
 });
 
 async function printTree(session: Session, result: WhyResult, direction: Direction): Promise<void> {

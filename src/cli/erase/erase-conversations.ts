@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ErasureEvent, ErasureRequest } from "../../answers/erasure/request.ts";
+import type { ErasureRequest } from "../../answers/erasure/request.ts";
 import { withoutUserTexts } from "../../answers/erasure/without-user-text.ts";
 import { defined } from "../../core/defined.ts";
 import type {
@@ -72,7 +72,7 @@ function requestOf({
   namespace = [],
 }: EraseOptions): ErasureRequest {
   if (user === "") throw new UsageError("--user is empty; give the user's id");
-  // Up to version 0.4.0, the scopes for the named half of a chat were enough.
+  // Without these flags, the scopes for the named half of a chat are enough.
   const keepDeniedHalves = prefix === undefined && related !== true;
   const namespaces = [...namespace];
   return {
@@ -99,7 +99,8 @@ async function run(
   let plan: ErasurePlan | undefined;
   let outcome: ErasureOutcome | undefined;
   try {
-    for await (const { case: kind, value } of eventsOf(session, request)) {
+    const events = session.client.erasureEvents(defined(request), { signal: session.signal });
+    for await (const { case: kind, value } of events) {
       if (kind === "examined") await bar.draw(() => `looked at ${value} contexts`);
       else if (kind === "conversation") conversations.push(value);
       else if (kind === "erasure" && value.result !== undefined)
@@ -123,21 +124,6 @@ async function run(
   return { conversations, plan, outcome };
 }
 
-/** A server up to version 0.4.0 lacks the call, so the command then carries out the same plan itself. */
-async function* eventsOf(
-  { client, signal, readFailure }: Session,
-  request: ErasureRequest,
-): AsyncGenerator<ErasureEvent, void> {
-  try {
-    return yield* client.erasureEvents(defined(request), { signal });
-  } catch (error) {
-    if (readFailure(error).code !== "UNIMPLEMENTED") throw error;
-  }
-  const { clientErasurePort } = await import("../../answers/erasure/client-port.ts");
-  const { eraseConversations: erase } = await import("../../answers/erasure/erase.ts");
-  for await (const step of erase(await clientErasurePort(client, signal), request))
-    if (step.case !== "pause") yield step;
-}
 
 async function printPlan(
   session: Session,
@@ -173,9 +159,9 @@ function contextsIn({ conversations, plan }: Answer): Set<string> {
 
 async function tellLimits(session: Session, { user }: ErasureRequest, answer: Answer): Promise<void> {
   const { plan, outcome } = answer;
-  // In JSON the plan has the number. A server of version 0.5.0 has the same text among its notices.
+  // In JSON the plan has the number.
   const withoutUser = user === undefined || session.json ? [] : withoutUserTexts(plan);
-  for (const notice of new Set([...withoutUser, ...outcome.notices]))
+  for (const notice of [...withoutUser, ...outcome.notices])
     await notify(session, "limited", escapeText(notice));
   if (plan.stays.length > 0)
     await notify(session, "left-out", `related contexts stay; see "stays" in the plan`);

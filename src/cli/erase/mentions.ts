@@ -37,7 +37,7 @@ export async function tellMentions(
     ...(contexts.length > namedMax ? [`  and ${contexts.length - namedMax} more`] : []),
     "this list compares words: it may have similar ids, and lack escaped or encoded mentions; read each before you erase it",
   ].map((line) => escapeText(line));
-  // The list above is complete without this, which an older server cannot answer.
+  // The list above is complete without this.
   const found = await chatsMentioning(session, phrase, prefix, planned).catch(() =>
     session.signal.throwIfAborted(),
   );

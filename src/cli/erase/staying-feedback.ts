@@ -13,7 +13,7 @@ interface Erased {
 
 /**
  * Names the notes that outlast the erasure of their messages' entries, because a note may quote its message. A range leaves them,
- * since it may be the pruning of a thread, and so does a server up to version 0.5.0.
+ * since it may be the pruning of a thread.
  */
 export async function namingStayingNotes(
   session: Session,

@@ -44,19 +44,8 @@ async function latestOf(run: Reach, agent: string, folder: string, limit: number
   const { signal } = run;
   const client = await run.loadClient();
   const prefixes = await prefixesOfProject({ client, signal }, localProject(folder), [agent]);
-  const page = { limit, pagesMax: 2, signal };
-  try {
-    return await client.conversations({
-      ...page,
-      prefix: sharedBeginningOf(prefixes),
-      prefixes,
-      sort: "time",
-    });
-  } catch (error) {
-    if (readFailure(error).code !== "UNIMPLEMENTED") throw error;
-    // A server of version 0.4.0 lists one folder, by the time of storing.
-    return await client.conversations({ ...page, prefix: projectPrefix(agent, folder) });
-  }
+  const prefix = sharedBeginningOf(prefixes);
+  return await client.conversations({ prefix, prefixes, sort: "time", limit, pagesMax: 2, signal });
 }
 
 /** The server need not wait for the catalog's rows outside it. */

@@ -63,7 +63,7 @@ export async function reportCheck(session: Session, given: UsageReport, check: C
 
 function checkedReportOf(report: UsageReport): CheckedReport {
   const { outcomes } = report.totals;
-  if (outcomes === undefined) throw new Error("--check needs a server newer than 0.5.0; update it");
+  if (outcomes === undefined) throw new Error("the usage report has no outcomes");
   return { ...report, totals: { ...report.totals, outcomes } };
 }
 

@@ -37,9 +37,9 @@ export interface NodeChanges extends NodePlace {
   readonly changed: readonly string[];
   /** Those that have lost entries on the node, by an erasure or a removal. */
   readonly erased: readonly string[];
-  /** Those of `changed` whose new entries are inert for the readers of `catalogRevision`. Servers up to 0.5.0 name none. */
+  /** Those of `changed` whose new entries are inert for the readers of `catalogRevision`. */
   readonly inert: readonly string[];
-  /** Those of `changed` that were only copied to the node before it became a replica. Servers up to 0.6.0 name none. */
+  /** Those of `changed` that were only copied to the node before it became a replica. */
   readonly copied: readonly Pick<AddedRange, "contextId" | "through">[];
   readonly catalogRevision: number;
   readonly behind: number;

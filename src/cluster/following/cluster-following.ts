@@ -35,10 +35,8 @@ export class ClusterFollowing {
   }
 
   /** Answers another node's question for a page of this node's order. */
-  async pageForNode({ key, withErased, ...place }: PageQuestion): Promise<OrderPage> {
-    const page = await this.own.page(place, key);
-    if (key === "" || withErased) return page;
-    return { ...page, items: page.items.filter((item) => item.kind !== "entry" || !isTombstone(item.entry)) };
+  async pageForNode({ key, ...place }: PageQuestion): Promise<OrderPage> {
+    return await this.own.page(place, key);
   }
 
   follow(request: FollowRequest, signal: AbortSignal): AsyncGenerator<readonly FollowEvent[], void> {

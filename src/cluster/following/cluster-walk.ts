@@ -64,7 +64,7 @@ export class ClusterWalk implements OrderWalk {
     this.#passer = new PagePasser({ ...parts, request, nodes, emit, delivered: this.#delivered });
   }
 
-  /** Rejects with LedgerError; with UNIMPLEMENTED if there is no cursor and a node is too old to have an order. */
+  /** Rejects with LedgerError. */
   static async begin(parts: WalkParts, request: FollowRequest): Promise<ClusterWalk> {
     const walk = new ClusterWalk(parts, request);
     await walk.#begin();
@@ -106,32 +106,20 @@ export class ClusterWalk implements OrderWalk {
     this.#nodes = isForeign ? [] : withFewDeparted(this.#nodes, links);
     this.#compareRoster();
     if (isForeign) this.#emit(orderReplaced);
-    const starting = this.#nodes.map(async (node) => {
-      const failure = await this.#start(node, after === "now" ? "now" : node.mark);
-      if ((after === "" || after === "now") && hasReason(failure, "FORWARD_UNKNOWN"))
-        throw refused(
-          "FORWARD_UNKNOWN",
-          `node ${node.name} is of an older version, which has no commit order`,
-          {
-            remedy: "update that node, or use WatchContexts until then",
-          },
-        );
-    });
-    await Promise.all(starting);
+    await Promise.all(this.#nodes.map((node) => this.#start(node, after === "now" ? "now" : node.mark)));
   }
 
-  /** Has a node check its mark. Returns why it did not. */
-  async #start(node: FollowedNode, from: StartPoint): Promise<LedgerError | undefined> {
+  /** Has a node check its mark. */
+  async #start(node: FollowedNode, from: StartPoint): Promise<void> {
     const { link } = node;
-    if (link === undefined) return undefined;
+    if (link === undefined) return;
     const start = await this.#attempt(node, () => link.order.start(from));
-    if (start instanceof LedgerError) return start;
+    if (start instanceof LedgerError) return;
     node.started(start, this.#timeOfDayMs);
     if (start.isReplaced) {
       this.#delivered.clear();
       this.#emit(orderReplaced);
     }
-    return undefined;
   }
 
   async #read(node: FollowedNode): Promise<void> {

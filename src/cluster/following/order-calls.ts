@@ -46,7 +46,7 @@ export const forwardedOrderStart: ForwardedCall<StartPoint, OrderStart> = {
   ),
 };
 
-/** Nodes of version 0.3.0 do not ask for tombstones, and would pass them on as entries with the key. */
+/** A node of 0.7.0 leaves the tombstones out unless `withErased` is set. */
 export type PageQuestion = OrderPlace & { readonly key: string; readonly withErased: boolean };
 
 export const forwardedOrderPage: ForwardedCall<PageQuestion, OrderPage> = {

@@ -64,9 +64,8 @@ export class RemoteOrder {
     this.#isListening = true;
     // No node has the count 0, so it answers the first wait at once.
     for (let known = 0; this.#listeners.size > 0;) {
-      const changes = await this.#call(forwardedOrderNews, known, newsWaitMs).catch((error: unknown) => {
-        // An older node answers, if only with a refusal.
-        this.#isSilent = !hasReason(error, "FORWARD_UNKNOWN");
+      const changes = await this.#call(forwardedOrderNews, known, newsWaitMs).catch(() => {
+        this.#isSilent = true;
         return 0;
       });
       if (changes === 0) await delay(this.#parts.clock, newsRetryMs);

@@ -10,7 +10,7 @@ import { refused } from "../../core/reasons.ts";
 import { fromBinary } from "@bufbuild/protobuf";
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { contentHashFieldBytes } from "../../core/entry-wire.ts";
-import { causesMetadataName, type Entry } from "../../core/entry.ts";
+import type { Entry } from "../../core/entry.ts";
 import type { AppendInput } from "../../core/validate.ts";
 import { AppendRequestSchema, GetRequestSchema, Read } from "../../gen/converge/context/v1/context_pb.ts";
 import {
@@ -126,9 +126,7 @@ function batchOf(body: Uint8Array): PlainBatch {
 function inputFields({ metadata, key, payload, receivedLamport, idempotencyKey, causes }: AppendInput) {
   // `__proto__` is a name like any other.
   const fields = { key, payload, metadata: Object.fromEntries(metadata), receivedLamport, idempotencyKey };
-  if (causes === undefined) return fields;
-  // A node that would ignore the causes refuses this name.
-  return { ...fields, metadata: { ...fields.metadata, [causesMetadataName]: "" }, causes };
+  return causes === undefined ? fields : { ...fields, causes };
 }
 
 export const forwardedGet: ForwardedCall<GetRequest, GetResult> = {

@@ -124,11 +124,6 @@ export class ClusterAppends {
           return write.with(output, await this.#copied(contextId, write.last(output).sequence, terms));
         },
       });
-    } catch (error) {
-      // This node has checked all other names.
-      if (!hasReason(error, "METADATA_NAME_RESERVED")) throw error;
-      const text = `nothing was appended: context ${quote(contextId)} is led by, or reached through, a node of a version without causes`;
-      throw refused("CAUSES_NEED_UPGRADE", text, { field: "causes" });
     } finally {
       account.close();
     }

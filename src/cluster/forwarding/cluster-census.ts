@@ -2,7 +2,6 @@ import type { ContextPage } from "../../record/ledger/ledger-api.ts";
 import { checkListLimit } from "../../record/ledger/request-checks.ts";
 import type { ListRange } from "../../record/ledger/store-port.ts";
 import { notExchanged } from "../replication/refusals.ts";
-import { hasReason } from "../rules/failures.ts";
 import { askNode } from "./call-codecs.ts";
 import { forwardedList } from "./calls.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
@@ -24,20 +23,17 @@ export async function censusPages(
   const { view, relays, timing } = parts;
   if (!view.hasExchanged) throw notExchanged();
   const silent = new Set<string>();
-  const ask = async (nodeId: string, call = forwardedCensus): Promise<ContextPage[]> => {
+  const ask = async (nodeId: string): Promise<ContextPage[]> => {
     if (nodeId === view.selfId) return [await ownCensus(parts, range)];
-    try {
-      if (view.isAlive(nodeId) && !silent.has(nodeId))
-        return [await askNode(relays, nodeId, call, range, { timeoutMs: timing.listMs })];
-    } catch (error) {
-      // Nodes of earlier versions.
-      if (call !== forwardedList && hasReason(error, "FORWARD_UNKNOWN"))
-        return await ask(nodeId, forwardedList);
-    }
+    const page =
+      view.isAlive(nodeId) && !silent.has(nodeId)
+        ? await askNode(relays, nodeId, forwardedCensus, range, { timeoutMs: timing.listMs }).catch(() => undefined)
+        : undefined;
+    if (page !== undefined) return [page];
     silent.add(nodeId);
     return [];
   };
-  const round = (): Promise<ContextPage[][]> => Promise.all(view.roster().map((nodeId) => ask(nodeId)));
+  const round = (): Promise<ContextPage[][]> => Promise.all(view.roster().map(ask));
   // A context that moves between two nodes while they answer is found the second time.
   const pages = [await round(), await round()].flat(2);
   const missed = canDoWithout([...silent], parts) ? [] : [...silent];

@@ -7,7 +7,7 @@ import { askNode, type ForwardedCall, mapped, plain } from "./call-codecs.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
 import { skippableNode } from "./missing-nodes.ts";
 
-/** Asks a node which of its own contexts have changed. Nodes of version 0.2.0 do not know the method. */
+/** Asks a node which of its own contexts have changed. */
 export const forwardedChangedContexts: ForwardedCall<ChangedRange, ChangeReport> = {
   method: "changed-contexts",
   question: plain(ChangedContextsRequestSchema),

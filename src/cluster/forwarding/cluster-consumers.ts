@@ -135,7 +135,7 @@ export class ClusterConsumers implements ConsumerTable {
     await Promise.all(rows.map((row) => this.#local.change({ kind: "put", row })));
   }
 
-  /** Returns the answers by node. Rejects with TOO_FEW_COPIES if too few nodes answer; those of earlier versions never do. */
+  /** Returns the answers by node. Rejects with TOO_FEW_COPIES if too few nodes answer. */
   async #askAll<Input, Output>(
     call: ForwardedCall<Input, Output>,
     input: Input,
@@ -162,8 +162,8 @@ export class ClusterConsumers implements ConsumerTable {
     const missing = roster.filter((nodeId) => !answers.has(nodeId)).map((nodeId) => view.nameOf(nodeId));
     throw refused(
       "TOO_FEW_COPIES",
-      `consumers need ${required} of ${roster.length} nodes, and these are down, cannot write or are of an older version: ${missing.join(", ")}`,
-      { value: answers.size, limit: required, remedy: "start or upgrade these nodes, or try again" },
+      `consumers need ${required} of ${roster.length} nodes, and these are down or cannot write: ${missing.join(", ")}`,
+      { value: answers.size, limit: required, remedy: "start these nodes, or try again" },
       { cause: outcomes.find((outcome) => outcome.status === "rejected")?.reason },
     );
   }

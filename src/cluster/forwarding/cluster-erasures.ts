@@ -28,7 +28,6 @@ import { eraseMessage } from "../../api/rpc/erasure-service.ts";
 import { within } from "../../system/tasks/within.ts";
 import type { ClusterCatalog } from "../catalog/cluster-catalog.ts";
 import { hasReason } from "../rules/failures.ts";
-import { othersAlive } from "../rules/view.ts";
 import type { SharedLedger } from "../shared-ledger.ts";
 import { askNode, type ForwardedCall, mapped, plain } from "./call-codecs.ts";
 import { type Answer, on } from "./cluster-ledger.ts";
@@ -93,8 +92,6 @@ export class ClusterErasures implements Erasures {
   readonly #local: SharedLedger;
   readonly #catalog: ClusterCatalog;
   readonly #forwarder: Forwarder;
-  /** Nodes that know erasure. Their data directories cannot go back to an older version. */
-  readonly #upgraded = new Set<string>();
   readonly #finishing = new Map<string, Promise<true>>();
 
   constructor(parts: ClusterParts, local: SharedLedger, catalog: ClusterCatalog) {
@@ -102,7 +99,6 @@ export class ClusterErasures implements Erasures {
     this.#parts = parts;
     this.#local = local;
     this.#forwarder = new Forwarder(parts);
-    local.erasures.olderServers = () => this.#olderNodes();
   }
 
   async erase(input: EraseInput, signal: AbortSignal): Promise<EraseResult> {
@@ -128,8 +124,6 @@ export class ClusterErasures implements Erasures {
 
   async record(input: EraseInput, signal: AbortSignal): Promise<Recorded> {
     checkErase(input);
-    // The leader may be of a version that cannot erase.
-    await this.#local.erasures.requireAllErase();
     return await this.#record(input, { hops: 0, signal });
   }
 
@@ -193,25 +187,10 @@ export class ClusterErasures implements Erasures {
     return await askNode(this.#parts.relays, nodeId, askedErased, place, { timeoutMs });
   }
 
-  async #olderNodes(): Promise<readonly string[]> {
-    const { view } = this.#parts;
-    const unknown = othersAlive(view, view.roster()).filter((nodeId) => !this.#upgraded.has(nodeId));
-    const answers = unknown.map(async (nodeId) => {
-      try {
-        await this.#ask(nodeId, { contextId: "", sequence: 0, ofCatalog: false }, wayMs);
-        this.#upgraded.add(nodeId);
-        return [];
-      } catch (cause) {
-        if (hasReason(cause, "FORWARD_UNKNOWN")) return [view.nameOf(nodeId)];
-        const text = `nothing was erased: ${view.nameOf(nodeId)} does not answer, and may be of a version that cannot erase`;
-        throw refused("ERASURE_UNFINISHED", text, {}, { cause });
-      }
-    });
-    return (await Promise.all(answers)).flat();
-  }
 
   /** Resolves with false if the work goes on. */
   async #isErasedHere(place: ErasedPlace): Promise<boolean> {
+    // A node of 0.7.0 asks so before its first erasure or token, and refuses both without an answer.
     if (place.contextId === "") return true;
     const name = `${place.ofCatalog} ${place.sequence} ${place.contextId}`;
     const finishing = this.#finishing.getOrInsertComputed(name, () =>

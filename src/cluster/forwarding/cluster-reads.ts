@@ -6,15 +6,10 @@ import type { Forwarder } from "./forwarder.ts";
 import { asHome, isHomeless, notCurrent } from "./outcomes.ts";
 import { forwardedProve, type ProveCall } from "./cluster-integrity.ts";
 import { notHome } from "../replication/refusals.ts";
-import { encodeResumeToken, parseResumeToken } from "../../core/cursor.ts";
 import { LedgerError } from "../../core/errors.ts";
-import { limits } from "../../core/limits.ts";
 import { checkContextId, checkKeyFilter } from "../../core/validate.ts";
-import { type Window, windowsFromEnd } from "../../core/windows-from-end.ts";
-import { fitting } from "../../record/ledger/answer-pages.ts";
 import type { ContextInfo, GetRequest } from "../../record/ledger/ledger-api.ts";
-import { answerTooLarge, type GetResult } from "../../record/ledger/reader.ts";
-import type { StoredEntry } from "../../record/ledger/store-port.ts";
+import type { GetResult } from "../../record/ledger/reader.ts";
 import type { Inclusion } from "../../record/proofs/integrity.ts";
 
 /** One question about a context. */
@@ -45,11 +40,6 @@ export class ClusterReads {
   }
 
   async get(request: GetRequest, terms: CallTerms): Promise<GetResult> {
-    const get = (asked: GetRequest): Promise<GetResult> => this.#get(asked, terms);
-    return await completed(request, await get(request), get);
-  }
-
-  async #get(request: GetRequest, terms: CallTerms): Promise<GetResult> {
     const { contextId, minSequence } = request;
     checkContextId(contextId);
     checkKeyFilter(request.key);
@@ -90,16 +80,10 @@ export class ClusterReads {
   async storedKeys(contextId: string, keys: readonly string[], terms: CallTerms): Promise<readonly string[]> {
     checkContextId(contextId);
     const local = (): Promise<readonly string[]> => this.#parts.local.storedKeys(contextId, keys);
-    try {
-      return await this.atHome(
+    return await this.atHome(
         { contextId, call: forwardedStoredKeys, input: { contextId, keys }, local, needsLatest: true },
         terms,
       );
-    } catch (error) {
-      // The leader runs an older version.
-      if (hasReason(error, "FORWARD_UNKNOWN")) return await local();
-      throw error;
-    }
   }
 
   /** Proves entries of an append, where it was answered. */
@@ -225,82 +209,4 @@ export class ClusterReads {
       cancel();
     }
   }
-}
-
-/** Entries of an answer that may be cut and has no limit. */
-const cutEntries = 256;
-const oldest = { beforeSequence: 0n, newestFirst: false, resumeToken: new Uint8Array(0) };
-
-type Get = (request: GetRequest) => Promise<GetResult>;
-
-/**
- * Returns the answer that was asked for; `answer` is what a node said, and `get` asks again. Nodes of version 0.1.0 ignore
- * `newest_first` and `before_sequence`: what was asked for is read from them as they can, oldest first.
- */
-export async function completed(request: GetRequest, answer: GetResult, get: Get): Promise<GetResult> {
-  const { beforeSequence = 0n, newestFirst = false } = request;
-  if (newestFirst) return answer.newestFirst ? answer : await newestFrom(request, answer, get);
-  const last = answer.entries.at(-1);
-  if (beforeSequence === 0n || last === undefined || last.sequence < beforeSequence) return answer;
-  const entries = answer.entries.filter(({ sequence }) => sequence < beforeSequence);
-  const end = entries.at(-1);
-  const resumeToken =
-    end === undefined
-      ? await tokenAt(startOf(request), request, get)
-      : encodeResumeToken(end.sequence, end.contentHash);
-  return { ...answer, entries, more: false, resumeToken };
-}
-
-async function newestFrom(request: GetRequest, { latestSequence }: GetResult, get: Get): Promise<GetResult> {
-  const { beforeSequence = 0n, contextId, limit, maxBytes } = request;
-  const after = Math.min(startOf(request), latestSequence);
-  const end = beforeSequence === 0n ? latestSequence : Math.min(latestSequence, Number(beforeSequence) - 1);
-  const through = Math.max(after, end);
-  const isCut = limit === 0 && maxBytes > 0;
-  const wanted = limit > 0 ? limit : isCut ? cutEntries : Number.POSITIVE_INFINITY;
-  const bytesMax = Math.min(maxBytes || Infinity, limits.answerBytesMax);
-  let found: readonly StoredEntry[] = [];
-  let entries: readonly StoredEntry[] = [];
-  for (const window of windowsFromEnd({ after, through }, wanted, request.key !== "")) {
-    found = [...found, ...(await readWindow(request, window, bytesMax, get))].slice(0, wanted);
-    entries = fitting(found, bytesMax, true);
-    if (found.length >= wanted || entries.length < found.length) break;
-  }
-  if (maxBytes === 0 && entries.length < found.length) throw answerTooLarge(contextId);
-  const more = entries.length < found.length || (isCut && entries.length === cutEntries);
-  const resumeToken = await tokenAt(through, request, get);
-  return { entries, latestSequence, more, resumeToken, newestFirst: true };
-}
-
-/** Returns the sequence after which a range begins. The node that answered has checked the token. */
-function startOf({ afterSequence, resumeToken }: GetRequest): number {
-  if (resumeToken.length === 0) return Number(afterSequence);
-  const { sequence } = parseResumeToken(resumeToken, "resume_token");
-  return sequence === "latest" ? Number.POSITIVE_INFINITY : sequence;
-}
-
-/** Returns the entries of a window, newest first: as many as fit in an answer, and one more if there is one. */
-async function readWindow(
-  request: GetRequest,
-  { after, through }: Window,
-  bytesMax: number,
-  get: Get,
-): Promise<readonly StoredEntry[]> {
-  let found: readonly StoredEntry[] = [];
-  const plain = { ...request, ...oldest, limit: 0, maxBytes: limits.readPageBytes };
-  let page = await get({ ...plain, afterSequence: BigInt(after) });
-  for (;;) {
-    const inside = page.entries.filter(({ sequence }) => sequence <= through);
-    const newestFirst = [...inside.toReversed(), ...found];
-    found = newestFirst.slice(0, fitting(newestFirst, bytesMax, true).length + 1);
-    if (!page.more || inside.length < page.entries.length) return found;
-    page = await get({ ...plain, resumeToken: page.resumeToken });
-  }
-}
-
-/** Returns the cursor after an entry. */
-async function tokenAt(sequence: number, request: GetRequest, get: Get): Promise<Uint8Array> {
-  if (sequence === 0) return encodeResumeToken(0, undefined);
-  const one = { ...request, ...oldest, key: "", limit: 1, maxBytes: 1 };
-  return (await get({ ...one, afterSequence: BigInt(sequence) - 1n })).resumeToken;
 }

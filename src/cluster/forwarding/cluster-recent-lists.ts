@@ -10,7 +10,7 @@ import { contextInfo } from "./calls.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
 import { listsOfAll, type TailReport } from "./node-lists.ts";
 
-/** Asks a node for the contexts that it keeps itself. Nodes of version 0.2.0 do not know the method. */
+/** Asks a node for the contexts that it keeps itself. */
 export const forwardedRecentList: ForwardedCall<LastChangedRange, RecentPage & TailReport> = {
   method: "list-recent",
   question: mapped(

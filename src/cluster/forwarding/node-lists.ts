@@ -22,7 +22,6 @@ type Listed = Pick<ContextPage, "contexts" | "tails">;
 
 /** What a node says beside its page. */
 export interface TailReport {
-  /** Missing from nodes up to version 0.6.0. */
   readonly report?:
     | {
         readonly tails: readonly UncommittedTail[];
@@ -104,8 +103,7 @@ async function listsWithoutSilent<Range, Page extends Listed>(
     { ...question, describe },
     others.filter((nodeId) => nodeId !== skipped),
   );
-  const isComplete = lists.unanswered.length === 0 && lists.pages.every(({ report }) => report !== undefined);
-  return isComplete ? lists : undefined;
+  return lists.unanswered.length === 0 ? lists : undefined;
 }
 
 async function listsOf<Range, Page extends Listed>(

@@ -58,7 +58,7 @@ export class ReplicaCensus {
     return { ...countReplicas(answers, staying, replicas), replicas, unanswered: unanswered.sort() };
   }
 
-  /** Returns undefined for a node that is dead, silent, or too old to know the question. */
+  /** Returns undefined for a node that is dead or silent. */
   async #groupsOf(nodeId: string): Promise<readonly HolderGroup[] | undefined> {
     const { view, relays, timing } = this.#parts;
     if (nodeId === view.selfId) return await this.#ownGroups();

@@ -16,7 +16,6 @@ const allowStale = {
   kind: "flag",
   help: "for polls: accepts figures of running chats that are a few seconds old; behind then counts them",
   only: ["http", "javascript", "python"],
-  isHint: true,
 } as const;
 
 /** Searches, counts and dumps take it too. */
@@ -24,7 +23,6 @@ export const labelFilter = {
   kind: "repeated",
   field: "labels",
   help: "only turns with this label, such as release=1.5, or with release= those without one; repeat it for all of several",
-  ignoredUpTo: "0.5.0",
   command: { placeholder: "NAME=VALUE" },
   http: { guesses: ["labels", "environment", "release", "tag"] },
   mcp: { help: "Only turns with all these labels, like release=1.5.", maxItems: labelFiltersMax },
@@ -63,7 +61,6 @@ export const conversationFilters = {
     help: `only those in which something was said or failed in ${periodForms}`,
     refusesEmpty: ["http", "javascript"],
     wanted: "a period such as 7d",
-    ignoredUpTo: "0.4.0",
     command: { placeholder: "PERIOD" },
     http: { guesses: ["period"] },
     mcp: {
@@ -110,7 +107,6 @@ export const conversationFilters = {
     kind: "flag",
     help: "only those with an open approval or interrupt",
     isCounted: false,
-    ignoredUpTo: "0.4.0",
     http: { help: "true: only those with an open approval or interrupt" },
     mcp: { help: "True for only those that wait for a person." },
   },
@@ -127,7 +123,6 @@ export const conversationFilters = {
     help: "only those with such feedback: any, up, down, note, or a score as in 'relevance<0.5'",
     refusesEmpty: ["command"],
     isCounted: false,
-    ignoredUpTo: "0.4.0",
     command: { placeholder: "TEST" },
     http: {
       help: "flagged, any, up, down, note, or a test of a score such as `relevance<0.5`",
@@ -141,7 +136,6 @@ export const conversationFilters = {
     kind: "text",
     help: "only those of this application, service or named agent",
     refusesEmpty: ["command"],
-    ignoredUpTo: "0.4.0",
     command: { placeholder: "NAME" },
     http: { guesses: ["service"] },
     mcp: { help: "An application, service or named agent." },
@@ -153,7 +147,6 @@ export const conversationFilters = {
     kind: "text",
     help: "only those with a call of this tool",
     refusesEmpty: ["command"],
-    ignoredUpTo: "0.4.0",
     command: { placeholder: "NAME" },
     http: { help: "only those with a call of this tool, within during" },
     mcp: { help: "Only those that called this tool." },
@@ -163,7 +156,6 @@ export const conversationFilters = {
     kind: "text",
     help: "only those with a call of this model",
     refusesEmpty: ["command"],
-    ignoredUpTo: "0.4.0",
     command: { placeholder: "NAME" },
     http: { help: "only those with a call of this model, within during" },
     mcp: { help: "Only those that called this model." },
@@ -173,7 +165,6 @@ export const conversationFilters = {
     kind: "text",
     help: 'only those with this error, as "converge-ledger usage" words it',
     refusesEmpty: ["command"],
-    ignoredUpTo: "0.4.0",
     command: { placeholder: "TEXT" },
     http: { help: "only those with this error, as /v1/usage words it" },
     mcp: { help: "An error as the tool usage words it." },
@@ -184,7 +175,6 @@ export const conversationFilters = {
     help: "only those with an answer that was cut at the token limit (length), filtered, refused or empty",
     choices: flaggedFinishes,
     refusesEmpty: ["command"],
-    ignoredUpTo: "0.5.0",
     command: { placeholder: "REASON" },
     mcp: { help: "An answer ended so: length, filtered, refused or empty." },
   },
@@ -193,18 +183,16 @@ export const conversationFilters = {
     kind: "text",
     help: "only those with a message or a title that has all these words",
     refusesEmpty: ["command"],
-    ignoredUpTo: "0.4.0",
     command: { placeholder: "WORDS" },
     http: { guesses: ["q", "query", "search"] },
     mcp: { help: "One message has all these words.", maxLength: 1000 },
   },
-  /** For a search box over one user's chats: the words of `text` may be unfinished, and in different messages. Servers up to 0.6.0 ignore it. */
+  /** For a search box over one user's chats: the words of `text` may be unfinished, and in different messages. */
   asTyped: {
     kind: "flag",
     help: "for a search box over one user's chats: the words of text may be unfinished, and spread over the title and the messages",
     only: ["javascript"],
     isCounted: false,
-    isHint: true,
   },
   /** A coding agent's editing tools have changed this file, or one of these. A relative path is the end of a path. */
   changedFile: {
@@ -212,7 +200,6 @@ export const conversationFilters = {
     field: "changedFiles",
     help: "only those in which a coding agent changed this file, other than by a shell command: an absolute path, or its end",
     refusesEmpty: ["command"],
-    ignoredUpTo: "0.4.0",
     command: {
       placeholder: "PATH",
       help: "only those in which a coding agent changed this file: /PATH or ./PATH in any worktree, or else the end of a path",
@@ -242,7 +229,6 @@ export const conversationFilters = {
     kind: "list",
     help: "only those whose ids also begin with one of these",
     only: ["javascript"],
-    ignoredUpTo: "0.4.0",
   },
   /** False lists each half of a chat that is stored and traced by itself. */
   joinTwins: {
@@ -261,8 +247,6 @@ export const conversationOrders = {
     kind: "text",
     help: "the highest first: by last change (the default), time of the last message, duration, tokens or cost",
     choices: ["changed", "time", "duration", "tokens", "cost"],
-    ignoredUpTo: "0.4.0",
-    formerValue: "changed",
     command: { placeholder: "ORDER" },
     http: { help: "the highest first; time is that of the last message" },
     mcp: { help: "time, duration, tokens or cost, highest first. Empty: last change." },
@@ -343,7 +327,6 @@ export const usageFilters = {
     help: "compare the values of this label; by default release, if there are two",
     refusesEmpty: ["command", "http", "javascript"],
     wanted: "a label's name such as release",
-    ignoredUpTo: "0.5.0",
     command: { placeholder: "LABEL" },
     http: { guesses: ["by", "compare", "group_by"] },
     mcp: { help: "One of label_names. Empty for release." },

@@ -122,7 +122,7 @@ async function nextChanges(
 }
 
 /**
- * A server of an older version on the same database erases without telling the index. In a cluster every node tells its own, and a
+ * A store may have erasures that version 0.2.0 has carried out without telling the index. In a cluster every node tells its own, and a
  * record that is not committed yet may never be carried out.
  */
 async function recordedErasures(

@@ -1,6 +1,6 @@
 /**
  * The upkeep of an index that this server neither extends nor deletes. Erasures reach it like any other, with two exceptions: a node
- * hears of none in a replica that it has given away, and a server of 0.2.0 on the same database tells no index.
+ * hears of none in a replica that it has given away, and a database may have erasures of version 0.2.0, which told no index.
  *
  * @module
  */

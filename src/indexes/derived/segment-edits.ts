@@ -39,7 +39,7 @@ async function patch(
   without: readonly SequenceRange[],
 ): Promise<boolean> {
   const { name, engine, indexStore, clock } = edit.parts;
-  if (engine.patch === undefined || (await indexStore.needsWholeSegments?.()) === true) return false;
+  if (engine.patch === undefined) return false;
   const set = { index: name, seed: manifestOf(edit).seed, segments: [source] };
   const changes = await inTime(clock, engine.patch(set, without));
   return changes !== undefined && (await edit.patch(source, changes));

@@ -24,8 +24,6 @@ export interface IssuerParts {
   readonly ledger: Pick<LedgerApi, "append" | "get">;
   readonly register: Register;
   readonly charges: RecordCharges;
-  /** Resolves with the servers of the ledger that run a version without tokens. */
-  readonly olderServers: () => Promise<readonly string[]>;
   /** Both are set if the store is a database that several servers share. */
   readonly keeper?: RevocationKeeper | undefined;
   readonly others?: Pick<OtherWriters, "beginReading"> | undefined;
@@ -204,13 +202,7 @@ export class Issuer {
     author: string,
     payer: Caller,
   ): Promise<Token> {
-    const { register, ledger, charges, olderServers } = this.#parts;
-    const value = (
-      await olderServers().catch((error: unknown) => Promise.reject(fromStoreError(error)))
-    ).join(", ");
-    // Its clients can write the access context, so its upgrade voids what is in there.
-    if (value !== "")
-      throw refused("TOKENS_NEED_UPGRADE", `a version without tokens runs on ${value}`, { value });
+    const { register, ledger, charges } = this.#parts;
     const record = { id, name, ...scopeFields(scopes), expires: timeText(expiresAtMs), ...limited };
     const issued = { ...record, sha256: sha256Hex(secret), ticketKey: ticketKey(secret) };
     // A server that is late with a token must not record it again: those who have forgotten its revocation would accept it.

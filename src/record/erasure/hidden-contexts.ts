@@ -16,16 +16,13 @@ const checksPerTurn = 32;
 
 export const relistingMs = 3_600_000;
 
-/** Only where other processes write to the store can an older version hide further contexts. */
-export function relistingSpec(hasOtherWriters: boolean): ScheduleSpec {
-  return {
-    name: "relisting",
-    prefix: "",
-    bucketMs: relistingMs,
-    roundMs: relistingMs,
-    isOnce: !hasOtherWriters,
-  };
-}
+export const relistingSpec: ScheduleSpec = {
+  name: "relisting",
+  prefix: "",
+  bucketMs: relistingMs,
+  roundMs: relistingMs,
+  isOnce: true,
+};
 
 /** Removes the mark of a whole erasure from each context whose records do not confirm it. Rejects with StoreError. */
 export async function relistHidden(
@@ -34,7 +31,7 @@ export async function relistHidden(
   signal: AbortSignal,
 ): Promise<Due[]> {
   const { store, clock } = parts;
-  // Before `erased`: an older server may be about to carry out a record.
+  // Before `erased`: the eraser may be about to carry out a record.
   const pending = await pendingRecords(store, contexts);
   const erased = await store.erased(contexts.map(({ head }) => head.log));
   const results: Due[] = [];

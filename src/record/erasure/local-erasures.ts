@@ -33,8 +33,6 @@ interface FinishOptions {
 
 /** Erasure in the store of this server. Methods reject with LedgerError. */
 export class LocalErasures implements Erasures {
-  /** Returns the names of servers that keep the same contexts, and would take erased entries for damaged ones. */
-  olderServers: () => Promise<readonly string[]>;
   readonly areListsTrusted: ListCheck;
   readonly #parts: ErasureParts;
   readonly #recorder: Recorder;
@@ -63,9 +61,7 @@ export class LocalErasures implements Erasures {
       chains,
       pausing: { rounds: 0 },
       recorder: this.#recorder,
-      requireAllErase: () => this.requireAllErase(),
     };
-    this.olderServers = async () => (await parts.others?.olderServers()) ?? [];
   }
 
   /** Entries that this process has erased. */
@@ -115,7 +111,6 @@ export class LocalErasures implements Erasures {
   /** Appends the record of an erasure. */
   async record(input: EraseInput): Promise<Recorded> {
     checkErase(input);
-    await this.requireAllErase();
     return await this.#recorder.record(input).catch(rethrowForClient);
   }
 
@@ -164,11 +159,7 @@ export class LocalErasures implements Erasures {
 
   /** Puts contexts back on the lists that are hidden although they have entries. */
   async relistHidden(signal: AbortSignal, saved?: SavedSchedules): Promise<void> {
-    this.#relisting ??= new ContextSchedule(
-      this.#expiry,
-      relistingSpec(this.#parts.others !== undefined),
-      saved,
-    );
+    this.#relisting ??= new ContextSchedule(this.#expiry, relistingSpec, saved);
     const examine: Examine = async (contexts) => {
       const results = await relistHidden(this.#expiry, contexts, signal);
       // Retention has passed over hidden contexts.
@@ -200,12 +191,6 @@ export class LocalErasures implements Erasures {
     throw refused("ERASED_ROWS_HELD", text, { value });
   }
 
-  /** Rejects with FAILED_PRECONDITION if another server does not know erasure. */
-  async requireAllErase(): Promise<void> {
-    const value = (await this.olderServers().catch(rethrowForClient)).join(", ");
-    if (value !== "")
-      throw refused("ERASURE_NEEDS_UPGRADE", `a version that cannot erase runs on ${value}`, { value });
-  }
 
   async #overwrite({ contextId, sequence }: EntryReference, signal: AbortSignal): Promise<void> {
     const { contexts, waits } = this.#parts;

@@ -44,7 +44,6 @@ export interface RetentionParts
   extends ExpiryParts, Pick<LedgerInside, "contexts" | "damage">, Pick<ScheduleParts, "pausing"> {
   readonly ledger: GroupLedger;
   readonly recorder: Recorder;
-  readonly requireAllErase: () => Promise<void>;
 }
 
 export interface RoundOptions {
@@ -55,7 +54,6 @@ export interface RoundOptions {
 
 interface Round extends RoundOptions {
   readonly failures: unknown[];
-  allErase?: Promise<void>;
 }
 
 /** Appends the record of an erasure. */
@@ -232,7 +230,6 @@ export class Retention {
   /** Calls `append` if this server is the one to do so. */
   async #record(round: Round, contextId: string, append: RecordErasure): Promise<Due> {
     if (round.signal.aborted || !(await round.peers.leads(contextId))) return nextRound;
-    await (round.allErase ??= this.#parts.requireAllErase());
     try {
       return await append();
     } catch (error) {

@@ -77,7 +77,7 @@ function leadingIn(share: Share, rule: RetentionRule, peers: RetentionPeers): Re
   };
 }
 
-/** Checks the hidden contexts once, and every hour those that have changed, because an older server on the same database may hide more. */
+/** Checks the hidden contexts once. One with a pending erasure is checked in a later round. */
 export function startRelisting({
   local,
   peers,

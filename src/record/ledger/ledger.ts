@@ -176,7 +176,6 @@ export class Ledger implements LedgerApi {
     const reader = (this.#reader = new Reader({ store, contexts, clock, damage, cache }));
     const shared = { store, contexts, committer, reader, clock, hasher };
     this.#snapshots = new Snapshots({ ...shared, zstd });
-    const requireAllErase = (): Promise<void> => this.erasures.requireAllErase();
     const verification = new Verification({
       ...shared,
       damage,
@@ -199,7 +198,7 @@ export class Ledger implements LedgerApi {
       cache,
       proofs,
       watches,
-      loader: new Loader({ ...shared, zstd, inflate, requireAllErase }),
+      loader: new Loader({ ...shared, zstd, inflate }),
       advanced: (state, rows) => heads.advanced(state, rows),
     };
     this.order = new LocalOrder({ ...shared, watches });

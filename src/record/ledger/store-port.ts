@@ -472,8 +472,6 @@ export interface OtherWriters {
    * so itself.
    */
   beginReading(): () => Promise<void>;
-  /** Returns the names of live servers that do not know erasure. Rejects with StoreError. */
-  olderServers(): Promise<readonly string[]>;
   /** Called once, before the ledger uses the store. */
   tell(news: StoreNews): void;
 }

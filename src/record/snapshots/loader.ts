@@ -66,8 +66,6 @@ export interface LoaderParts extends Pick<
   readonly reader: Reader;
   readonly zstd: Zstd;
   readonly inflate: Inflate;
-  /** Rejects with FAILED_PRECONDITION if another server does not know erasure. */
-  readonly requireAllErase: () => Promise<void>;
 }
 
 export class Loader {
@@ -121,7 +119,6 @@ class Load {
   #differsAt: number | undefined;
   #isPublishing = false;
   #overtaken: LedgerError | undefined;
-  #allErase: Promise<void> | undefined;
 
   constructor(parts: LoaderParts, state: ContextState, input: LoadInput, hold: () => void) {
     this.#parts = parts;
@@ -224,7 +221,6 @@ class Load {
         const text = `entry ${entry.sequence} of the snapshot erases entries that context ${quote(this.#state.id)} has`;
         throw refused("SNAPSHOT_ERASES", text, { field: "snapshot", sequence: entry.sequence });
       }
-      await (this.#allErase ??= this.#parts.requireAllErase());
     }
   }
 

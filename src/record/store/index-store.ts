@@ -50,8 +50,6 @@ export interface IndexStore {
     rows: readonly SegmentRow[],
     purpose?: StagePurpose,
   ): Promise<boolean>;
-  /** True while the store is shared with a server that would take a patched segment for a damaged one. */
-  needsWholeSegments?(): Promise<boolean>;
   /** Replaces the manifest. Returns false, and writes nothing, if the index has another version. */
   publish(index: string, version: number, manifest: Uint8Array): Promise<boolean>;
   /** Returns the segments that have rows, whether a manifest names them or not. */

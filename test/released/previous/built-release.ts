@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { Release } from "../../../scripts/record-release/release.ts";
 import { exclusively } from "../../../scripts/steps/exclusively.ts";
-import { bun, projectRoot } from "../../../scripts/steps/project.ts";
+import { projectRoot } from "../../../scripts/steps/project.ts";
 import { outputOf } from "../../../scripts/steps/run.ts";
 import { findCommit } from "../../../scripts/test-released/last-release.ts";
 
@@ -35,6 +35,7 @@ async function build({ checkout, executable }: Release, commit: string): Promise
     rmSync(checkout, { recursive: true, force: true });
     await outputOf(["git", "clone", "--shared", "--no-checkout", projectRoot, checkout]);
     await outputOf(["git", "checkout", "--detach", commit], { cwd: checkout });
-    await outputOf([bun, "scripts/build.ts"], { cwd: checkout });
+    // The executable contains the Bun that builds it, and the script names the release's own.
+    await outputOf(["npm", "run", "build"], { cwd: checkout });
   });
 }

@@ -1,16 +1,13 @@
 /**
- * Reads the current items below a prefix, without the index. The server finds them. For version 0.3.0, which cannot, all versions are
- * read.
+ * Reads the current items below a prefix, without the index. The server finds them.
  *
  * @module
  */
 
 import { isSilentNodesGap } from "../../../core/parsed-sentences.ts";
-import { type LatestOptions, type LedgerClient, readFailure } from "../../../client/index.ts";
+import type { LatestOptions, LedgerClient } from "../../../client/index.ts";
 import { firstDefined } from "../../concurrently.ts";
-import { erasureKey } from "../../erase.ts";
 import { pastDeadline } from "./expiry.ts";
-import { currentItem } from "./items.ts";
 import {
   hasKind,
   itemKinds,
@@ -34,19 +31,6 @@ export interface ItemSelection {
 const states = { "meta.kind": stateKinds };
 const pageEntriesMax = 1000;
 
-/** Returns the newest first. */
-export async function currentItems(
-  selection: ItemSelection,
-  offset = 0,
-  limit = Infinity,
-): Promise<Located[]> {
-  try {
-    return await fromServer(selection, offset, limit);
-  } catch (error) {
-    if (readFailure(error).code !== "UNIMPLEMENTED") throw error;
-    return (await fromVersions(selection, offset + limit)).slice(offset);
-  }
-}
 
 /** Tells if the server knows that fewer than `count` items are to be read. */
 export async function areFewer(selection: ItemSelection, count: number): Promise<boolean> {
@@ -56,7 +40,8 @@ export async function areFewer(selection: ItemSelection, count: number): Promise
   return last?.length === 0;
 }
 
-async function fromServer(selection: ItemSelection, offset: number, limit: number): Promise<Located[]> {
+/** Returns the newest first. */
+export async function currentItems(selection: ItemSelection, offset = 0, limit = Infinity): Promise<Located[]> {
   // The server can pass over items only if none of them may fail here.
   const expired = { where: pastDeadline(), limit: 1, payloads: false };
   const skips =
@@ -79,30 +64,6 @@ async function latest({ ledger, prefix, where }: ItemSelection, options: LatestO
   return entries.map(({ contextId, entry }) => ({ context: contextId, entry }));
 }
 
-async function fromVersions(selection: ItemSelection, wanted: number): Promise<Located[]> {
-  const { ledger, prefix } = selection;
-  const current = new Map<string, Located>();
-  const lastSequences = new Map<string, bigint>();
-  for await (const { contextId: context, entry } of ledger.scan({
-    prefix,
-    where: states,
-    keepParts: true,
-    onGap,
-  })) {
-    lastSequences.set(context, entry.sequence);
-    current.set(itemNameOf({ context, entry }), { context, entry });
-  }
-  const erasures = new Map<string, ReturnType<LedgerClient["last"]>>();
-  return await firstDefined(distinctItems([...current.values()]), wanted, async ({ context, entry }) => {
-    if ((await ifWanted(selection, { context, entry })) === undefined) return undefined;
-    // A deletion can erase a newer version after an older one was read. Its record then follows all that was read of the context.
-    const later = { key: erasureKey, after: lastSequences.get(context) ?? 0n, limit: 1 };
-    if (!erasures.has(context)) erasures.set(context, ledger.last(context, later));
-    if ((await erasures.get(context))?.length === 0) return { context, entry };
-    const now = await currentItem(ledger, context, entry.key);
-    return now && (await ifWanted(selection, { context, entry: now }));
-  });
-}
 
 export async function ifWanted(
   { storePrefix, passes }: ItemSelection,

@@ -66,7 +66,7 @@ export async function* notedChatsOf(
       for (const { id } of halves) met.add(id);
     }
   }
-  for (const note of (await port.links?.notesOfUser(user)) ?? []) {
+  for (const note of await port.links.notesOfUser(user)) {
     const [half] = note.halves;
     if (half !== undefined && !met.has(half.id)) yield* newChatsIn(await kinOf(port, half.id));
   }
@@ -78,7 +78,7 @@ export async function* notedChatsOf(
     if (isNew || unplanned.length > 0)
       yield { id, kin: { namesakes, notes: isNew ? [...notes, note] : notes, stays: unplanned } };
   }
-  if (prefix === "" || port.links === undefined) return;
+  if (prefix === "") return;
 
   const traced = await port.links.tracedAloneOf(user);
   if (traced === undefined)

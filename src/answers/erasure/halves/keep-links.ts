@@ -12,13 +12,13 @@ import { hasHalf, isStored, type Note, type StoredNote } from "./note.ts";
 /** Returns the added notes. A note that fails, as on a full disk, does not stop the erasure. */
 export async function noteChats(erasure: Erasure, chats: readonly Chat[]): Promise<StoredNote[]> {
   const { port, notices } = erasure;
-  await unlessMarkFails(erasure, port.links?.marks.begin(erasure, chats));
+  await unlessMarkFails(erasure, port.links.marks.begin(erasure, chats));
   const notes: (StoredNote | undefined)[] = [];
   try {
     for (const chat of chats) {
-      for (const note of chat.notes) if (!isStored(note)) notes.push(await port.links?.add(note));
-      for (const note of notesOnKeptTraces(chat)) if (!isStored(note)) await port.links?.add(note);
-      if (chat.currentId !== undefined) notes.push(await port.links?.noteChat(chat.currentId));
+      for (const note of chat.notes) if (!isStored(note)) notes.push(await port.links.add(note));
+      for (const note of notesOnKeptTraces(chat)) if (!isStored(note)) await port.links.add(note);
+      if (chat.currentId !== undefined) notes.push(await port.links.noteChat(chat.currentId));
     }
   } catch (error) {
     port.signal.throwIfAborted();
@@ -59,7 +59,7 @@ export async function reportHiddenHalves(
   added: readonly StoredNote[],
 ): Promise<void> {
   for (const note of storedNotesOf(chats, added))
-    if (await erasure.port.links?.hasHiddenHalf(note))
+    if (await erasure.port.links.hasHiddenHalf(note))
       reportDeniedHalf(
         erasure,
         "a chat is both stored and traced, and the part that this token may not read stays; repeat the erasure with the scopes for both",
@@ -79,16 +79,16 @@ export async function releaseNotes(
   added: readonly StoredNote[],
 ): Promise<void> {
   const { port } = erasure;
-  await unlessMarkFails(erasure, port.links?.marks.end());
+  await unlessMarkFails(erasure, port.links.marks.end());
   const settled = port.gaps.size > 0 ? [] : chats.flatMap(settledIdsOf);
   const shared = chats.flatMap(({ plans }) => plans).filter(({ sparedTurns }) => sparedTurns !== undefined);
   try {
-    await port.links?.release(
+    await port.links.release(
       storedNotesOf(chats, added),
       new Set(settled),
       shared.map(({ id }) => id),
     );
-    await port.links?.release(
+    await port.links.release(
       chats.flatMap(({ otherNotes }) => otherNotes.filter(isStored)),
       new Set(),
     );

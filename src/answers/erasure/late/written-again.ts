@@ -43,7 +43,7 @@ export async function* writtenAgain(
   user: string,
 ): AsyncGenerator<WrittenAgain, void> {
   const application = new Application(prefix, []);
-  for (const lead of (await port.links?.marks.leadsOf(digestOf(user), port.gaps)) ?? []) {
+  for (const lead of await port.links.marks.leadsOf(digestOf(user), port.gaps)) {
     const { contextId, role, service } = lead;
     const folder = service === undefined ? contextId.replace(/[^/]*$/, "") : `${service}/`;
     const isInPrefix = contextId.startsWith(prefix);
@@ -86,7 +86,7 @@ async function follow(
 async function lateHalvesOf(port: ErasurePort, lead: Lead): Promise<Stay[]> {
   const { contextId: id, role, source, atMs, unrelated } = lead;
   if (role === "stored" && unrelated === undefined) return [];
-  const rows = (await port.links?.namesakesOf(id)) ?? [];
+  const rows = await port.links.namesakesOf(id);
   const near = role === "stored" ? oppositesOf({ id, source }, rows) : rows.filter((row) => row.id === id);
   return near
     .filter((row) => isTraced(row) && row.users.length === 0 && unrelated?.includes(row.id) !== true)
@@ -98,7 +98,7 @@ async function lateHalvesOf(port: ErasurePort, lead: Lead): Promise<Stay[]> {
 
 /** Returns the stored chats that have the name and tenant of a traced conversation, name no user, and are no later use of the id. */
 async function storedChatsOf(port: ErasurePort, { contextId, atMs }: Lead): Promise<string[]> {
-  const rows = (await port.links?.namesakesOf(contextId)) ?? [];
+  const rows = await port.links.namesakesOf(contextId);
   const ids: string[] = [];
   for (const { id, users } of oppositesOf({ id: contextId, source: "otel" }, rows))
     if (

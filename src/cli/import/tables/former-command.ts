@@ -52,10 +52,5 @@ export async function whyRowsStay(
 }
 
 async function scopesOf({ client, signal }: Session): Promise<Scopes> {
-  try {
-    return parseScopes((await client.access.whoAmI({ signal })).scopes);
-  } catch (error) {
-    if (readFailure(error).code === "UNIMPLEMENTED") return allScopes;
-    throw error;
-  }
+  return parseScopes((await client.access.whoAmI({ signal })).scopes);
 }

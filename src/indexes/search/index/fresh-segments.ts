@@ -42,7 +42,7 @@ interface FreshSet {
   readonly expiresMs: number;
 }
 
-/** A server of an older version erases without changing the generation, so no segment lives long. */
+/** The segments hold stored text, and memory that an idle server should give back. */
 const lifeMs = 5000;
 const scopesMax = 64;
 const piecesMax = 16;

@@ -78,13 +78,6 @@ export function erasureNews(query: Query, erased: StoreNews["erased"]): () => Pr
   });
 }
 
-/** Returns the names of the live servers whose program lacks the step. */
-export async function olderServers(query: Query): Promise<string[]> {
-  const rows = await query<[string]>(
-    "SELECT s.description FROM ledger.server s JOIN ledger.process p USING (id) WHERE p.step < 6 ORDER BY s.since",
-  );
-  return rows.map(([description]) => (JSON.parse(description) as { name: string }).name);
-}
 
 const leftoversSql = `SELECT log FROM ledger.staging s
   WHERE EXISTS (SELECT FROM ledger.replaced r WHERE r.log = s.log) OR process NOT IN (SELECT id FROM ledger.process)`;

@@ -21,8 +21,6 @@ const dropSql = `SELECT ledger.drop_index_rows($1, $2, $3)
 /** Far more than other servers publish during a drop, and far less than a promotion adds. */
 const laterVersionsMax = 1_000_000;
 const stateSql = `SELECT version, manifest, ${inheritanceColumns} FROM ledger.index_state WHERE name = $1`;
-const olderServerSql =
-  "SELECT EXISTS (SELECT FROM ledger.server WHERE description::json -> 'readsPatches' IS NULL)";
 const rowsSql = "SELECT * FROM ledger.index_rows($1, $2, $3)";
 
 /** Its statements wait for no disk and no standby. */
@@ -44,7 +42,6 @@ export function postgresIndexes(query: Query): IndexStore {
       }
       return true;
     },
-    needsWholeSegments: () => ask(olderServerSql),
     publish: (index, version, manifest) => ask(publishSql, index, version, manifest, randomUUID()),
     segments: async (index) =>
       (await query<[bigint]>("SELECT ledger.index_segments($1)", index)).map(([segment]) => Number(segment)),

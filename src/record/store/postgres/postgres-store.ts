@@ -31,7 +31,7 @@ import type { Query } from "./connection.ts";
 import { postgresConsumers } from "./consumers.ts";
 import { Database, type Deadlines } from "./database.ts";
 import type { PostgresAddress } from "./endpoints.ts";
-import { compact, erase, erasureNews, olderServers, remnants, wipe } from "./erasure.ts";
+import { compact, erase, erasureNews, remnants, wipe } from "./erasure.ts";
 import { Hints } from "./hints.ts";
 import { postgresIndexes } from "./indexes.ts";
 import { failedOver } from "./inheritance.ts";
@@ -173,9 +173,6 @@ export class Postgres implements OtherWriters {
     this.#news = news;
   }
 
-  readonly olderServers: OtherWriters["olderServers"] = singleFlight(() =>
-    olderServers(this.#lane("signal")),
-  );
 
   beginReading(): () => Promise<void> {
     const { primary } = this.#presence;
@@ -424,7 +421,7 @@ export class Postgres implements OtherWriters {
     return Math.max(arrive === true ? pollMs.withHints : pollMs.without, restMs);
   }
 
-  /** Without this, heads would pile up until the next follower comes. Every server does it: the one with the upkeep may be older. */
+  /** Without this, heads would pile up until the next follower comes. */
   async #advance(order: PostgresOrder): Promise<number> {
     if (this.#presence.describe !== undefined) await order.advance();
     return beatMs;
