@@ -50,8 +50,7 @@ export function viewReader(connection: Parameters<typeof ledgerTransport>[0] & V
     const view = { ...question, version: viewVersion };
     const responses = await Array.fromAsync(service.readConversation({ contextId, view }, { signal }));
     const last = responses.at(-1)?.view;
-    if (last === undefined)
-      throw new Error("The answer has no view of the conversation.");
+    if (last === undefined) throw new Error("The answer has no view of the conversation.");
     return {
       ...last,
       pieces: responses.flatMap((each) => each.view?.pieces ?? []),

@@ -188,7 +188,6 @@ export const reasonTexts: {
       "name the key of its node; if you did, do not trust the backup",
     ],
     BACKUP_OF_OTHER_LEDGER: "the backup was taken from another ledger, or began with another node",
-    CAUSES_NEED_UPGRADE: "the append would pass a node whose version has no causes; nothing was written",
     CAUSE_DIFFERS: "a cause has another hash than the one given",
     CHAIN_INCOMPLETE: "verification: the evidence of a chain leaves causes unproven",
     CHECKPOINTS_MISMATCH: [
@@ -204,7 +203,6 @@ export const reasonTexts: {
     ENTRY_ERASED: ["the entry was erased", "read the erasure record that the message names"],
     ERASED_ROWS_HELD:
       "after a compaction, PostgreSQL still keeps erased rows for an older transaction or a standby",
-    ERASURE_NEEDS_UPGRADE: "a server runs a version that cannot erase",
     ERASURE_RECORDS_STAY: "the entry is an erasure record, and those are never erased",
     EVIDENCE_MISMATCH: [
       "verification: the part of the evidence in `field` does not match the rest",
@@ -243,7 +241,6 @@ export const reasonTexts: {
       "verification: the trusted timestamp is missing or fails its checks",
       "check `--timestamp-ca`, or get the evidence again after the next timestamp",
     ],
-    TOKENS_NEED_UPGRADE: "a server runs a version without tokens",
     TOO_FEW_HOLDERS: ["`min_copies` asks for more replicas than there are", "set it to at most `limit`"],
     WITNESSES_OFF: "the server has no witnesses or timestamp authority for this request",
   },

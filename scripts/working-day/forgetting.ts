@@ -87,7 +87,6 @@ export class Forgetting {
   async #erase(person: Person, mayBeIncomplete: boolean): Promise<boolean> {
     const { ledger, outages, journal } = this.#settings;
     const { id } = person;
-    const meetsOldServer = this.#hasOldServer();
     const hasLackedNode = outages.watch();
     const startMs = Date.now();
     try {
@@ -101,10 +100,8 @@ export class Forgetting {
         journal.differ(`the erasure of ${id} names other users: ${otherUsers.join(", ")}`);
       return true;
     } catch (error) {
-      const { code, reason } = readFailure(error);
-      // A node of 0.6.0 that is stopping takes its outdated replica for another history.
-      const isOfOldNode = meetsOldServer && reason === "HISTORY_REPLACED";
-      if (hasLackedNode() && (code === "UNAVAILABLE" || isOfOldNode)) {
+      const { code } = readFailure(error);
+      if (hasLackedNode() && code === "UNAVAILABLE") {
         journal.record(`incomplete for ${id} without a node: ${String(error)}`);
         journal.count("  erased again after a node was away");
         await outages.untilOver();

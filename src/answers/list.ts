@@ -5,7 +5,6 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import { listFilters } from "../core/filters/tables.ts";
 import type { Backlog } from "../indexes/catalog/catalog-port.ts";
 import { openRows, type RowSource } from "../indexes/catalog/row-source.ts";
 import { rowsBehindOf } from "../indexes/catalog/rows-behind.ts";

@@ -1,7 +1,6 @@
 import { createClient, type Transport } from "@connectrpc/connect";
 import type { BackupServer } from "../record/backup/backup-tools.ts";
 import { defaultBackoff } from "../client/backoff.ts";
-import { readFailure } from "../client/failure.ts";
 import { withRetries } from "../client/retry.ts";
 import { ledgerTransport } from "../client/transport.ts";
 import { BackupService } from "../gen/converge/ledger/v1/backup_pb.ts";

@@ -33,8 +33,7 @@ const unknownNamesText =
 
 /** Takes the problems of the conversations that lack text. No setting helps spans that a program writes itself. */
 export function notRecordedTextFor(problems: readonly string[]): string {
-  const hasOwnNames = (problem: string): boolean =>
-    problem.includes("no known instrumentation");
+  const hasOwnNames = (problem: string): boolean => problem.includes("no known instrumentation");
   return problems.every(hasOwnNames) ? unknownNamesText : notRecordedText;
 }
 

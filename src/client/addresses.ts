@@ -53,7 +53,6 @@ export class AddressRotation {
   }
 }
 
-
 /**
  * Returns a fetch that sends what is meant for the first address to the one that answered last. When a connection fails, or a proxy
  * says that its server is away, the next call goes to the next address.

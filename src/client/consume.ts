@@ -125,7 +125,6 @@ async function savedCursor(
   return cursor;
 }
 
-
 function warnOfErased({ message }: ErasedNotice): void {
   // oxlint-disable-next-line no-console -- nobody else would learn of the loss
   console.warn(`converge-ledger: ${message} (at most one warning a minute; onErased gets all)`);

@@ -23,10 +23,7 @@ export interface ConsumerCalls {
   delete(name: string, options?: CallOptions): Promise<boolean>;
 }
 
-export function consumerCalls(
-  service: Client<typeof ConsumerService>,
-  call: SendCall,
-): ConsumerCalls {
+export function consumerCalls(service: Client<typeof ConsumerService>, call: SendCall): ConsumerCalls {
   return {
     async *list({ signal } = {}) {
       for (let startAfter: string | undefined = ""; startAfter !== undefined;) {
@@ -51,4 +48,3 @@ export function consumerCalls(
     },
   };
 }
-

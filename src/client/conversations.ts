@@ -127,7 +127,6 @@ export interface ConversationCalls {
   ): Promise<SealedExtract>;
 }
 
-
 export function conversationCalls(
   service: Client<typeof wire.ConversationService>,
   call: SendCall,
@@ -199,7 +198,6 @@ export function filterFields<Table extends FilterTable>(table: Table, options: o
   return requestOf(table, values);
 }
 
-
 export function readableTranscript(responses: readonly wire.ReadConversationResponse[]): Transcript {
   const [first] = responses;
   if (first?.summary === undefined) throw new Error("the answer does not describe a conversation");
@@ -231,4 +229,3 @@ function noHalves(error: unknown): HalfList {
   if (readFailure(error).reason === "CONVERSATION_NOT_FOUND") return { halves: [], gaps: [] };
   throw error;
 }
-

@@ -9,7 +9,6 @@ import { type EventStream, streamEvents } from "./event-stream.ts";
 
 export type ErasureStream = Pick<EventStream<ErasureEvent>, "open" | "policy" | "restarts">;
 
-
 /** Yields the events up to the outcome, or throws. The policy's `timeoutMs` bounds all attempts together. */
 export function streamErasure(
   stream: ErasureStream,

@@ -47,7 +47,6 @@ const optionTypes: OptionTypes = {
 const safePath = /^(?:[a-z\d][a-z\d-]{0,99}\/)?[a-z\d][a-z\d-]{0,99}\.[a-z\d]{1,8}$/i;
 const windowsDevice = /(?:^|\/)(?:con|prn|aux|nul|com\d|lpt\d)[./]/i;
 
-
 export function exportCalls(service: Client<typeof ErasureService>, policy: RetryPolicy): ExportCalls {
   return {
     async exportUser(user, write, options) {

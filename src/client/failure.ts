@@ -66,7 +66,6 @@ export function readFailure(thrown: unknown): Failure {
   return { ...common, transient, reason: info.reason, ...known };
 }
 
-
 /** A watch obeys any wait, so a mistaken header must not stop it for days. */
 const retryAfterMsMax = 3_600_000;
 

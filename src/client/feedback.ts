@@ -69,5 +69,3 @@ export function feedbackCalls(service: Client<typeof FeedbackService>, call: Sen
     },
   };
 }
-
-

@@ -129,4 +129,3 @@ async function* inputsOf(
     ended.abort();
   }
 }
-

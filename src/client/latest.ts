@@ -32,7 +32,6 @@ export interface LatestPage {
   readonly nextPageToken: string;
 }
 
-
 /** Joins the server's pages until the limit is reached. */
 export async function latest(
   options: LatestOptions,

@@ -320,9 +320,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
       const [added, appending] = readAppend(given);
       const { signal, proof = false, minCopies = 0, salt = false, causes } = checkedAppendOptions(appending);
       const request = { ...entryMessage(added, causes), contextId, proof, minCopies, salt };
-      const answer = await call(signal, (how) =>
-        contexts.append(request, how),
-      );
+      const answer = await call(signal, (how) => contexts.append(request, how));
       const entry = ledgerEntry(answer.entry ?? create(EntrySchema), contextId);
       acknowledged.note(contextId, entry.sequence);
       return { ...answer, entry };

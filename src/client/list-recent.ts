@@ -38,4 +38,3 @@ export async function listRecent(
   } while (pageToken !== "" && contexts.length < limit);
   return { contexts, nextPageToken: pageToken, unanswered: [...unanswered] };
 }
-

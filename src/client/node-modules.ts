@@ -31,8 +31,6 @@ export interface NodeSocket extends NodeDuplex {
   unref(): this;
 }
 
-
-
 interface NodeModules {
   "node:net": { connect(options: object): NodeSocket; isIP(host: string): number };
   "node:process": { readonly env: Readonly<Record<string, string | undefined>> };

@@ -66,5 +66,3 @@ export function priceCalls(service: Client<typeof wire.PriceService>, call: Send
     },
   };
 }
-
-

@@ -5,7 +5,6 @@ import { readFailure } from "./failure.ts";
 import { pageBytes, type PageRange, type PageRequest } from "./read-pages.ts";
 import { isBehind } from "./replaced-history.ts";
 
-
 /**
  * Reads entries, the newest first, one page at a time. Fails with HISTORY_REPLACED if the entries before a page are not those that
  * were read any more.
@@ -48,4 +47,3 @@ async function checkCursor(
     if (!isBehind(readFailure(error))) throw error;
   }
 }
-

@@ -5,9 +5,9 @@ import type { Failure } from "./failure.ts";
  * copy; undefined if a call failed for another reason.
  */
 export function beginsAgainAfter({ reason, sequence }: Failure): bigint | undefined {
-  if (reason === "HISTORY_REPLACED") return BigInt(sequence ?? 0);
-  // The entries up to there were of another history. Older servers name their newest entry, after which some would be missed.
-  return reason === "SEQUENCE_ABOVE_HEAD" && sequence !== undefined ? 0n : undefined;
+  const isGone =
+    reason === "HISTORY_REPLACED" || (reason === "SEQUENCE_ABOVE_HEAD" && sequence !== undefined);
+  return isGone ? BigInt(sequence ?? 0) : undefined;
 }
 
 /** Tells if only the copy that answered lacks the cursor's entry, so that another may go on after it. */

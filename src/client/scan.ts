@@ -105,4 +105,3 @@ export function gapTeller({ onGap }: GapOptions): (gaps: readonly string[]) => v
     }
   };
 }
-

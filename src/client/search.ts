@@ -118,7 +118,6 @@ function checkedId(option: string, id: string | undefined): string {
   return id ?? "";
 }
 
-
 function searchHit(hit: SearchHitMessage): SearchHit {
   const { contextId, conversation, title, user, score, replacedBy, retired } = hit;
   return {

@@ -58,4 +58,3 @@ export function usageCalls(service: Client<typeof wire.UsageService>, call: Send
     },
   };
 }
-

@@ -105,6 +105,8 @@ export class WatchAllReader {
     return { after: this.#orderCursor, positions, onlyNew: this.#onlyNew };
   }
 
+  /** Yields the items of a message. The reader's position moves as they are taken. */
+  *read(message: FollowContextsResponse): Generator<ReadItem, void> {
     for (const { event, cursor, erased } of message.events) {
       const notice = this.#reportsErased && erased !== undefined ? erasedEvent(erased) : undefined;
       if (cursor === "") {
@@ -138,9 +140,6 @@ export class WatchAllReader {
       const { sequence, contentHash } = event.value.entry;
       const token = encodeResumeToken(Number(sequence), contentHash);
       this.#positions.set(event.value.contextId, { sequence, token });
-    } else if (event.case === "position") {
-      const { contextId, sequence, resumeToken } = event.value;
-      this.#positions.set(contextId, { sequence, token: resumeToken });
     } else if (event.case === "reset") {
       this.#positions.set(event.value.contextId, { sequence: event.value.sequence, token: undefined });
     } else if (event.case === "failure") {
@@ -174,13 +173,11 @@ export class WatchAllReader {
         if (this.#wasCaughtUp) return undefined;
         this.#wasCaughtUp = true;
         return { kind: "caught-up" };
-      case "position":
       case "heartbeat":
       case undefined:
         return undefined;
     }
   }
-
 }
 
 function erasedEvent({

@@ -42,7 +42,6 @@ export interface WatchAllOptions {
 /** The calls that a watch makes. */
 export type WatchAllCalls = Pick<Client<typeof LedgerService>, "followContexts">;
 
-
 /**
  * Returns the items of all contexts below a prefix until the signal is aborted or the server refuses.
  * Throws TypeError for what is no cursor.

@@ -8,8 +8,6 @@ import { ReplicaCensus } from "./forwarding/replica-census.ts";
 import { ClusterGroups } from "./groups/cluster-groups.ts";
 import type { GossipCluster } from "./membership/gossip-cluster.ts";
 import type { KeyHolder } from "./membership/key-holder.ts";
-import type { Member } from "./membership/member.ts";
-import { catalogProtocol } from "./peers/hello.ts";
 import { PeerNetwork } from "./peers/peer-network.ts";
 import { type CountsAsNode, peerAddressOf, type PeerHandlers } from "./peers/peers.ts";
 import { Relays } from "./peers/relays.ts";
@@ -113,7 +111,7 @@ export class ClusterNode {
       local,
       store: server.ledgerParts.store,
       ledger: () => this.ledger,
-      isPaused: () => cluster.hasLeft || cluster.members().some(lacksCatalog),
+      isPaused: () => cluster.hasLeft,
     });
     this.erasures = new ClusterErasures(parts, local, this.catalog);
     const ownRows = sqliteConsumers(server.ledgerParts.store, (change) => local.commitConsumer(change));
@@ -324,10 +322,6 @@ export class ClusterNode {
       },
     };
   }
-}
-
-function lacksCatalog({ state, tags: { nodeId, protocolMax = catalogProtocol } }: Member): boolean {
-  return state !== "left" && nodeId !== undefined && protocolMax < catalogProtocol;
 }
 
 function restarting(): LedgerError {

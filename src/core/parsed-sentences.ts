@@ -54,14 +54,10 @@ export function reservedNameRefusal(name: string): string {
   return `metadata name ${quote(name)} begins with "converge-ledger/", which is reserved`;
 }
 
-
 /** Without its last two words, a client of 0.7.0 would say that the server is too old. */
 export function emptyFilterRefusal(field: string): string {
   return `the filter on ${quote(field)} has no value to match`;
 }
-
-
-
 
 /** Ends the refusal of telemetry that the token does not cover. */
 export const prefixAdvice = "name a prefix that it covers in the header Ledger-Prefix";

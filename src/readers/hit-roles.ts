@@ -40,7 +40,7 @@ export function isPreferred(hit: Found): boolean {
   return !isOfTranscript(hit) || talkRoles.has(roleOf(hit));
 }
 
-/** A server of version 0.4.0 names no conversations. */
+/** A hit outside the listed conversations names none. */
 export function conversationOf({ conversation, context }: SearchHit): string {
   return conversation ?? context.replace(subagentSuffix, "");
 }

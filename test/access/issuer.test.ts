@@ -143,15 +143,6 @@ test("descendants are revoked before the revocation is answered", async () => {
   expect(child.state).toBe("revoked");
 });
 
-test("no token is issued beside a server without tokens", async () => {
-  const { issuer, admin, olderServers } = tokenWorld();
-  olderServers.push("node-1");
-  expect(await factsOf(issuer.issue(admin, "t", ["read:a"], 0))).toMatchObject({
-    reason: "TOKENS_NEED_UPGRADE",
-    value: "node-1",
-  });
-});
-
 test("a token that cannot be read back is not handed out", async () => {
   const { issuer, admin, register } = tokenWorld();
   spyOn(register, "refresh").mockResolvedValue(undefined);

@@ -26,7 +26,7 @@ async function beforeFailover() {
   const keeper = new RevocationKeeper({ ...parts, log: { warn() {} }, register: () => register });
   const notices = { raise() {}, clear() {} };
   const register: Register = new Register({ ...parts, notices, keeper, inherited: async () => 0 });
-  const issuer = new Issuer({ ledger, register, keeper, charges: noCharges, olderServers: async () => [] });
+  const issuer = new Issuer({ ledger, register, keeper, charges: noCharges });
   return {
     ...{ primary, standby, clock, register, keeper },
     revoke: () => issuer.revoke(admin, id, 0, false),

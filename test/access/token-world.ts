@@ -28,7 +28,6 @@ export interface TokenWorld {
   /** The details of the notices that were raised. */
   readonly notices: readonly unknown[];
   /** The issuer takes these for servers without tokens. */
-  readonly olderServers: string[];
   readonly admin: Pass;
 }
 
@@ -45,7 +44,6 @@ export function tokenWorld(
   const clock = new ClockWithoutPauses();
   const draining = new AbortController();
   const notices: unknown[] = [];
-  const olderServers: string[] = [];
   const register = new Register({
     ledger,
     clock,
@@ -53,9 +51,9 @@ export function tokenWorld(
     inherited: async () => 0,
     draining: draining.signal,
   });
-  const issuer = new Issuer({ ledger, register, charges, olderServers: async () => olderServers });
+  const issuer = new Issuer({ ledger, register, charges });
   const admin = passOf(ledger, anonymous);
-  return { ledger, clock, register, issuer, draining, notices, olderServers, admin };
+  return { ledger, clock, register, issuer, draining, notices, admin };
 }
 
 export function callerWith(scopes: readonly string[], more: Partial<Caller> = {}): Caller {

@@ -1,27 +1,18 @@
 import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { inspect } from "node:util";
-import { Code, ConnectError, type Interceptor } from "@connectrpc/connect";
 import * as fc from "fast-check";
 import { readReference } from "../../src/client/causes.ts";
-import {
-  createLedgerClient,
-  type EntryReference,
-  type LedgerClient,
-  type NewEntry,
-  readFailure,
-} from "../../src/client/index.ts";
+import type { EntryReference, LedgerClient, NewEntry } from "../../src/client/index.ts";
 import { createVerifiedClient } from "../../src/client/verified-client.ts";
 import { hex } from "../../src/core/hex.ts";
-import { refused } from "../../src/core/reasons.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
-import { toConnectError } from "../../src/api/rpc/connect-error.ts";
 import { clientOf, outcome, startGuarded } from "../access/guarded-server.ts";
 import { patienceMs } from "../support/until.ts";
 
 setDefaultTimeout(4 * patienceMs);
 const server = await startGuarded();
 afterAll(() => server[Symbol.asyncDispose]());
-const { url, admin: ledger, adminToken: token } = server;
+const { admin: ledger } = server;
 const hasher = await loadHasher();
 const causesName = "converge-ledger/causes";
 const large = new Uint8Array(4 * 1024 * 1024 + 1);
@@ -233,30 +224,6 @@ test("why returns the graph, its states and its bounds", async () => {
   await expect(ledger.why(act, { limit: 0 })).rejects.toThrow(
     "limit is 0: give a whole number from 1 to 10000",
   );
-});
-
-test("a server without causes is named, and stores nothing", async () => {
-  const released: Interceptor = (next) => (request) => {
-    if (request.method.name === "WalkCauses") throw new ConnectError("", Code.Unimplemented);
-    if (!inspect(request.message, { depth: 4, maxArrayLength: 8 }).includes(causesName)) return next(request);
-    const text = `metadata name "${causesName}" begins with "converge-ledger/", which is reserved`;
-    const { rawMessage, code, details } = toConnectError(refused("METADATA_NAME_RESERVED", text));
-    throw new ConnectError(rawMessage, code, undefined, details as []);
-  };
-  const old = createLedgerClient({ url, token, interceptors: [released] });
-  const options = { causes: ["facts@1"] };
-  for (const call of [
-    () => old.append("old", "k", "", options),
-    () => old.appendBatch("old", entries(2), options),
-    () => old.put("old", "k", aboveBatch, options),
-    () => old.why("facts@1"),
-  ])
-    expect(await call().catch(readFailure)).toMatchObject({
-      code: "UNIMPLEMENTED",
-      message: expect.stringContaining("update it"),
-    });
-  expect(await ledger.last("old")).toEqual([]);
-  await old.append("old", "k", "", { metadata: { [causesName]: "passed on" } });
 });
 
 describe("the verifying client", () => {

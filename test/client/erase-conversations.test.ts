@@ -127,11 +127,6 @@ test("heartbeats fill the silence of a slow step", async () => {
   expect(kinds).toEqual([undefined, undefined, "outcome"]);
 });
 
-test("an older server is named", async () => {
-  const older = createLedgerClient({ url, fetch: async () => new Response(null, { status: 404 }) });
-  await expect(older.eraseConversation("a")).rejects.toThrow("0.4.0 or older");
-});
-
 test("timeoutMs bounds the whole stream", async () => {
   const step = Promise.withResolvers<void>();
   calls = [[planned("a"), () => step.promise]];

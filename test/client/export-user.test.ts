@@ -75,12 +75,3 @@ test.each<unknown>([
     TypeError,
   );
 });
-
-test("a server without the call is named as too old", async () => {
-  using older = Bun.serve({
-    hostname: "127.0.0.1",
-    port: 0,
-    fetch: () => new Response(null, { status: 404 }),
-  });
-  await expect(copyOf(createLedgerClient({ url: older.url.origin }), "42")).rejects.toThrow("0.5.0 or older");
-});

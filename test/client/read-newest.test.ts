@@ -7,7 +7,7 @@ import { startListeners } from "../support/ledger-listeners.ts";
 import { append } from "../support/ledger-world.ts";
 
 /** Returns a client of a context of 600 entries, every tenth with the key "rare", and what its server was asked. */
-function clientOf(server: "newer" | "older"): { client: LedgerClient; asked: GetRequest[] } {
+function clientOf(): { client: LedgerClient; asked: GetRequest[] } {
   const all = Array.from({ length: 600 }, (_, index) => ({
     sequence: BigInt(index + 1),
     key: index % 10 === 0 ? "rare" : "often",
@@ -17,9 +17,7 @@ function clientOf(server: "newer" | "older"): { client: LedgerClient; asked: Get
     router.service(ContextService, {
       get(request) {
         asked.push(request);
-        const isOlder = server === "older";
-        const newestFirst = request.newestFirst && !isOlder;
-        const before = isOlder ? 0n : request.beforeSequence;
+        const { newestFirst, beforeSequence: before } = request;
         const found = all.filter(
           ({ key, sequence }) =>
             (request.key === "" || key === request.key) &&
@@ -41,9 +39,9 @@ async function sequences(entries: AsyncIterable<{ readonly sequence: bigint }>):
   return all;
 }
 
-describe.each(["newer", "older"] as const)("with a server that is %s", (server) => {
+describe("in a context of 600 entries", () => {
   test("last() returns the last entries in order, of one key too", async () => {
-    const { client } = clientOf(server);
+    const { client } = clientOf();
     const last = async (...args: Parameters<typeof client.last>): Promise<number[]> =>
       (await client.last(...args)).map(({ sequence }) => Number(sequence));
     expect(await last("c", { limit: 3 })).toEqual([598, 599, 600]);
@@ -55,12 +53,12 @@ describe.each(["newer", "older"] as const)("with a server that is %s", (server) 
   });
 
   test("get() ends before a bound", async () => {
-    const { client } = clientOf(server);
+    const { client } = clientOf();
     expect(await sequences(client.get("c", { after: 2n, before: 5n }))).toEqual([3, 4]);
   });
 
   test("get() with newestFirst reads all of them, turned round", async () => {
-    const { client } = clientOf(server);
+    const { client } = clientOf();
     expect(await sequences(client.get("c", { newestFirst: true }))).toEqual(
       Array.from({ length: 600 }, (_, index) => 600 - index),
     );
@@ -70,7 +68,7 @@ describe.each(["newer", "older"] as const)("with a server that is %s", (server) 
 });
 
 test("last() takes one call", async () => {
-  const { client, asked } = clientOf("newer");
+  const { client, asked } = clientOf();
   await client.last("c", { key: "rare", limit: 5 });
   expect(asked).toHaveLength(1);
 });

@@ -14,7 +14,7 @@ import { ErrorInfoSchema } from "../../src/gen/google/rpc/error_details_pb.ts";
 import { fakeFetch } from "../support/fake-server.ts";
 
 const replaced = { reason: "HISTORY_REPLACED", sequence: "2" };
-const above = { reason: "SEQUENCE_ABOVE_HEAD", sequence: "7" };
+const above = { reason: "SEQUENCE_ABOVE_HEAD", sequence: "0" };
 const behind = { reason: "SEQUENCE_ABOVE_HEAD" };
 
 function refusal({ reason, sequence }: { reason: string; sequence?: string }): ConnectError {
@@ -52,7 +52,6 @@ function clientOf(error: ConnectError, requests: string[]): LedgerClient {
 
 test.each([
   [replaced, "reset 2", "entry 3", "after 2"],
-  // What older servers name is their newest entry; others before it are new too.
   [above, "reset 0", "entry 1", "after 0"],
 ])("a watch whose cursor is refused with %p begins again and says so", async (facts, reset, entry, from) => {
   const requests: string[] = [];

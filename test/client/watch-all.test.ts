@@ -12,8 +12,8 @@ import { createLedgerClient, type LedgerClient } from "../../src/client/ledger-c
 import type { WatchAllItem, WatchAllOptions } from "../../src/client/watch-all.ts";
 import {
   LedgerService,
-  type WatchContextsRequest,
-  WatchContextsResponseSchema,
+  type FollowContextsRequest,
+  FollowContextsResponseSchema,
 } from "../../src/gen/converge/ledger/v1/ledger_pb.ts";
 import { fakeFetch } from "../support/fake-server.ts";
 import { type Listening, startListeners } from "../support/ledger-listeners.ts";
@@ -110,16 +110,18 @@ describe("watchAll()", () => {
 
   test("does not go back in a context that could not be read when it began with what is new", async () => {
     await using server = await startListeners();
-    const requests: WatchContextsRequest[] = [];
+    const requests: FollowContextsRequest[] = [];
     const fetch = fakeFetch((router) => {
       router.service(LedgerService, {
-        async *watchContexts(request) {
+        async *followContexts(request) {
           requests.push(request);
           if (requests.length > 1) throw new ConnectError("enough", Code.InvalidArgument);
-          yield* [
-            create(WatchContextsResponseSchema, { event: { case: "failure", value: { contextId: "a/1" } } }),
-            create(WatchContextsResponseSchema, { event: { case: "caughtUp", value: {} } }),
-          ];
+          yield create(FollowContextsResponseSchema, {
+            events: [
+              { event: { case: "failure", value: { contextId: "a/1" } } },
+              { event: { case: "caughtUp", value: {} } },
+            ],
+          });
         },
       });
     });
@@ -150,26 +152,15 @@ describe("watchAll()", () => {
     expect(failure).toMatchObject({ code: "INVALID_ARGUMENT", reason: "POSITION_OUTSIDE_PREFIX" });
   });
 
-  test("finds the server that knows the call among older ones", async () => {
+  test("says what to do about a server that lacks the call", async () => {
     await using server = await startListeners();
-    const url = [1, 2].map((old) => `http://old${old}.test`).concat(`http://127.0.0.1:${server.httpPort}`);
-    const send = async (input: string | URL | Request, init?: RequestInit): Promise<Response> =>
-      (input instanceof Request ? input.url : input.toString()).startsWith("http://old")
-        ? new Response("not found", { status: 404 })
-        : fetch(input, init);
-    const [item] = await take(createLedgerClient({ url, fetch: send, backoff }), 1, {});
-    expect(item?.kind).toBe("caught-up");
-  });
-
-  test("says that a server is too old", async () => {
-    await using server = await startListeners();
-    const old = async (): Promise<Response> =>
+    const lacking = async (): Promise<Response> =>
       fetch(`http://127.0.0.1:${server.httpPort}/converge.x.v1.X/Y`, { method: "POST" });
-    const client = createLedgerClient({ url: "http://ledger.test", fetch: old });
-    const failure = readFailure(await take(client, 1, {}).catch((error: unknown) => error));
-    expect(failure.message).toContain("it is of an older version");
-    // The command line would say that no ledger answers.
-    expect(failure.httpStatus).toBeUndefined();
+    const client = createLedgerClient({ url: "http://ledger.test", fetch: lacking });
+    expect(await take(client, 1, {}).catch(readFailure)).toMatchObject({
+      code: "UNIMPLEMENTED",
+      message: expect.stringContaining("if the ledger lacks this call, update it"),
+    });
   });
 });
 

@@ -2,8 +2,6 @@ import { afterAll, describe, expect, test } from "bun:test";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import type { Page } from "playwright-core";
 import { createLedgerClient } from "../../src/client/ledger-client.ts";
-import { revisionOf } from "../../src/core/filters/request.ts";
-import { listFilters } from "../../src/core/filters/tables.ts";
 import {
   CountConversationsResponseSchema,
   ListConversationsRequestSchema,
@@ -145,7 +143,6 @@ describe.skipIf(lacksChromium)("the list of conversations (needs Chromium)", () 
       if (request.allowStale) return await route.continue();
       const backlog = create(ListConversationsResponseSchema, {
         nextPageToken: "later",
-        revision: revisionOf(listFilters),
       });
       const body = Buffer.from(toBinary(ListConversationsResponseSchema, backlog));
       await route.fulfill({ contentType: "application/proto", body });

@@ -46,23 +46,6 @@ describe("consume()", () => {
     });
   });
 
-  test("handles no entry where an older node leaves only WatchContexts, whose cursors cannot be saved", async () => {
-    await add("mixed/", "1");
-    const send = async (input: string | URL | Request, init?: RequestInit): Promise<Response> =>
-      (input instanceof Request ? input.url : String(input)).endsWith("/FollowContexts")
-        ? new Response("not found", { status: 404 })
-        : await fetch(input, init);
-    const handled: string[] = [];
-    const running = createLedgerClient({ url: server.url, fetch: send }).consume(
-      "mixed",
-      { prefix: "mixed/", untilCaughtUp: true },
-      ({ contextId }) => handled.push(contextId),
-    );
-    expect(String(await running.catch((error: unknown) => error))).toContain("upgrade all servers");
-    expect(handled).toEqual([]);
-    await ledger.consumers.delete("mixed");
-  });
-
   test("rejects with the handler's error, and begins with that entry the next time", async () => {
     await add("b/", "1", "2", "3");
     const mistake = new Error("mistake");

@@ -290,19 +290,6 @@ describe("the list", () => {
     ]);
   });
 
-  test("is refused by the client if the server would ignore a filter", async () => {
-    const headers = { "content-type": "application/proto" };
-    await using old = Bun.serve({
-      hostname: "127.0.0.1",
-      port: 0,
-      fetch: () => new Response("", { headers }),
-    });
-    const oldClient = createLedgerClient({ url: old.url.origin });
-    expect(await oldClient.conversations({ sort: "changed" })).toMatchObject({ conversations: [] });
-    for (const filter of [{ during: "1d" }, { waiting: true }, { sort: "tokens" }])
-      expect(await oldClient.conversations(filter).catch(String)).toContain("newer than 0.4.0");
-  });
-
   test("refuses wrong parameters", async () => {
     const wrong = {
       source: "langchain",

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "bun:test";
 import { emptyFilterOf, type FilterTable, filtersOf, type Interface } from "../../src/core/filters/filter.ts";
-import { ignoredFilterOf, requestOf, revisionOf } from "../../src/core/filters/request.ts";
+import { requestOf } from "../../src/core/filters/request.ts";
 import { listFilters, usageFilters } from "../../src/core/filters/tables.ts";
 
 const table = {
-  title: { kind: "text", help: "a title", ignoredUpTo: "0.10.0" },
+  title: { kind: "text", help: "a title" },
   madeAt: { kind: "time", field: "madeAtNs", help: "a time", http: { before: "title" } },
-  tag: { kind: "texts", field: "tags", help: "a tag", ignoredUpTo: "0.9.0", mcp: { help: "A tag." } },
+  tag: { kind: "texts", field: "tags", help: "a tag", mcp: { help: "A tag." } },
   whole: { kind: "flag", help: "whole ones", only: ["javascript"], default: true },
   near: { kind: "text", field: false, help: "a place", only: ["command"] },
 } as const satisfies FilterTable;
@@ -27,17 +27,6 @@ test("a request has every field, also of filters that are not given", () => {
     tags: ["b"],
     whole: false,
   });
-});
-
-test("each release that has added filters is a revision, which ignores those of later ones", () => {
-  const ignoredBy = (revision: number, values: object): unknown =>
-    ignoredFilterOf(table, requestOf(table, values), revision);
-  expect(revisionOf(table)).toBe(2);
-  expect(ignoredBy(0, { madeAt: 5n })).toBeUndefined();
-  expect(ignoredBy(0, { tag: "a" })).toEqual({ name: "tag", release: "0.9.0" });
-  expect(ignoredBy(1, { tag: "a" })).toBeUndefined();
-  expect(ignoredBy(1, { title: "a" })).toEqual({ name: "title", release: "0.10.0" });
-  expect(ignoredBy(2, { title: "a" })).toBeUndefined();
 });
 
 describe.each([

@@ -41,19 +41,10 @@ test("the notice of a provider without a price", () => {
 test("the refusal of a reserved name", () => {
   const message = sentences.reservedNameRefusal("converge-ledger/causes");
   expect(message).toStartWith('metadata name "converge-ledger/causes" ');
-  expect(sentences.refusesName(message, "converge-ledger/causes")).toBe(true);
-  expect(sentences.refusesName(message, "converge-ledger/cause")).toBe(false);
 });
 
-test("only version 0.3.0 seems to refuse comparisons", () => {
-  const { yes, no } = vectors.comparisons_refused;
-  expect([sentences.emptyFilterRefusal("json.total")]).toEqual(no);
-  expect([...yes, ...no].filter(sentences.refusesComparisons)).toEqual(yes);
-});
-
-test("only version 0.3.0 seems to refuse the fields of steps", () => {
-  expect(sentences.refusesStepFields('there is no field "step.tool"; use json.PATH or span.NAME')).toBe(true);
-  expect(sentences.refusesStepFields('there is no field "step.tol"; use one of step.tool')).toBe(false);
+test("the refusal of a filter without a value has the ending that clients of 0.7.0 look for", () => {
+  expect(sentences.emptyFilterRefusal("json.total")).toBe('the filter on "json.total" has no value to match');
 });
 
 test("the advice of a prefix for telemetry", () => {

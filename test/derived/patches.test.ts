@@ -83,10 +83,9 @@ test("a crash between the rows and the manifest costs no segment", async () => {
   expect([await hasWord(world, next, "secret"), next.logged]).toEqual([false, []]);
 });
 
-test.each(["an older server", "a full disk"])("with %s the whole segment is rewritten", async (reason) => {
+test("with a full disk the whole segment is rewritten", async () => {
   const { world, server } = await indexed();
-  if (reason === "an older server") spyOn(world.indexStore, "needsWholeSegments").mockResolvedValue(true);
-  else spyOn(world.indexStore, "stage").mockRejectedValueOnce(new NoRoomError("write", "no room"));
+  spyOn(world.indexStore, "stage").mockRejectedValueOnce(new NoRoomError("write", "no room"));
   await erase(server.ledger, "b", 1);
   expect((await server.manifest())?.segments.map(({ entries }) => entries)).toEqual([131]);
   expect(await hasWord(world, server, "secret")).toBe(false);

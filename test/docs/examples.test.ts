@@ -117,6 +117,5 @@ test("only these examples are not run", () => {
     "docs/reference/cli.md: test/demo runs it",
     "docs/reference/first-implementation.md: needs a snapshot of the first implementation",
     "docs/reference/import-formats.md: needs an export; test/cli/import/telemetry.test.ts imports both tables",
-    "docs/upgrade.md: needs a framework and its threads",
   ]);
 });

@@ -187,13 +187,6 @@ describe("retention", () => {
     expect(await shape(world.ledger, "c")).toBe("p1");
   });
 
-  test("is refused while an older server runs", async () => {
-    const world = await worldOf(1);
-    world.ledger.erasures.olderServers = async () => ["old"];
-    expect(await factsOf(expire(world))).toMatchObject({ reason: "ERASURE_NEEDS_UPGRADE" });
-    expect(await shape(world.ledger, "c")).toBe("p1");
-  });
-
   test("records nothing and lists nothing after it was stopped", async () => {
     const world = await worldOf(1);
     const stop = new AbortController();

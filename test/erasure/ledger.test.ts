@@ -194,16 +194,6 @@ describe("an erasure", () => {
     expect(await shape(ledger, "c")).toBe("p1 p2 p3 R");
   });
 
-  test("is refused while an older server runs, also in a snapshot", async () => {
-    const { ledger } = await worldOf(2);
-    await erase(ledger, "c", 1);
-    ledger.erasures.olderServers = async () => ["old"];
-    const refusal = { reason: "ERASURE_NEEDS_UPGRADE", value: "old" };
-    expect(await factsOf(erase(ledger, "c", 2))).toMatchObject(refusal);
-    expect(await factsOf(loadSnapshot(ledger, "d", await snapshotOf(ledger, "c")))).toMatchObject(refusal);
-    expect([await shape(ledger, "c"), await shape(ledger, "d")]).toEqual(["- p2 R", ""]);
-  });
-
   test("cannot be appended by a client", async () => {
     const { ledger } = await worldOf(2);
     const record = erasureRecord(unrecorded);

@@ -2,7 +2,6 @@
 
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { create } from "@bufbuild/protobuf";
-import { Code, ConnectError } from "@connectrpc/connect";
 import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { latest } from "../../src/client/latest.ts";
@@ -99,11 +98,4 @@ test("the client refuses a context in place of its options", async () => {
       .latest("users/7" as never)
       .catch(String),
   ).toContain("takes options");
-});
-
-test("the client names the version that an older server lacks", async () => {
-  const older = (): Promise<never> => Promise.reject(new ConnectError("no such path", Code.Unimplemented));
-  expect(await latest({}, older).catch(String)).toContain(
-    "[unimplemented] latest needs a server newer than 0.3.0",
-  );
 });

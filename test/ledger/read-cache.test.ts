@@ -67,7 +67,6 @@ function twoServers(news: StoreNews[] = []): [LedgerWorld, LedgerWorld] {
     doesUpkeep: true,
     beginReading: () => async () => {},
     takeTurn: (contextId) => shared.head(contextId),
-    olderServers: async () => [],
     passTurn() {},
     tell: (told) => news.push(told),
   };

@@ -36,7 +36,6 @@ function twoWriters(news: StoreNews[] = []): [LedgerWorld, LedgerWorld] {
     ...{ durability: { copies: 2, holders: 3 }, doesUpkeep: true, beginReading: () => async () => {} },
     ...{
       takeTurn: (contextId) => shared.head(contextId),
-      olderServers: async () => [],
       passTurn() {},
       tell: (told) => news.push(told),
     },

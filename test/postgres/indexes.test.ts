@@ -28,18 +28,6 @@ describePostgres("indexes in PostgreSQL", (server) => {
       await expect(migrate(query, false, steps.slice(0, known))).resolves.toBeUndefined();
   });
 
-  test("need whole segments while a server is connected that reads no patches", async () => {
-    await using own = await openAt(await server().newDatabase());
-    const { postgres } = own;
-    const identity = { name: "n", publicKeys: [new Uint8Array(32)], retired: [], keyFile: "" };
-    let description = '{"name":"old"}';
-    await postgres.serve({ ...identity, describe: () => description });
-    expect(await postgres.indexes.needsWholeSegments?.()).toBe(true);
-    description = '{"name":"new","readsPatches":true}';
-    await postgres.announce();
-    expect(await postgres.indexes.needsWholeSegments?.()).toBe(false);
-  });
-
   test("answer a statement that is sent again as the first time", async () => {
     const { execute } = opened.postgres;
     const indexes = postgresIndexes((...statement) =>

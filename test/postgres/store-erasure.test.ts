@@ -30,7 +30,7 @@ describePostgres("erasure in the store in PostgreSQL", (server) => {
     return url;
   }
 
-  test("finds released records, names older servers, and lets them in until there is a tombstone", async () => {
+  test("finds released records, and lets older programs in until there is a tombstone", async () => {
     const url = await releasedDatabase();
     await using opened = await openAt(url);
     const { store, postgres } = opened;
@@ -43,7 +43,6 @@ describePostgres("erasure in the store in PostgreSQL", (server) => {
     });
     const stepsThatOlderOnesSee = () => postgres.execute("SELECT step FROM ledger.migration");
     expect(await pendingOf(store)).toEqual(["old@1"]);
-    expect(await postgres.olderServers()).toEqual(["older"]);
     await store.erase([{ log: 99, tombstones: [], done: 1 }]);
     expect(await stepsThatOlderOnesSee()).toHaveLength(5);
     // A sample's wire repeats one byte, which could be an id of one letter.

@@ -58,18 +58,6 @@ describe("the protos", () => {
     expect(protoDifferences(listFilters, ListConversationsRequestSchema)).toEqual([]);
     expect(protoDifferences(usageFilters, GetUsageReportRequestSchema)).toEqual([]);
   });
-
-  test("have no field after those of 0.5.0 that the client would let that release ignore", () => {
-    const lastReleasedField = 22;
-    const unmarked = Object.entries<Filter>(listFilters)
-      .filter(([, { ignoredUpTo = "0.4.0", isHint }]) => ignoredUpTo === "0.4.0" && isHint !== true)
-      .filter(([key, { field = key }]) =>
-        ListConversationsRequestSchema.fields.some(
-          ({ localName, number }) => localName === field && number > lastReleasedField,
-        ),
-      );
-    expect(unmarked.map(([key]) => `give ${key} in ${tables} the last release as ignoredUpTo`)).toEqual([]);
-  });
 });
 
 describe.each([
@@ -86,16 +74,6 @@ describe.each([
     const advice = `derive ${method} in ${blockingClient} from AsyncLedger.${method}`;
     expect(derived.test(await read(blockingClient)), advice).toBe(true);
   });
-});
-
-test("Python knows each release that ignores a filter", async () => {
-  const path = "python/src/converge_ledger/_client/conversations.py";
-  const source = await read(path);
-  const releases = new Set(
-    Object.values<Filter>(listFilters).flatMap(({ ignoredUpTo }) => ignoredUpTo ?? []),
-  );
-  const lacking = [...releases].filter((release) => !source.includes(`    "${release}": "`));
-  expect(lacking.map((release) => `add the fields of ${release} to _ADDED_FIELDS in ${path}`)).toEqual([]);
 });
 
 test("the comparisons say what to add", async () => {

@@ -1,11 +1,8 @@
 /** Search over plain HTTP, on the command line and in MCP. */
 
-import { create } from "@bufbuild/protobuf";
 import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient, vectorMetadata } from "../../src/client/index.ts";
-import { search as searchWith } from "../../src/client/search.ts";
-import { SearchResponseSchema } from "../../src/gen/converge/ledger/v1/search_pb.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { cli as runCommand } from "../conversations/erasing.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
@@ -265,12 +262,10 @@ describe("by conversation", () => {
     }
   });
 
-  test("an empty id, or a server that would ignore the option, never widens the search", async () => {
+  test("an empty id never widens the search", async () => {
     expect((await fetch(`${url}/v1/search?q=kettle&user=`)).status).toBe(400);
     expect((await runCommand(url, ["search", "kettle", "--user", ""])).err).toContain("the id is empty");
     await expect(client.search({ conversation: "" })).rejects.toThrow("conversation is empty");
-    for (const options of [{ user: "a" }, { conversation: "a" }, { groupBy: "conversation" }] as const)
-      await expect(searchWith(options, async () => create(SearchResponseSchema))).rejects.toThrow("too old");
   });
 });
 

@@ -29,10 +29,6 @@ export class MemoryIndexStore implements IndexStore {
     return true;
   }
 
-  async needsWholeSegments(): Promise<boolean> {
-    return false;
-  }
-
   async publish(index: string, version: number, manifest: Uint8Array): Promise<boolean> {
     const found = this.#index(index);
     if (found.state.version !== version) return false;

@@ -5,9 +5,7 @@ import * as fc from "fast-check";
 import { runCli } from "../../src/cli/cli.ts";
 import { ClosedPipeError } from "../../src/cli/cli-io.ts";
 import { createLedgerClient, type UsageOptions } from "../../src/client/index.ts";
-import { UsageService } from "../../src/gen/converge/ledger/v1/usage_pb.ts";
 import { clientTools } from "../cli/client-tools.ts";
-import { fakeFetch } from "../support/fake-server.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { callTool } from "../support/mcp-call.ts";
 import { memoryIo } from "../support/memory-io.ts";
@@ -344,18 +342,4 @@ describe("--check", () => {
       await closed.stop(true);
     }
   });
-});
-
-test("a server of 0.5.0 gives its report, but no filtered, compared or checked one", async () => {
-  const answer = fakeFetch((router) =>
-    router.service(UsageService, { getUsageReport: () => ({ report: { totals: { conversations: 7 } } }) }),
-  );
-  await using old = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch: (request) => answer(request) });
-  const usage = (...options: string[]): ReturnType<typeof run> =>
-    run("usage", "--url", old.url.origin, ...options);
-  const err = expect.stringContaining("needs a server newer than 0.5.0");
-  expect((await usage()).out).toMatch(/conversations +7\n.*\nturns +–\n/);
-  expect(await usage("--label", "release=1")).toEqual({ code: 1, out: "", err });
-  expect(await usage("--compare-by", "release")).toEqual({ code: 1, out: "", err });
-  expect(await usage("--check", "failures=0")).toEqual({ code: 3, out: "", err });
 });

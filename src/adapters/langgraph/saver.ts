@@ -36,7 +36,6 @@ import { Outbox } from "./outbox.ts";
 import { OwnEntries } from "./own-entries.ts";
 import { pruneThreads } from "./prune.ts";
 import { snapshotChannels } from "./serialize.ts";
-import { shareListsOf } from "./share-option.ts";
 import { labelsOfRun } from "./labels.ts";
 import { threadContexts } from "./threads.ts";
 import { userOfCheckpoint } from "./user.ts";
@@ -49,10 +48,7 @@ type RunConfig = RunnableConfig & { readonly context?: RunnableConfig["configura
 export type LedgerSaverOptions = AdapterOptions & {
   /** Takes the place of LangGraph's JSON serializer. */
   readonly serde?: SerializerProtocol;
-  /**
-   * Whether subgraphs and writes name the lists that their thread has, instead of storing them again. Give false while savers of
-   * version 0.4 use the same threads. The default is `CONVERGE_LEDGER_SHARE_LISTS`, or else true.
-   */
+  /** Whether subgraphs and writes name the lists that their thread has, instead of storing them again; true by default. */
   readonly shareLists?: boolean;
   /** The user, if the context, config and state of a run have no `userId` or `user_id`, or not the right one. */
   readonly userId?: UserOption<RunConfig>;
@@ -91,7 +87,10 @@ export class LedgerSaver extends BaseCheckpointSaver {
     this.#ledger = ledger;
     this.#hasOwnSerde = options.serde !== undefined;
     this.#defaultSerde = this.#hasOwnSerde ? undefined : new MessageSerializer(this.serde);
-    this.#sharesLists = shareListsOf(options.shareLists);
+    const { shareLists = true } = options;
+    if (typeof shareLists !== "boolean")
+      throw new TypeError(`shareLists is of type ${typeof shareLists}: give true or false`);
+    this.#sharesLists = shareLists;
     const outbox = new Outbox(ledger, this.#own, (...call) => this.#histories.addOwn(...call));
     this.#writer = new CheckpointWriter(outbox, this.#values, (thread) => this.#histories.forget(thread));
     this.#prefix = options.prefix ?? "langgraph/";

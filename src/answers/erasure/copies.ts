@@ -98,10 +98,7 @@ export async function selectedParts(
   }));
 }
 
-async function sequencesByContext(
-  port: CopyPort,
-  selection: EntrySelection,
-): Promise<Map<string, bigint[]>> {
+async function sequencesByContext(port: CopyPort, selection: EntrySelection): Promise<Map<string, bigint[]>> {
   const found = new Map<string, bigint[]>();
   for await (const { contextId, entry } of port.scan(selection)) {
     const list = unlessThrown(() => partListOf(ledgerEntry(entry, contextId)));

@@ -123,8 +123,7 @@ async function* checkRest(erasure: Erasure, isFinished: boolean): AsyncGenerator
   // No list has the chats of an earlier attempt, nor a chat its traces. A node that has missed it still has their contents.
   const awaitsOthers = user !== undefined && port.series === undefined;
   await port.unconfirmed.confirm(subjectOf(request), { prefix, awaitsOthers });
-  if (user !== undefined)
-    for (const node of await port.silentNodes()) port.gaps.add(unansweredGap(node));
+  if (user !== undefined) for (const node of await port.silentNodes()) port.gaps.add(unansweredGap(node));
 }
 
 function subjectOf({ user, conversationId }: ErasureRequest): string {

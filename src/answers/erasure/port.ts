@@ -155,7 +155,6 @@ export interface ErasurePort {
   ): Promise<EraseResponse>;
 }
 
-
 export const allRecords: EntrySelection = { where: { key: ["span", "log"] } };
 
 /** Returns a function that fills `states` of the options. */

@@ -162,8 +162,7 @@ async function askReplication({ client, signal }: Session): Promise<ReplicationS
 function replicationLine(summary: ReplicationSummary): string {
   if ("error" in summary) return `replication unknown: ${summary.error}`;
   const { state, contexts, replicated, replicas, unanswered } = summary;
-  if (state === "unknown")
-    return `replication unknown: no count from ${unanswered.join(", ")}`;
+  if (state === "unknown") return `replication unknown: no count from ${unanswered.join(", ")}`;
   const count = `${replicated} of ${contexts} contexts have ${replicas} ${replicas === 1 ? "replica" : "replicas"}`;
   const share = state === "complete" ? "" : ` (${Math.floor((100 * replicated) / contexts)}%)`;
   return `replication ${state}: ${count}${share}`;

@@ -124,7 +124,6 @@ async function run(
   return { conversations, plan, outcome };
 }
 
-
 async function printPlan(
   session: Session,
   { prefix, onlyTraces = false }: ErasureRequest,

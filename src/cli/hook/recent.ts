@@ -5,8 +5,7 @@
  */
 
 import type { ConversationPage } from "../../client/conversations.ts";
-import { readFailure } from "../../client/failure.ts";
-import { prefixesOfProject, projectPrefix } from "../../readers/files/project.ts";
+import { prefixesOfProject } from "../../readers/files/project.ts";
 import { localProject } from "../local-project.ts";
 import type { Run } from "./store-transcript.ts";
 

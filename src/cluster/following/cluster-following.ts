@@ -1,4 +1,3 @@
-import { isTombstone } from "../../core/erasure.ts";
 import { LedgerError } from "../../core/errors.ts";
 import type { Holder } from "../../core/shared-pool.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";

@@ -5,7 +5,6 @@
  */
 
 import { LedgerError } from "../../core/errors.ts";
-import { refused } from "../../core/reasons.ts";
 import type {
   FollowEvent,
   FollowNews,
@@ -15,7 +14,6 @@ import type {
 } from "../../record/ledger/order/follow-port.ts";
 import { OrderCursors } from "../../record/ledger/order/order-cursor.ts";
 import { orderReplaced } from "../../record/ledger/order/store-walk.ts";
-import { hasReason } from "../rules/failures.ts";
 import { DeliveredEntries } from "./delivered-entries.ts";
 import { FollowedNode, type NodeLink } from "./followed-node.ts";
 import type { StartPoint } from "./node-order.ts";

@@ -6,7 +6,6 @@ import { delay } from "../../system/tasks/delay.ts";
 import { FairQueue } from "../../system/tasks/fair-queue.ts";
 import { type AskedCall, askNode } from "../forwarding/call-codecs.ts";
 import type { ClusterParts } from "../forwarding/cluster-parts.ts";
-import { hasReason } from "../rules/failures.ts";
 import type { NodeOrder, OrderPlace } from "./node-order.ts";
 import {
   forwardedOrderLag,

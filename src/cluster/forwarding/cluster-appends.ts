@@ -6,7 +6,6 @@ import { type Holder, noHolder } from "../../core/shared-pool.ts";
 import type { Appended, Receipt } from "../../record/ledger/append-unit.ts";
 import type { Durability } from "../../api/rpc/acknowledged.ts";
 import { ByteBudget } from "../../api/rpc/byte-budget.ts";
-import { hasReason } from "../rules/failures.ts";
 import type { AppendCall } from "./append-wire.ts";
 import type { AskedCall } from "./call-codecs.ts";
 import { forwardedAppend, forwardedBatch } from "./calls.ts";

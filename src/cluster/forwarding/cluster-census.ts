@@ -27,7 +27,9 @@ export async function censusPages(
     if (nodeId === view.selfId) return [await ownCensus(parts, range)];
     const page =
       view.isAlive(nodeId) && !silent.has(nodeId)
-        ? await askNode(relays, nodeId, forwardedCensus, range, { timeoutMs: timing.listMs }).catch(() => undefined)
+        ? await askNode(relays, nodeId, forwardedCensus, range, { timeoutMs: timing.listMs }).catch(
+            () => undefined,
+          )
         : undefined;
     if (page !== undefined) return [page];
     silent.add(nodeId);

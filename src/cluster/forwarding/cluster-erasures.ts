@@ -187,7 +187,6 @@ export class ClusterErasures implements Erasures {
     return await askNode(this.#parts.relays, nodeId, askedErased, place, { timeoutMs });
   }
 
-
   /** Resolves with false if the work goes on. */
   async #isErasedHere(place: ErasedPlace): Promise<boolean> {
     // A node of 0.7.0 asks so before its first erasure or token, and refuses both without an answer.

@@ -81,9 +81,9 @@ export class ClusterReads {
     checkContextId(contextId);
     const local = (): Promise<readonly string[]> => this.#parts.local.storedKeys(contextId, keys);
     return await this.atHome(
-        { contextId, call: forwardedStoredKeys, input: { contextId, keys }, local, needsLatest: true },
-        terms,
-      );
+      { contextId, call: forwardedStoredKeys, input: { contextId, keys }, local, needsLatest: true },
+      terms,
+    );
   }
 
   /** Proves entries of an append, where it was answered. */

@@ -62,7 +62,7 @@ export class ReplicaCensus {
   async #groupsOf(nodeId: string): Promise<readonly HolderGroup[] | undefined> {
     const { view, relays, timing } = this.#parts;
     if (nodeId === view.selfId) return await this.#ownGroups();
-    if (!view.isAlive(nodeId) || view.isSilent(nodeId) || !view.knowsSets(nodeId)) return undefined;
+    if (!view.isAlive(nodeId) || view.isSilent(nodeId)) return undefined;
     return await askNode(relays, nodeId, forwardedHolderGroups, undefined, { timeoutMs: timing.listMs });
   }
 

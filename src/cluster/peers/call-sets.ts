@@ -12,8 +12,6 @@ import { fromStoreError } from "../../record/ledger/store-failure.ts";
 import { StoreError } from "../../record/ledger/store-port.ts";
 import { SerialQueue } from "../../system/tasks/serial.ts";
 import { within } from "../../system/tasks/within.ts";
-import { hasReason } from "../rules/failures.ts";
-import type { ClusterView } from "../rules/view.ts";
 import {
   callNumber,
   callOf,
@@ -39,7 +37,6 @@ const patienceMs = 250;
 
 export interface CallSetsParts {
   readonly peers: Peers;
-  readonly view: Pick<ClusterView, "knowsSets">;
   readonly clock: Clock;
 }
 
@@ -56,7 +53,7 @@ interface CallSet {
   readonly calls: WaitingCall[];
 }
 
-/** Passes calls on. Those of one turn of the event loop share a message, if their node knows sets. */
+/** Passes calls on. Those of one turn of the event loop share a message. */
 export class CallSets implements Peers {
   readonly open: Peers["open"];
   readonly #parts: CallSetsParts;
@@ -73,10 +70,9 @@ export class CallSets implements Peers {
     request: PeerRequest<Kind>,
     options: CallOptions,
   ): Promise<PeerAnswer<Kind>> {
-    const { peers, view } = this.#parts;
+    const { peers } = this.#parts;
     const hasOwnTerms = options.signal !== undefined || options.connectMs !== undefined;
-    if (!isSetKind(kind) || hasOwnTerms || isLong(request) || !view.knowsSets(nodeId))
-      return peers.call(nodeId, kind, request, options);
+    if (!isSetKind(kind) || hasOwnTerms || isLong(request)) return peers.call(nodeId, kind, request, options);
     const { promise, resolve, reject } = Promise.withResolvers<PeerAnswer<SetKind>>();
     const { calls } = this.#setFor(nodeId, kind, options.timeoutMs);
     calls.push({ request: request as PeerRequest<SetKind>, resolve, reject });
@@ -115,11 +111,8 @@ export class CallSets implements Peers {
         if (options.timeoutMs <= 0) throw deadlineExceeded(timeoutMs);
       }
     } catch (error) {
-      // A node may have gone back to an older version since gossip last told of it.
-      if (!hasReason(error, "PEER_CALL_UNKNOWN")) {
-        for (const { reject } of left) reject(error);
-        return;
-      }
+      for (const { reject } of left) reject(error);
+      return;
     }
     for (const { request, resolve, reject } of left)
       peers.call(nodeId, kind, request, options).then(resolve, reject);

@@ -144,13 +144,7 @@ export interface VersionRange {
 }
 
 /** The versions that this node speaks; `proto/converge/peer/v1/peer.proto` says how two nodes agree on one. */
-export const peerProtocol: VersionRange = { min: 1, max: 3 };
-
-/** The first version whose nodes feed the catalogs of the others, and erase from them. */
-export const catalogProtocol: number = 2;
-
-/** The first version whose nodes answer sets of calls. */
-export const setsProtocol: number = 3;
+export const peerProtocol: VersionRange = { min: 3, max: 3 };
 
 /** Returns the highest version that is in both ranges; undefined if there is none. */
 export function commonVersion(one: VersionRange, other: VersionRange): number | undefined {

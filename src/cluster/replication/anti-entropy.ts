@@ -31,8 +31,6 @@ export type AntiEntropyTiming = typeof antiEntropyTiming;
 const askedMax = 256;
 /** Contexts that one comparison sees to; the next one goes on from there. */
 const nudgesMax = 1024;
-/** With a node that takes no sets of calls. */
-const nudgesAtOnce = 8;
 /** Under load the sums always differ, and a list reads every replica. So a node then rests at least so long for each of them. */
 const restPerContextMs = 2;
 
@@ -134,8 +132,7 @@ export class AntiEntropy {
     const { found, isCut } = await this.#differing(nodeId, buckets);
     const unequal = new Set([...found, ...[...digests.unsettled].slice(0, nudgesMax)]);
     let repaired = 0;
-    const atOnce = this.#parts.view.knowsSets(nodeId) ? limits.peerSetCallsMax : nudgesAtOnce;
-    await inLanes([...unequal], atOnce, async (contextId) => {
+    await inLanes([...unequal], limits.peerSetCallsMax, async (contextId) => {
       if (this.#isStopped || this.#changing.has(contextId)) return;
       this.counts.differing += 1;
       try {

@@ -1,6 +1,5 @@
 import { isHere, type Member } from "../membership/member.ts";
 import { limits } from "../../core/limits.ts";
-import { setsProtocol } from "../peers/hello.ts";
 import type { RosterMember } from "../store/tables.ts";
 import type { ClusterView } from "../rules/view.ts";
 
@@ -59,10 +58,6 @@ export class GossipView implements ClusterView {
 
   isSilent(nodeId: string): boolean {
     return this.#parts.isSilent?.(nodeId) === true && this.isAlive(nodeId);
-  }
-
-  knowsSets(nodeId: string): boolean {
-    return (this.#members().get(nodeId)?.tags.protocolMax ?? 0) >= setsProtocol;
   }
 
   isLeaving(nodeId: string): boolean {

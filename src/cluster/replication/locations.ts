@@ -259,7 +259,7 @@ function couldHaveCommitted(
 
 /**
  * For a node that is asked about a context it has never heard of. Throws NO_HOME if absent nodes {@link mayHave} it together with one that
- * has gone: the asker may be that node's replacement, and know nothing of it. An error also stops askers of earlier versions.
+ * has gone: the asker may be that node's replacement, and know nothing of it.
  */
 export function objectAfterLoss(parts: PlacementParts, contextId: string, asker: string): void {
   const { view, rules } = parts;

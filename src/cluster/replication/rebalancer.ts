@@ -9,7 +9,7 @@ import type { Holding } from "../rules/peer-messages.ts";
 import { placementOrder } from "../rules/placement.ts";
 import { compareHistories } from "../rules/takeover.ts";
 import { hasBegun, isHeld, type Terms } from "../rules/terms.ts";
-import { type ClusterView, homeOf, othersAlive, stayingNodes } from "../rules/view.ts";
+import { type ClusterView, homeOf, stayingNodes } from "../rules/view.ts";
 import { limits } from "../../core/limits.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { delay } from "../../system/tasks/delay.ts";
@@ -190,11 +190,7 @@ export class Rebalancer {
 
   /** Looks at contexts, the small ones many at a time; those that need something more stay due. */
   async #seeAll(contextIds: readonly string[]): Promise<void> {
-    const { view } = this.#parts;
-    const hasSets = othersAlive(view).every((nodeId) => view.knowsSets(nodeId));
-    const rest = hasSets
-      ? await this.#seeUpTo(smallContextBytes, contextIds, smallContextsAtOnce)
-      : contextIds;
+    const rest = await this.#seeUpTo(smallContextBytes, contextIds, smallContextsAtOnce);
     await this.#seeUpTo(Number.POSITIVE_INFINITY, rest, contextsAtOnce);
   }
 

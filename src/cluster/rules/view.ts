@@ -11,8 +11,6 @@ export interface ClusterView {
   isAlive(nodeId: string): boolean;
   /** True for nodes that count as alive, and do not answer this one. A hint that saves waiting: no guarantee may rest on it. */
   isSilent(nodeId: string): boolean;
-  /** True for nodes that announce version 3 of the protocol between nodes, or a later one. */
-  knowsSets(nodeId: string): boolean;
   /** False for nodes that say they cannot write. */
   canWrite(nodeId: string): boolean;
   /** True for nodes that are about to leave: others are to keep what they keep. */

@@ -38,7 +38,7 @@ async function patch(
   source: StoredSegment,
   without: readonly SequenceRange[],
 ): Promise<boolean> {
-  const { name, engine, indexStore, clock } = edit.parts;
+  const { name, engine, clock } = edit.parts;
   if (engine.patch === undefined) return false;
   const set = { index: name, seed: manifestOf(edit).seed, segments: [source] };
   const changes = await inTime(clock, engine.patch(set, without));

@@ -16,7 +16,7 @@ import { ticketKey } from "./ticket-text.ts";
 import { tokenHistory } from "./token-history.ts";
 import { newToken, tokenIdPattern, type TokenText } from "./token-text.ts";
 import type { Token } from "./token.ts";
-import { fromStoreError, rethrowForClient } from "../ledger/store-failure.ts";
+import { rethrowForClient } from "../ledger/store-failure.ts";
 import type { OtherWriters } from "../ledger/store-port.ts";
 
 export interface IssuerParts {

@@ -191,7 +191,6 @@ export class LocalErasures implements Erasures {
     throw refused("ERASED_ROWS_HELD", text, { value });
   }
 
-
   async #overwrite({ contextId, sequence }: EntryReference, signal: AbortSignal): Promise<void> {
     const { contexts, waits } = this.#parts;
     const state = await contexts.load(contextId);

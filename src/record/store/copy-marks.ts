@@ -38,11 +38,9 @@ export function movedTo({ directory, moved }: DataPaths): string | undefined {
 }
 
 /** The caller holds the lock of the directory. */
-export function markMoved({ moved, unfinishedCopy }: DataPaths, place: string): void {
+export function markMoved({ moved }: DataPaths, place: string): void {
   // `replaceFile` writes one byte for each character.
   replaceFile(moved, Buffer.from(`${place}\n`).toString("latin1"));
-  // Servers of version 0.2.0 know only this file.
-  replaceFile(unfinishedCopy, "");
 }
 
 /** Lets servers start after a copy or a move. The caller holds the lock of the directory. */

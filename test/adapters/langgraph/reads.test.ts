@@ -7,10 +7,10 @@
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { emptyCheckpoint } from "@langchain/langgraph-checkpoint";
 import { LedgerSaver, LedgerStore } from "../../../src/adapters/langgraph/index.ts";
+import { itemKinds } from "../../../src/adapters/langgraph/store/layout.ts";
 import { createLedgerClient, type LedgerClient, type SearchOptions } from "../../../src/client/index.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { patienceMs } from "../../support/until.ts";
-import { withoutLatest } from "./older-server.ts";
 
 setDefaultTimeout(4 * patienceMs);
 const server = await startServerProcess();
@@ -94,12 +94,15 @@ test("the server rules out no item that a filter matches", async () => {
     '["a", 0]',
   ];
   await store.batch(values.map((n, at) => ({ namespace: ["a"], key: String(at), value: { n, "n.n": 1 } })));
+  const latest: LedgerClient["latest"] = (options) =>
+    client.latest({ ...options, where: { "meta.kind": itemKinds } });
+  const unfiltered = { ...client, latest };
   const conditions = [1, ...["$ne", "$gt", "$gte", "$lt", "$lte"].map((name) => ({ [name]: 1 }))];
   for (const filterRules of ["postgres", "in-memory"] as const)
     for (const filter of [...conditions.map((n) => ({ n })), { "n.n": 1 }]) {
       const keysFrom = (asked: LedgerClient): Promise<string[]> =>
         keysOf(new LedgerStore({ client: asked, prefix, filterRules }), { filter, limit: 20 });
-      expect(await keysFrom(client)).toEqual(await keysFrom(withoutLatest(client)));
+      expect(await keysFrom(client)).toEqual(await keysFrom(unfiltered));
     }
 });
 

@@ -145,17 +145,6 @@ describe("nothing is shared", () => {
     expect(() => newSaver({ shareLists: "false" as never })).toThrow("give true or false");
   });
 
-  test("with the variable, unless the option says so", async () => {
-    try {
-      process.env["CONVERGE_LEDGER_SHARE_LISTS"] = "false";
-      expect([await copiesWith({}), await copiesWith({ shareLists: true })]).toEqual([4, 1]);
-      process.env["CONVERGE_LEDGER_SHARE_LISTS"] = "never";
-      expect(newSaver).toThrow('CONVERGE_LEDGER_SHARE_LISTS is "never": give true or false');
-    } finally {
-      delete process.env["CONVERGE_LEDGER_SHARE_LISTS"];
-    }
-  });
-
   test("with a checkpoint whose call has failed", async () => {
     let failures = 1;
     const client: LedgerClient = {

@@ -11,7 +11,6 @@ import { startServerProcess } from "../../support/server-process.ts";
 import { sizedLimitMs } from "../../support/sized.ts";
 import { patienceMs } from "../../support/until.ts";
 import layout from "../../vectors/store-layout.json";
-import { withoutLatest } from "./older-server.ts";
 import { LetterEmbeddings } from "./store-embeddings.ts";
 
 setDefaultTimeout(sizedLimitMs(4 * patienceMs));
@@ -179,18 +178,17 @@ test("an incomplete index gives the same answer, or an error", async () => {
 });
 
 test("items of one millisecond have one order on every path", async () => {
-  const { store, prefix } = open();
+  const { store } = open();
   const keys = Array.from({ length: 40 }, (_, at) => `${59 - at}`);
   await store.batch(keys.map((key) => ({ namespace: ["a", key], key, value: { text: "tea" } })));
   const expected = keysOf(await store.search(["a"], { limit: 40 }));
   expect(expected).toContainAllValues(keys);
-  for (const each of [store, new LedgerStore({ client: withoutLatest(client), prefix })])
-    for (const limit of [3, 40]) {
-      const paged: Item[] = [];
-      for (let offset = 0; offset < 40; offset += limit)
-        paged.push(...(await each.search(["a"], { filter: { text: "tea" }, offset, limit })));
-      expect(keysOf(paged)).toEqual(expected);
-    }
+  for (const limit of [3, 40]) {
+    const paged: Item[] = [];
+    for (let offset = 0; offset < 40; offset += limit)
+      paged.push(...(await store.search(["a"], { filter: { text: "tea" }, offset, limit })));
+    expect(keysOf(paged)).toEqual(expected);
+  }
 });
 
 test("an item that is updated during a search is found", async () => {
@@ -218,18 +216,6 @@ test("a deletion erases texts, versions and the key, and an emptied namespace is
   expect(await store.listNamespaces({ maxDepth: 1, limit: 1 })).toEqual([["c"]]);
   await store.delete(["never"], "k");
   await expect(client.describe(store.contextOf(["never"]))).rejects.toThrow();
-});
-
-test("a scan that a deletion overtakes returns no older version", async () => {
-  const { store, prefix } = open();
-  await store.put(["a"], "other", {});
-  for (const n of [1, 2]) await store.put(["a"], "k", { n });
-  const scan: LedgerClient["scan"] = async function* (options) {
-    yield* (await Array.fromAsync(client.scan(options))).slice(0, 2);
-    await store.delete(["a"], "k");
-  };
-  const overtaken = new LedgerStore({ client: { ...withoutLatest(client), scan }, prefix });
-  expect(keysOf(await overtaken.search(["a"], { limit: 2000 }))).toEqual(["other"]);
 });
 
 test("a deletion erases the texts of a put that broke off", async () => {

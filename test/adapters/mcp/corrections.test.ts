@@ -1,8 +1,5 @@
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
-import { create } from "@bufbuild/protobuf";
-import { search } from "../../../src/client/search.ts";
 import { limits } from "../../../src/core/limits.ts";
-import { SearchResponseSchema } from "../../../src/gen/converge/ledger/v1/search_pb.ts";
 import { startGuarded } from "../../access/guarded-server.ts";
 import { found } from "../../search/search-checks.ts";
 import { callTool } from "../../support/mcp-call.ts";
@@ -180,10 +177,4 @@ test("recall selects imported history by its own time", async () => {
   const question = { query: "hiking", until: "2024-01-01T00:00" };
   expect(await recall(question)).toEqual([]);
   expect(await recall({ ...question, time_field: "meta.time" })).toEqual(["imported@1"]);
-});
-
-test("with a server that ignores the option current, the client refuses", async () => {
-  await expect(search({ current: true }, async () => create(SearchResponseSchema))).rejects.toThrow(
-    "too old",
-  );
 });

@@ -91,7 +91,7 @@ describe("status", () => {
 
   test.each([
     ["incomplete", [], "999 of 1000 contexts have 3 replicas (99%)"],
-    ["unknown", ["b"], "no count from b (down, or an older version)"],
+    ["unknown", ["b"], "no count from b"],
   ])(
     "says that replication is %s, and that the node is ready all the same",
     async (state, unanswered, text) => {

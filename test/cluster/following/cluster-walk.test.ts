@@ -1,12 +1,11 @@
-import { describe, expect, spyOn, test } from "bun:test";
-import { refused } from "../../../src/core/reasons.ts";
+import { describe, expect, test } from "bun:test";
 import {
   markNumberMax,
   noHashPrefix,
   OrderCursors,
   shortId,
 } from "../../../src/record/ledger/order/order-cursor.ts";
-import { factsOf, input } from "../../support/ledger-world.ts";
+import { input } from "../../support/ledger-world.ts";
 import { caughtUp, OrderReader } from "../../support/order-reader.ts";
 import { until } from "../../support/until.ts";
 import { type ReplicatedNode, ReplicatedWorld } from "../support/replicated-world.ts";
@@ -105,14 +104,5 @@ describe("following a cluster", () => {
     const { texts, events } = await caughtUp(ledger, { after: cursors.format([...marks, ...unknown]) });
     expect([texts[0], ...texts.slice(1).toSorted()]).toEqual(["failover", ...expected]);
     expect(Math.max(...events.map(({ cursor }) => cursor.length))).toBe(7 + 48 * (rules.nodes + 32));
-  });
-
-  test("leaves a call without a cursor to WatchContexts while a node is of an older version", async () => {
-    using world = new ReplicatedWorld(rules);
-    const { ledger } = nodeOf(world, 0);
-    const { cursor } = await caughtUp(ledger);
-    spyOn(nodeOf(world, 4).ledger, "handleForward").mockRejectedValue(refused("FORWARD_UNKNOWN", "unknown"));
-    expect(await factsOf(caughtUp(ledger))).toMatchObject({ code: "UNIMPLEMENTED" });
-    expect((await caughtUp(ledger, { after: cursor })).texts).toEqual([]);
   });
 });

@@ -13,7 +13,7 @@ const nameOf = (nodeId: string): string => String.fromCharCode(Number.parseInt(n
 
 /** So many contexts whose holders have these letters as names; without any, they have no row of `replica`. */
 type Stored = readonly [count: number, holders: string, terms?: Partial<Replica>];
-type States = Partial<Record<"dead" | "older" | "silent" | "leaving" | "starting", string>>;
+type States = Partial<Record<"dead" | "silent" | "leaving" | "starting", string>>;
 
 async function readerOf(stored: readonly Stored[]): Promise<ReturnType<typeof kept>> {
   const store = createClusterStore();
@@ -54,7 +54,6 @@ async function statusOf(nodes: Record<string, readonly Stored[]>, states: States
       roster: () => Object.keys(nodes).map(idOf),
       isAlive: (nodeId: string) => nameOf(nodeId) !== states.dead,
       isSilent: () => false,
-      knowsSets: (nodeId: string) => nameOf(nodeId) !== states.older,
       isLeaving: (nodeId: string) => nameOf(nodeId) === states.leaving,
       nameOf,
     };
@@ -125,7 +124,6 @@ test.each<[States, object]>([
   [{ leaving: "a" }, { replicated: 3, unanswered: [] }],
   [{ silent: "a" }, { replicated: 3, unanswered: ["a"] }],
   [{ dead: "a" }, { replicated: 3, unanswered: ["a"], called: ["b", "d"] }],
-  [{ older: "a" }, { replicated: 3, unanswered: ["a"], called: ["b", "d"] }],
 ])("four nodes, with %j", async (states, expected) => {
   expect(await statusOf(four, states)).toMatchObject({ contexts: 5, ...expected });
 });

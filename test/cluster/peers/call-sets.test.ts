@@ -2,7 +2,6 @@ import { expect, test } from "bun:test";
 import { answerSet, CallSets } from "../../../src/cluster/peers/call-sets.ts";
 import { callNumber } from "../../../src/cluster/peers/codec.ts";
 import type { PeerAnswer, PeerRequest } from "../../../src/cluster/peers/messages.ts";
-import { unknownCall } from "../../../src/cluster/peers/peers.ts";
 import { notHome } from "../../../src/cluster/replication/refusals.ts";
 import type { LedgerError } from "../../../src/core/errors.ts";
 import { limits } from "../../../src/core/limits.ts";
@@ -11,8 +10,7 @@ import { FakeParts, unreachable } from "../replication/fake-parts.ts";
 /** Node b answers `rows` with one row of as many bytes as were asked for. */
 class Pair {
   readonly fake = new FakeParts();
-  knowsSets = true;
-  readonly #sets = new CallSets({ ...this.fake.parts, view: { knowsSets: () => this.knowsSets } });
+  readonly #sets = new CallSets(this.fake.parts);
 
   constructor() {
     this.fake.answer = ({ kind, request }) =>
@@ -51,21 +49,6 @@ test("calls of one turn share messages, and each gets its own answer", async () 
   const sizes = Array.from({ length: 2 * limits.peerSetCallsMax + 1 }, (_, index) => index + 1);
   expect(await pair.askAll(sizes)).toEqual(sizes);
   expect(pair.messages).toEqual(["set", "set", "rows"]);
-});
-
-test("an older node is sent no set", async () => {
-  const pair = new Pair();
-  pair.knowsSets = false;
-  expect(await pair.askAll([1, 2])).toEqual([1, 2]);
-  expect(pair.messages).toEqual(["rows", "rows"]);
-});
-
-test("a node that has gone back to an older version is asked again, call by call", async () => {
-  const pair = new Pair();
-  pair.fake.answer = ({ kind, request }) =>
-    kind === "set" ? Promise.reject(unknownCall(callNumber(kind))) : pair.rows(request);
-  expect(await pair.askAll([1, 2])).toEqual([1, 2]);
-  expect(pair.messages).toEqual(["set", "rows", "rows"]);
 });
 
 test("a refused or slow call holds back no other answer", async () => {

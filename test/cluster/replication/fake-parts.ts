@@ -58,7 +58,6 @@ export class FakeParts {
         roster: () => this.roster,
         isAlive: (nodeId) => !this.dead.has(nodeId),
         isSilent: (nodeId) => this.silent.has(nodeId),
-        knowsSets: () => false,
         canWrite: (nodeId) => !this.full.has(nodeId),
         hasExchanged: true,
         isLeaving: (nodeId) => this.leaving.has(nodeId),

@@ -283,7 +283,6 @@ export class RepairWorld implements Disposable {
       isLeaving: () => false,
       mayKeepAlone: () => false,
       isSilent: () => false,
-      knowsSets: () => false,
       placedAmong: () => undefined,
       isGone: () => false,
       leftWith: () => [],

@@ -197,7 +197,6 @@ export class ClusterWorld {
       isLeaving: () => false,
       mayKeepAlone: () => false,
       isSilent: () => false,
-      knowsSets: () => false,
       placedAmong: () => undefined,
       isGone: () => false,
       leftWith: () => [],

@@ -166,7 +166,6 @@ export class GroupWorld {
       isLeaving: () => false,
       mayKeepAlone: () => false,
       isSilent: () => false,
-      knowsSets: () => false,
       placedAmong: () => undefined,
       isGone: () => false,
       leftWith: () => [],

@@ -116,7 +116,6 @@ export class ReplicatedWorld implements Disposable {
       isLeaving: () => false,
       mayKeepAlone: () => false,
       isSilent: (nodeId) => nodeId !== selfId && this.silent.has(nodeId),
-      knowsSets: () => true,
       placedAmong: () => undefined,
       isGone: () => false,
       leftWith: () => [],

@@ -49,7 +49,7 @@ describe.skipIf(memberlistLacks !== undefined)(`memberlist and the executable${l
     const tags = {
       nodeId: "0123456789abcdef0123456789abcdef",
       rpcAddress: "127.0.0.1:1",
-      protocolMin: 1,
+      protocolMin: 3,
       protocolMax: 3,
     };
     await go2.setMeta(encodeMemberTags(tags));

@@ -1,4 +1,4 @@
-// A recent release serves what this checkout's adapters have stored, and its own adapters read and continue that.
+// The previous release serves what this checkout's adapters have stored, and its own adapters read and continue that.
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import { bodyOf, rpc, type Target } from "../../../scripts/record-release/calls.ts";
 import { type Release, stop } from "../../../scripts/record-release/release.ts";
@@ -9,7 +9,7 @@ import { latestSequences, type Results } from "../../adapters/released/observe.t
 import type { ServerProcess } from "../../support/server-process.ts";
 import { until } from "../../support/until.ts";
 import { readJson } from "../releases.ts";
-import { current } from "./releases.ts";
+import { current, previous } from "./releases.ts";
 import { describeWaysBack } from "./ways-back.ts";
 
 // The scenarios store and index values of several megabytes.
@@ -59,7 +59,7 @@ async function conversations({ url }: Target): Promise<unknown[]> {
 }
 
 describeWaysBack("the adapters' data", {
-  async write({ data, storeFlags }, folder, backUp, previous) {
+  async write({ data, storeFlags }, folder, backUp) {
     await using server = await current.serve(data, storeFlags);
     const results = await runStep(current, "write", previous.version, server, folder);
     await current.run(["append", "facts", "host", "The database runs on alder."], server);
@@ -71,7 +71,7 @@ describeWaysBack("the adapters' data", {
     return written;
   },
 
-  tests(ledger, { previous }) {
+  tests(ledger) {
     const stack = new AsyncDisposableStack();
     let server: ServerProcess;
 

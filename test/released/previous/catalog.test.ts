@@ -1,14 +1,11 @@
-// Release 0.4.0 knows no catalog, and erases a conversation that has a row in it.
+// The previous release appends and erases where this checkout has built the catalog.
 import { expect, test } from "bun:test";
 import type { Target } from "../../../scripts/record-release/calls.ts";
 import { entry } from "../../../scripts/record-release/content.ts";
 import { append } from "../../../scripts/record-release/fill.ts";
 import { type Release, stop } from "../../../scripts/record-release/release.ts";
-import { beforeCatalog } from "./before-catalog.ts";
-import { current } from "./releases.ts";
+import { current, previous } from "./releases.ts";
 import { describeWaysBack, type Storage } from "./ways-back.ts";
-
-const previous = beforeCatalog.release;
 
 async function whileServing(
   release: Release,
@@ -33,8 +30,6 @@ async function expectTopics(server: Target, topics: readonly string[]): Promise<
 }
 
 describeWaysBack("the catalog", {
-  backTo: beforeCatalog,
-
   write: (storage, _folder, backUp) =>
     whileServing(current, storage, async (server) => {
       for (const topic of ["parcel", "refund"]) await ask(server, topic);

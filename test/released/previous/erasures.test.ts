@@ -1,4 +1,4 @@
-// A recent release uses indexes from which this checkout has erased in place, and a storage that it has compacted.
+// The previous release uses indexes from which this checkout has erased in place, and a storage that it has compacted.
 import { expect, test } from "bun:test";
 import type { Target } from "../../../scripts/record-release/calls.ts";
 import { entry } from "../../../scripts/record-release/content.ts";
@@ -9,7 +9,7 @@ import { decodeManifest } from "../../../src/indexes/derived/manifest.ts";
 import { loadHasher } from "../../../src/hash/load-hasher.ts";
 import { startMockEndpoint } from "../../search/meaning/mock-endpoint.ts";
 import { completeAnswer } from "../expectations.ts";
-import { current } from "./releases.ts";
+import { current, previous } from "./releases.ts";
 import { describeWaysBack, type Storage } from "./ways-back.ts";
 
 const [large, short] = ["app/notes/large", "app/notes/short"];
@@ -73,7 +73,7 @@ describeWaysBack("the erasures", {
     expect(segments.filter(({ holes = 0 }) => holes > 0)).not.toBeEmpty();
   },
 
-  tests(ledger, { previous }) {
+  tests(ledger) {
     test("it finds no erased entry, and erases another", () =>
       whileServing(previous, ledger().storage, async (server) => {
         await expectPuppies(server, [2, 3]);

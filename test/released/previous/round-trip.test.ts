@@ -114,15 +114,15 @@ async function goThereAndBack(layout: Layout, folder: string): Promise<void> {
   const customers = new Set([kept, erasedInUpgrade, erasedByNew, erasedOnWayBack]);
   const contents: Contents = { customers, erased: [], chats: [], noteContexts: [] };
   const token = tokenFile(folder);
-  const newFlags = ["--admin-token-file", token.path, "--log-reads"];
+  const serveFlags = ["--admin-token-file", token.path, "--log-reads"];
   await using installation = new Installation(layout);
   const first = (): Target => ({ url: installation.servers[0]?.url ?? "" });
   const expectAllServe = async (): Promise<void> => {
     for (const server of installation.servers) await expectServed(server, contents);
   };
   /** The first server that has the release erases the customer, while any others have the other release. */
-  const changeTo = async (release: Release, flags: readonly string[], customer?: string): Promise<void> => {
-    for await (const server of installation.install(release, flags)) {
+  const changeTo = async (release: Release, customer?: string): Promise<void> => {
+    for await (const server of installation.install(release, serveFlags)) {
       if (customer !== undefined && customers.has(customer)) await erase(release, server, contents, customer);
       await expectAllServe();
     }
@@ -136,15 +136,15 @@ async function goThereAndBack(layout: Layout, folder: string): Promise<void> {
   await addOldData(first(), contents);
   await expectAllServe();
 
-  await changeTo(current, newFlags, erasedInUpgrade);
+  await changeTo(current, erasedInUpgrade);
   await addNewData(first(), contents);
   await erase(current, first(), contents, erasedByNew);
   for (const server of installation.servers) await current.run(["compact"], server);
   await expectAllServe();
 
-  await changeTo(previous, [], erasedOnWayBack);
+  await changeTo(previous, erasedOnWayBack);
 
-  await changeTo(current, newFlags);
+  await changeTo(current);
   expect(await current.run(["show", `chats/${kept}/moved`], first())).toContain(toolCause);
   await installation.stop();
   for (const flags of layout.verifyFlags)

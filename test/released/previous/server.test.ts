@@ -1,31 +1,19 @@
-// A recent release serves a ledger that this checkout has written and indexed, and this checkout then takes it over again.
+// The previous release serves a ledger that this checkout has written and indexed, and this checkout then takes it over again.
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { bodyOf, type Exchange, rpc, type Target } from "../../../scripts/record-release/calls.ts";
+import { bodyOf, rpc, type Target } from "../../../scripts/record-release/calls.ts";
 import { contexts, entry, longSizes } from "../../../scripts/record-release/content.ts";
 import { append } from "../../../scripts/record-release/fill.ts";
 import { embeddingFlags, untilIndexed } from "../../../scripts/record-release/indexes.ts";
 import { recordLedger } from "../../../scripts/record-release/ledger.ts";
-import { type LedgerAnswers, type Topic, topics } from "../../../scripts/record-release/recording.ts";
+import { type LedgerAnswers, topics } from "../../../scripts/record-release/recording.ts";
 import { type Release, stop } from "../../../scripts/record-release/release.ts";
 import { type MockEndpoint, startMockEndpoint } from "../../search/meaning/mock-endpoint.ts";
 import type { ServerProcess } from "../../support/server-process.ts";
 import { expectAnswers } from "../expectations.ts";
 import { readJson } from "../releases.ts";
 import { lostInRestore } from "../served-ledger.ts";
-import { beforeLabels } from "./before-labels.ts";
-import { current } from "./releases.ts";
+import { current, previous } from "./releases.ts";
 import { describeWaysBack } from "./ways-back.ts";
-
-/** Release 0.5.0 keeps their data, and lacks some of their calls and fields. */
-const newTopics: readonly Topic[] = ["conversations", "labelled chats"];
-
-/** Fields of answers that release 0.6.0 does not have. */
-const newFields: ReadonlySet<string> = new Set(["stoppedCalls"]);
-
-function withoutNewFields({ call, answer }: Exchange): Exchange {
-  const text = JSON.stringify(answer, (name, value: unknown) => (newFields.has(name) ? undefined : value));
-  return { call, answer: JSON.parse(text) as Exchange["answer"] };
-}
 
 describeWaysBack("a ledger", {
   async write({ data, storeFlags }, folder, backUp) {
@@ -33,7 +21,7 @@ describeWaysBack("a ledger", {
     return readJson(`${folder}/answers.json`) as LedgerAnswers;
   },
 
-  tests(ledger, { previous, isRestored }) {
+  tests(ledger, { isRestored }) {
     const stack = new AsyncDisposableStack();
     let endpoint: MockEndpoint;
     let server: ServerProcess;
@@ -59,15 +47,12 @@ describeWaysBack("a ledger", {
     });
     afterAll(() => stack.disposeAsync());
 
-    const unanswered = [
-      ...(previous === beforeLabels.release ? newTopics : []),
-      ...(isRestored ? lostInRestore : []),
-    ];
+    const unanswered = isRestored ? lostInRestore : [];
     for (const topic of topics.filter((each) => !unanswered.includes(each)))
       test(`it answers as this checkout did: ${topic}`, async () => {
         const exchanges = ledger().written.exchanges[topic] ?? [];
         expect(exchanges).not.toBeEmpty();
-        await expectAnswers(target, exchanges.map(withoutNewFields));
+        await expectAnswers(target, exchanges);
       });
 
     if (!isRestored)
@@ -90,8 +75,9 @@ describeWaysBack("a ledger", {
       expect(await search("remaining")).toMatchObject({ hits: [] });
     });
 
-    test.each([...newTopics])("after another upgrade, it answers as before: %s", (topic) =>
-      expectAnswers(target, ledger().written.exchanges[topic] ?? []),
+    test.each(["conversations", "labelled chats"] as const)(
+      "after another upgrade, it answers as before: %s",
+      (topic) => expectAnswers(target, ledger().written.exchanges[topic] ?? []),
     );
 
     if (!isRestored)

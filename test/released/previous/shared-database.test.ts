@@ -1,4 +1,4 @@
-// A rolling upgrade on PostgreSQL and its way back: servers of a recent release and of this checkout share a database.
+// A rolling upgrade on PostgreSQL and its way back: servers of the previous release and of this checkout share a database.
 import { describe, expect, test } from "bun:test";
 import { type Release, stop } from "../../../scripts/record-release/release.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
@@ -7,9 +7,7 @@ import { takeoverPatienceMs, untilInCatalog, untilShared } from "../../postgres/
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { patienceMs, until } from "../../support/until.ts";
-import { beforeLabels } from "./before-labels.ts";
-import { recentReleases } from "./recent-releases.ts";
-import { current } from "./releases.ts";
+import { current, lacksPrevious, needsPrevious, previous } from "./releases.ts";
 
 async function untilAllFind(servers: readonly NodeProcess[], chats: readonly string[]): Promise<void> {
   for (const server of servers) {
@@ -26,103 +24,99 @@ async function untilAllFind(servers: readonly NodeProcess[], chats: readonly str
   }
 }
 
-for (const { release: previous, isLacking, needs } of recentReleases)
-  describe.skipIf(isLacking)(`${previous.version} beside this checkout ${needs}`, () => {
-    describePostgres("on one database", (postgres) => {
-      test(
-        "each sees the other's appends and erasures, during an upgrade and on the way back",
-        async () => {
-          using folder = temporaryDirectory();
-          const [store, keyFile] = [
-            ["--store", await postgres().newDatabase()],
-            ["--key-file", `${folder.path}/node.key`],
-          ];
-          await previous.run(["keygen", ...keyFile]);
-          const serve = ({ executable }: Release): Promise<NodeProcess> =>
-            startAlone({ executable, flags: [...store, ...keyFile] });
+describe.skipIf(lacksPrevious)(`${previous.version} beside this checkout ${needsPrevious}`, () => {
+  describePostgres("on one database", (postgres) => {
+    test(
+      "each sees the other's appends and erasures, during an upgrade and on the way back",
+      async () => {
+        using folder = temporaryDirectory();
+        const [store, keyFile] = [
+          ["--store", await postgres().newDatabase()],
+          ["--key-file", `${folder.path}/node.key`],
+        ];
+        await previous.run(["keygen", ...keyFile]);
+        const serve = ({ executable }: Release): Promise<NodeProcess> =>
+          startAlone({ executable, flags: [...store, ...keyFile] });
 
-          await using old = await serve(previous);
-          await say(old, "chats/1", "customer-1");
-          await using upgraded = await serve(current);
-          await say(upgraded, "chats/2", "customer-2");
-          for (const server of [old, upgraded]) await say(server, "chats/3", "customer-3");
-          await untilAllFind([old, upgraded], ["chats/1", "chats/2", "chats/3"]);
-          await current.run(["erase", "--user", "customer-1", "--yes"], upgraded);
-          await untilAllFind([old, upgraded], ["chats/2", "chats/3"]);
-          await stop(old);
-          await untilAllFind([upgraded], ["chats/2", "chats/3"]);
+        await using old = await serve(previous);
+        await say(old, "chats/1", "customer-1");
+        await using upgraded = await serve(current);
+        await say(upgraded, "chats/2", "customer-2");
+        for (const server of [old, upgraded]) await say(server, "chats/3", "customer-3");
+        await untilAllFind([old, upgraded], ["chats/1", "chats/2", "chats/3"]);
+        await current.run(["erase", "--user", "customer-1", "--yes"], upgraded);
+        await untilAllFind([old, upgraded], ["chats/2", "chats/3"]);
+        await stop(old);
+        await untilAllFind([upgraded], ["chats/2", "chats/3"]);
 
-          await using downgraded = await serve(previous);
-          await previous.run(["erase", "chats/2", "--yes"], downgraded);
-          await untilAllFind([upgraded, downgraded], ["chats/3"]);
-          await stop(upgraded);
-          await say(downgraded, "chats/4", "customer-4");
-          await untilAllFind([downgraded], ["chats/3", "chats/4"]);
-          await stop(downgraded);
+        await using downgraded = await serve(previous);
+        await previous.run(["erase", "chats/2", "--yes"], downgraded);
+        await untilAllFind([upgraded, downgraded], ["chats/3"]);
+        await stop(upgraded);
+        await say(downgraded, "chats/4", "customer-4");
+        await untilAllFind([downgraded], ["chats/3", "chats/4"]);
+        await stop(downgraded);
 
-          for (const server of [old, upgraded, downgraded])
-            expect(server.stderr()).not.toContain('"level":"error"');
-          for (const release of [previous, current]) await release.run(["verify", ...store]);
-        },
-        6 * patienceMs,
-      );
+        for (const server of [old, upgraded, downgraded])
+          expect(server.stderr()).not.toContain('"level":"error"');
+        for (const release of [previous, current]) await release.run(["verify", ...store]);
+      },
+      6 * patienceMs,
+    );
 
-      test(
-        "retention and the catalog go on beside it, with its upkeep and without",
-        async () => {
-          using folder = temporaryDirectory();
-          const url = await postgres().newDatabase();
-          const keyFile = ["--key-file", `${folder.path}/node.key`];
-          const flags = ["--store", url, ...keyFile, "--retain-conversations", "old/*=1s"];
-          await previous.run(["keygen", ...keyFile]);
-          const chats: string[] = [];
-          const untilWorkIsDone = async (servers: readonly NodeProcess[]): Promise<void> => {
-            for (const server of servers.flatMap((each) => [each, each, each])) {
-              const name = String(chats.length).padStart(2, "0");
-              for (const id of [`old/${name}`, `chats/${name}`]) await say(server, id, "customer");
-              chats.push(`chats/${name}`);
-            }
-            await untilInCatalog(postgres(), url, chats);
-            for (const server of servers)
-              await until("the old chats are erased", async () =>
-                Bun.deepEquals(await listed(server), chats),
-              );
-          };
-
-          await using old = await startAlone({ executable: previous.executable, flags });
-          await using one = await startAlone({ executable: current.executable, flags });
-          await using two = await startAlone({ executable: current.executable, flags });
-          // A server of 0.5.0 shares no jobs.
-          await untilShared(postgres(), url, { servers: previous === beforeLabels.release ? 2 : 3, jobs: 3 });
-          await untilWorkIsDone([old, one, two]);
-          await old.kill();
-          await using back = await startAlone({ executable: previous.executable, flags });
-          await untilWorkIsDone([back, one, two]);
-        },
-        3 * takeoverPatienceMs,
-      );
-
-      test(
-        "each refuses to store again what the other has erased",
-        async () => {
-          using folder = temporaryDirectory();
-          const keyFile = ["--key-file", `${folder.path}/node.key`];
-          const flags = ["--store", await postgres().newDatabase(), ...keyFile];
-          await previous.run(["keygen", ...keyFile]);
-          await using old = await startAlone({ executable: previous.executable, flags });
-          await using upgraded = await startAlone({ executable: current.executable, flags });
-          for (const [contextId, erasing, retrying] of [
-            ["a", old, upgraded],
-            ["b", upgraded, old],
-          ] as const) {
-            const append = ({ url }: NodeProcess) =>
-              createLedgerClient({ url }).append(contextId, "k", "secret", { idempotencyKey: "once" });
-            await append(erasing);
-            await createLedgerClient({ url: erasing.url }).erase(contextId, 1);
-            expect((await append(retrying)).entry?.sequence).toBe(1n);
+    test(
+      "retention and the catalog go on beside it, with its upkeep and without",
+      async () => {
+        using folder = temporaryDirectory();
+        const url = await postgres().newDatabase();
+        const keyFile = ["--key-file", `${folder.path}/node.key`];
+        const flags = ["--store", url, ...keyFile, "--retain-conversations", "old/*=1s"];
+        await previous.run(["keygen", ...keyFile]);
+        const chats: string[] = [];
+        const untilWorkIsDone = async (servers: readonly NodeProcess[]): Promise<void> => {
+          for (const server of servers.flatMap((each) => [each, each, each])) {
+            const name = String(chats.length).padStart(2, "0");
+            for (const id of [`old/${name}`, `chats/${name}`]) await say(server, id, "customer");
+            chats.push(`chats/${name}`);
           }
-        },
-        6 * patienceMs,
-      );
-    });
+          await untilInCatalog(postgres(), url, chats);
+          for (const server of servers)
+            await until("the old chats are erased", async () => Bun.deepEquals(await listed(server), chats));
+        };
+
+        await using old = await startAlone({ executable: previous.executable, flags });
+        await using one = await startAlone({ executable: current.executable, flags });
+        await using two = await startAlone({ executable: current.executable, flags });
+        await untilShared(postgres(), url, { servers: 3, jobs: 3 });
+        await untilWorkIsDone([old, one, two]);
+        await old.kill();
+        await using back = await startAlone({ executable: previous.executable, flags });
+        await untilWorkIsDone([back, one, two]);
+      },
+      3 * takeoverPatienceMs,
+    );
+
+    test(
+      "each refuses to store again what the other has erased",
+      async () => {
+        using folder = temporaryDirectory();
+        const keyFile = ["--key-file", `${folder.path}/node.key`];
+        const flags = ["--store", await postgres().newDatabase(), ...keyFile];
+        await previous.run(["keygen", ...keyFile]);
+        await using old = await startAlone({ executable: previous.executable, flags });
+        await using upgraded = await startAlone({ executable: current.executable, flags });
+        for (const [contextId, erasing, retrying] of [
+          ["a", old, upgraded],
+          ["b", upgraded, old],
+        ] as const) {
+          const append = ({ url }: NodeProcess) =>
+            createLedgerClient({ url }).append(contextId, "k", "secret", { idempotencyKey: "once" });
+          await append(erasing);
+          await createLedgerClient({ url: erasing.url }).erase(contextId, 1);
+          expect((await append(retrying)).entry?.sequence).toBe(1n);
+        }
+      },
+      6 * patienceMs,
+    );
   });
+});

@@ -1,5 +1,5 @@
 /**
- * The two ways back to an earlier release, from a data directory and from PostgreSQL.
+ * The two ways back to the previous release, from a data directory and from PostgreSQL.
  *
  * @module
  */
@@ -7,13 +7,10 @@
 import { Database } from "bun:sqlite";
 import { afterAll, beforeAll, describe } from "bun:test";
 import type { Target } from "../../../scripts/record-release/calls.ts";
-import type { Release } from "../../../scripts/record-release/release.ts";
 import { describePostgres } from "../../postgres/with-postgres.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { filesWith } from "../../support/file-contents.ts";
-import type { BuiltRelease } from "./built-release.ts";
-import { recentReleases } from "./recent-releases.ts";
-import { current } from "./releases.ts";
+import { current, lacksPrevious, needsPrevious, previous } from "./releases.ts";
 
 export interface Storage {
   readonly data: string;
@@ -28,20 +25,10 @@ export interface Storage {
 }
 
 export interface Suite<Written> {
-  /** Each recent release by default. */
-  readonly backTo?: BuiltRelease;
   /** Fills the storage with this checkout, and calls `backUp` before the last stop. */
-  write(
-    storage: Storage,
-    folder: string,
-    backUp: (server: Target) => Promise<void>,
-    previous: Release,
-  ): Promise<Written>;
+  write(storage: Storage, folder: string, backUp: (server: Target) => Promise<void>): Promise<Written>;
   /** Declares the tests of one way back. */
-  tests(
-    ledger: () => Ledger<Written>,
-    way: { readonly previous: Release; readonly isRestored: boolean },
-  ): void;
+  tests(ledger: () => Ledger<Written>, way: { readonly isRestored: boolean }): void;
 }
 
 export interface Ledger<Written> {
@@ -51,18 +38,9 @@ export interface Ledger<Written> {
 }
 
 export function describeWaysBack<Written>(name: string, suite: Suite<Written>): void {
-  for (const older of suite.backTo === undefined ? recentReleases : [suite.backTo])
-    describeBothStores(name, suite, older);
-}
-
-function describeBothStores<Written>(
-  name: string,
-  suite: Suite<Written>,
-  { release, isLacking, needs }: BuiltRelease,
-): void {
-  describe.skipIf(isLacking)(`${release.version} with ${name} of this checkout ${needs}`, () => {
+  describe.skipIf(lacksPrevious)(`${previous.version} with ${name} of this checkout ${needsPrevious}`, () => {
     describe("in a data directory", () => {
-      describeBothWays(suite, release, async (data) => ({
+      describeBothWays(suite, async (data) => ({
         data,
         keyFile: `${data}/node.key`,
         storeFlags: [],
@@ -75,7 +53,7 @@ function describeBothStores<Written>(
       }));
     });
     describePostgres("in a database", (server) => {
-      describeBothWays(suite, release, async (data, folder) => {
+      describeBothWays(suite, async (data, folder) => {
         const [url, keyFile] = [await server().newDatabase(), `${folder}/node.key`];
         if (!(await Bun.file(keyFile).exists())) await current.run(["keygen", "--key-file", keyFile]);
         const verifyFlags = ["--store", url];
@@ -104,7 +82,6 @@ function describeBothStores<Written>(
 
 function describeBothWays<Written>(
   suite: Suite<Written>,
-  previous: Release,
   emptyStorage: (data: string, folder: string) => Promise<Storage>,
 ): void {
   const stack = new DisposableStack();
@@ -117,11 +94,11 @@ function describeBothWays<Written>(
       await Bun.write(`${folder}/removals.jsonl`, await current.run(["removals"], server));
       await Bun.write(`${folder}/backup.vkey`, await current.run(["key"], server));
     };
-    original = { storage, folder, written: await suite.write(storage, folder, backUp, previous) };
+    original = { storage, folder, written: await suite.write(storage, folder, backUp) };
   });
   afterAll(() => stack.dispose());
 
-  describe("as it is", () => suite.tests(() => original, { previous, isRestored: false }));
+  describe("as it is", () => suite.tests(() => original, { isRestored: false }));
 
   describe("restored from a backup", () => {
     let storage: Storage;
@@ -133,6 +110,6 @@ function describeBothWays<Written>(
         ...["--key", "backup.vkey", "--removals-from", "removals.jsonl"],
       ]);
     });
-    suite.tests(() => ({ ...original, storage }), { previous, isRestored: true });
+    suite.tests(() => ({ ...original, storage }), { isRestored: true });
   });
 }

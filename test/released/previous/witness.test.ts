@@ -5,20 +5,18 @@ import { recordWitness } from "../../../scripts/record-release/witness.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { expectAnswers } from "../expectations.ts";
 import { readJson } from "../releases.ts";
-import { recentReleases } from "./recent-releases.ts";
-import { current } from "./releases.ts";
+import { current, lacksPrevious, needsPrevious, previous } from "./releases.ts";
 
-for (const { release: previous, isLacking, needs } of recentReleases)
-  describe.skipIf(isLacking)(`${previous.version} with a witness of this checkout ${needs}`, () => {
-    test("it remembers what that has cosigned, and verifies the evidence", async () => {
-      using directory = temporaryDirectory();
-      const folder = directory.path;
-      using scratch = temporaryDirectory();
-      await recordWitness(current, folder, scratch.path);
+describe.skipIf(lacksPrevious)(`${previous.version} with a witness of this checkout ${needsPrevious}`, () => {
+  test("it remembers what that has cosigned, and verifies the evidence", async () => {
+    using directory = temporaryDirectory();
+    const folder = directory.path;
+    using scratch = temporaryDirectory();
+    await recordWitness(current, folder, scratch.path);
 
-      await using witness = await previous.serve(`${folder}/data`, ["--witness-logs", `${folder}/logs`]);
-      await expectAnswers(witness, readJson(`${folder}/answers.json`) as Exchange[]);
-      for (const { args, output } of readJson(`${folder}/commands.json`) as Verification[])
-        expect(JSON.parse(await previous.runIn(folder, args))).toMatchObject(output);
-    });
+    await using witness = await previous.serve(`${folder}/data`, ["--witness-logs", `${folder}/logs`]);
+    await expectAnswers(witness, readJson(`${folder}/answers.json`) as Exchange[]);
+    for (const { args, output } of readJson(`${folder}/commands.json`) as Verification[])
+      expect(JSON.parse(await previous.runIn(folder, args))).toMatchObject(output);
   });
+});

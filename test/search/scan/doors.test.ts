@@ -1,13 +1,10 @@
 /** Scans and counts over plain HTTP, with the client, and on the command line. */
 
-import { create } from "@bufbuild/protobuf";
 import { afterEach, beforeEach, describe, expect, spyOn, test } from "bun:test";
 import { readdir } from "node:fs/promises";
 import { runCli } from "../../../src/cli/cli.ts";
-import { count } from "../../../src/client/count.ts";
 import { createLedgerClient, readFailure } from "../../../src/client/index.ts";
 import { limits } from "../../../src/core/limits.ts";
-import { CountEntriesResponseSchema } from "../../../src/gen/converge/ledger/v1/search_pb.ts";
 import { clientTools } from "../../cli/client-tools.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { type Listening, startListeners } from "../../support/ledger-listeners.ts";
@@ -283,10 +280,5 @@ describe("percentiles and top groups", () => {
       groups: [{ group: { key: "many" }, p95: { "json.ms": 2.9 } }],
       complete: true,
     });
-  });
-
-  test("are refused with a server that ignores them", async () => {
-    const counting = count({ groupBy: "key", top: 1 }, async () => create(CountEntriesResponseSchema));
-    await expect(counting).rejects.toThrow("newer than 0.4.0");
   });
 });

@@ -18,9 +18,7 @@ export const currentProgram = {
   ...codec,
   ...{ peerProtocol, cancelled, deadlineExceeded, unknownCall, unreachable },
   ...{ ClusterLedger, clusterTiming, GossipView, copiesLeft, SoleCopies, Replication, SharedLedger },
-  ...{ ClusterWriter, StoreError, storeOn },
-  /** 0.6.0 has none. */
-  SilenceDetector: SilenceDetector as typeof SilenceDetector | undefined,
+  ...{ ClusterWriter, SilenceDetector, StoreError, storeOn },
 };
 
 /** The code that one simulated process runs. It recognises only errors of its own classes, so it makes those too. */

@@ -6,7 +6,7 @@ import type { GetRequest } from "../../../src/record/ledger/ledger-api.ts";
 import type { Ledger } from "../../../src/record/ledger/ledger.ts";
 import { kept } from "../../cluster/store/cluster-commit.ts";
 import type { Disk } from "./disk.ts";
-import { currentProgram, type Program } from "./program.ts";
+import type { Program } from "./program.ts";
 
 interface ReadingNode {
   readonly program: Program;
@@ -69,11 +69,8 @@ export class ReadBook {
     const { view } = node.parts;
     read.servedBy = view.nameOf(view.selfId);
     read.mayBeStale ||= await this.#isReplacedLeader(node, contextId);
-    // A node without a copy must not say that the context is empty, however few nodes it sees. 0.6.0 is known to do so.
-    if ((await node.replication.open(contextId)).latest === 0) {
-      read.mayBeStale ||= node.program !== currentProgram;
-      return;
-    }
+    // A node without a copy must not say that the context is empty, however few nodes it sees.
+    if ((await node.replication.open(contextId)).latest === 0) return;
     read.mayBeStale ||= (await seesTooFew(node, contextId)) || (await seesTooFew(read.asked, contextId));
   }
 

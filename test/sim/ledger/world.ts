@@ -63,8 +63,6 @@ export class World {
   readonly nodes: SimulatedNode[] = [];
   readonly rules: CopyRules;
   readonly seed: number;
-  /** True if some process may run a release. */
-  readonly hasRelease: boolean;
   /** For whoever decides what happens. */
   readonly random: SeededRandom;
   readonly #hasServerTiming: boolean;
@@ -78,7 +76,6 @@ export class World {
     this.reads = new ReadBook(() => this.nodes.map(({ disk }) => disk));
     this.trace = new StoryTrace(options.print && ((line) => options.print?.(this.#named(line))));
     this.seed = seed;
-    this.hasRelease = programs.some((program) => program !== currentProgram);
     this.rules = rules;
     this.#hasServerTiming = options.hasServerTiming ?? false;
     this.random = new SeededRandom(seed, 1);

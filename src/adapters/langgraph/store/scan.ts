@@ -31,7 +31,6 @@ export interface ItemSelection {
 const states = { "meta.kind": stateKinds };
 const pageEntriesMax = 1000;
 
-
 /** Tells if the server knows that fewer than `count` items are to be read. */
 export async function areFewer(selection: ItemSelection, count: number): Promise<boolean> {
   const last = await latest(selection, { offset: count - 1, limit: 1, payloads: false }).catch(
@@ -41,7 +40,11 @@ export async function areFewer(selection: ItemSelection, count: number): Promise
 }
 
 /** Returns the newest first. */
-export async function currentItems(selection: ItemSelection, offset = 0, limit = Infinity): Promise<Located[]> {
+export async function currentItems(
+  selection: ItemSelection,
+  offset = 0,
+  limit = Infinity,
+): Promise<Located[]> {
   // The server can pass over items only if none of them may fail here.
   const expired = { where: pastDeadline(), limit: 1, payloads: false };
   const skips =
@@ -63,7 +66,6 @@ async function latest({ ledger, prefix, where }: ItemSelection, options: LatestO
   const { entries } = await ledger.latest({ ...items, newestFirst: true, onGap, ...options });
   return entries.map(({ contextId, entry }) => ({ context: contextId, entry }));
 }
-
 
 export async function ifWanted(
   { storePrefix, passes }: ItemSelection,

@@ -5,8 +5,7 @@
  * @module
  */
 
-import { allScopes, covers, onContext, parseScopes, type Scopes } from "../../../record/access/scopes.ts";
-import { readFailure } from "../../../client/failure.ts";
+import { covers, onContext, parseScopes, type Scopes } from "../../../record/access/scopes.ts";
 import { quote } from "../../../core/errors.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
 import type { ImportOptions } from "../../commands/import.ts";

@@ -100,15 +100,9 @@ export class ScoreImport {
     for (const { id, message } of asList(answer["errors"]).map(asObject))
       this.#leaveOut(Number(id), firstText(message) ?? "");
     const taken = asList(answer["successes"]).length;
-    const added = Number(headers.get(countHeaders.added) ?? taken);
+    const added = Number(headers.get(countHeaders.added));
     totals.added += added;
     totals.present += taken - added;
-    if (!headers.has(countHeaders.added))
-      await this.#tellOnce(
-        "uncounted-scores",
-        line,
-        "the server is too old to recognise the scores that it has; each run adds them again, but each is shown once",
-      );
   }
 
   #leaveOut(line: number, reason: string): void {

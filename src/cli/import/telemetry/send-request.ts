@@ -16,8 +16,7 @@ import type { Session } from "../../session.ts";
 
 /** Counts spans or log records. */
 export interface Receipt {
-  /** Undefined if the server does not tell. */
-  readonly added: number | undefined;
+  readonly added: number;
   /** Stored with other contents. */
   readonly differing: number;
   /** Rejected for other reasons. */
@@ -93,10 +92,9 @@ async function post(
 
 function receiptOf(partialSuccess: unknown, headers: Headers, signal: Signal): Receipt {
   const { [signal.rejected]: rejected = 0, errorMessage } = asObject(partialSuccess);
-  const added = headers.get(countHeaders.added);
   const differing = Number(headers.get(countHeaders.differing));
   return {
-    added: added === null ? undefined : Number(added),
+    added: Number(headers.get(countHeaders.added)),
     differing,
     lost: Number(rejected) - differing,
     reason: firstText(errorMessage) ?? "",

@@ -78,7 +78,6 @@ export function erasureNews(query: Query, erased: StoreNews["erased"]): () => Pr
   });
 }
 
-
 const leftoversSql = `SELECT log FROM ledger.staging s
   WHERE EXISTS (SELECT FROM ledger.replaced r WHERE r.log = s.log) OR process NOT IN (SELECT id FROM ledger.process)`;
 const samplesSql =

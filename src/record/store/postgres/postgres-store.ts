@@ -173,7 +173,6 @@ export class Postgres implements OtherWriters {
     this.#news = news;
   }
 
-
   beginReading(): () => Promise<void> {
     const { primary } = this.#presence;
     return async () => {

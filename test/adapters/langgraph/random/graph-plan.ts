@@ -105,7 +105,7 @@ export function hasKeptState(graph: GraphPlan): boolean {
 }
 
 /** Tells if a subgraph of a subgraph hands over to its parent. */
-export function hasNestedHandOver(graph: GraphPlan): boolean {
+function hasNestedHandOver(graph: GraphPlan): boolean {
   return subgraphsOf(graph).flatMap(subgraphsOf).flatMap(graphsIn).some(handsOver);
 }
 

@@ -19,12 +19,9 @@ export interface Saver {
   readonly plan: SaverPlan;
 }
 
-export const sharedType = "needs-converge-ledger-0.5";
+const sharedType = "needs-converge-ledger-0.5";
 const wholeHistory = { kind: "history", limit: 10_000 } as const;
 const resumptionsMax = 30;
-
-/** An operation has failed in the application, as opposed to giving a wrong result. */
-export class SaverError extends Error {}
 
 export class TwinThreads {
   readonly random: SeededRandom;
@@ -64,7 +61,7 @@ export class TwinThreads {
   async ask<Given extends Operation>(saver: Saver, operation: Given): Promise<Results[Given["kind"]]> {
     const answer = await this.attempt(saver, operation);
     if ("error" in answer)
-      throw new SaverError(`${this.#story()}\nThe saver ${saver.plan.name} failed: ${answer.error}`);
+      throw new Error(`${this.#story()}\nThe saver ${saver.plan.name} failed: ${answer.error}`);
     return answer.result as Results[Given["kind"]];
   }
 
@@ -83,12 +80,6 @@ export class TwinThreads {
   async finish(saver: Saver, options: Partial<Invocation> = {}): Promise<void> {
     const invocation = { ...this.#randomInvocation(), fails: false, ...options };
     await this.#onBoth(saver, (each) => this.#statesToEnd(each, invocation));
-  }
-
-  /** Finishes the turn, and compares only its last state. */
-  async expectSameEnd(saver: Saver): Promise<void> {
-    const invocation = { ...this.#randomInvocation(), fails: false };
-    await this.#onBoth(saver, async (each) => (await this.#statesToEnd(each, invocation)).at(-1));
   }
 
   async wholeTurn(saver: Saver, options: Partial<Invocation> = {}): Promise<void> {
@@ -175,15 +166,6 @@ export class TwinThreads {
 
   async countSharedValues(): Promise<number> {
     return (await this.#entries()).filter(isShared).length;
-  }
-
-  async hasWriteWithErasedPiece(): Promise<boolean> {
-    const entries = await this.#entries();
-    const stored = new Set(entries.map(({ key }) => key));
-    return entries
-      .filter((entry) => isShared(entry) && entry.key.startsWith("write:"))
-      .flatMap((write) => write.json<{ lists: { keys: string[] }[] }>().lists)
-      .some(({ keys }) => keys.some((key) => !stored.has(key)));
   }
 
   #entries(): Promise<LedgerEntry[]> {

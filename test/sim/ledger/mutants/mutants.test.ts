@@ -1,5 +1,4 @@
 import { describe, expect, test } from "bun:test";
-import { lacksRelease, needsRelease } from "../versions.ts";
 import { mutants } from "./mutants.ts";
 import { notice } from "./notice.ts";
 import seeds from "./seeds.json";
@@ -7,16 +6,14 @@ import seeds from "./seeds.json";
 /** After a change of the sources a seed may tell another story; then one of the next mostly shows the same. */
 const tries = 8;
 const limitMs = 480_000;
-const isLacking = await lacksRelease();
 
 /** Two at a time. */
 const lanes: Promise<unknown>[] = [Promise.resolve(), Promise.resolve()];
 
 describe("simulation finds what breaks without the rule", () => {
-  for (const [index, { name, rule, range }] of mutants.entries()) {
-    const isMixed = range.versions === "mixed";
-    test.concurrent.skipIf(isMixed && isLacking)(
-      `${rule} (${name})${isMixed ? ` ${needsRelease}` : ""}`,
+  for (const [index, { name, rule }] of mutants.entries()) {
+    test.concurrent(
+      `${rule} (${name})`,
       async () => {
         const from = new Map(Object.entries(seeds)).get(name) ?? 1;
         const { seed, others } = await inLane(index, () => notice(name, from, tries));

@@ -80,13 +80,6 @@ export const shortStoryMutants: readonly Mutant[] = [
     range: short,
   },
   {
-    name: "sets-go-to-every-node",
-    rule: "A set goes only to a node that has announced a version with sets",
-    edits: [{ find: "?.tags.protocolMax ?? 0) >= setsProtocol", replace: "?.tags.protocolMax ?? 0) >= 0" }],
-    finds: ["message"],
-    range: { ...short, versions: "mixed" },
-  },
-  {
     name: "leftover-copies-are-skipped",
     rule: "A walk over all contexts opens those that this node has to give up",
     edits: [{ find: "return isLeftover;", replace: "return false;" }],

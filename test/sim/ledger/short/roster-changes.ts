@@ -94,15 +94,6 @@ export class RosterChanges {
         if (hasBegun(replica) && !replica.leaving && surviving.length * 2 <= holders.length) return false;
       }
     }
-    // 0.6.0 creates a context again if one replica has missed it, one is replaced and the third is dead.
-    return !this.#world.hasRelease || (await this.#areKnownToAll(lost));
-  }
-
-  /** True if all replicas have heard of each context that a node stores. */
-  async #areKnownToAll({ disk }: SimulatedNode): Promise<boolean> {
-    for (const { contextId, holders } of (await kept(disk.contents).replicas("", 10_000)).filter(hasBegun))
-      for (const other of this.#world.present().filter(({ nodeId }) => holders.includes(nodeId)))
-        if ((await kept(other.disk.contents).replica(contextId)) === undefined) return false;
     return true;
   }
 
