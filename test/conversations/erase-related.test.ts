@@ -8,7 +8,7 @@ import { startGuarded } from "../access/guarded-server.ts";
 import { send, spanIdOf } from "../console/recorded-traces.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
-import { cli, entriesWith, type RunOptions, traceContext, turnOf } from "./erasing.ts";
+import { cli, entriesWith, traceContext, turnOf } from "./erasing.ts";
 
 setDefaultTimeout(4 * patienceMs);
 const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
@@ -16,26 +16,23 @@ afterAll(() => server[Symbol.asyncDispose]());
 const { url } = server;
 const client = createLedgerClient({ url });
 const left = (word: string): Promise<number> => entriesWith(client, word);
-const ports: [string, RunOptions][] = [
-  ["server", {}],
-  ["client", { onOutput: () => {} }],
-];
 
 /** Returns the contexts that stay. */
-async function erase(flags: string, options?: RunOptions): Promise<string[]> {
-  const { code, out, err } = await cli(url, ["erase", ...flags.split(" ")], options);
+async function erase(flags: string): Promise<string[]> {
+  const { code, out, err } = await cli(url, ["erase", ...flags.split(" ")]);
   expect({ code, err }).toMatchObject({ code: 0 });
   return out.match(/(?<=^stays: )\S+/gm) ?? [];
 }
 
-test.each(ports)("the %s names a user's items, and erases them with --related", async (tenant, options) => {
+test("the server names a user's items, and erases them with --related", async () => {
+  const tenant = "server";
   const prefix = `${tenant}/langgraph-store/`;
   const store = new LedgerStore({ client, prefix, erase: false });
   const [gone, kept] = [{ text: "goneword" }, { text: "keptword" }];
   await store.put(["users"], "42", gone, ["text"]);
   await store.put(["users"], "421", kept);
   await store.delete(["users"], "42");
-  await store.put(["users"], "42", { text: "goneword".padEnd(tenant === "server" ? 5_000_000 : 0) });
+  await store.put(["users"], "42", { text: "goneword".padEnd(5_000_000) });
   await store.put(["user_42", "notes"], "first", gone);
   await store.put(["memories", "43"], "42", kept);
   await store.put(["orders", "42"], "first", kept);
@@ -50,9 +47,9 @@ test.each(ports)("the %s names a user's items, and erases them with --related", 
 
   const flags = `--user 42 --prefix ${tenant}/langgraph/`;
   const doubtful = ["customer-42/", "memories/43/", "orders/42/"].map((path) => prefix + path);
-  expect(await erase(flags, options)).toEqual([`${prefix}user_42/notes/`, `${prefix}users/`, ...doubtful]);
+  expect(await erase(flags)).toEqual([`${prefix}user_42/notes/`, `${prefix}users/`, ...doubtful]);
   expect(await store.get(["users"], "42")).not.toBeNull();
-  expect(await erase(`${flags} --related`, options)).toEqual(doubtful);
+  expect(await erase(`${flags} --related`)).toEqual(doubtful);
   expect([await left("goneword"), await left("keptword")]).toEqual([0, keptBefore]);
   const keys = await Array.fromAsync(client.scan({ context: `${prefix}users/` }), ({ entry }) => entry.key);
   expect(keys).toEqual(["421"]);
@@ -70,7 +67,8 @@ test("ADK's state and memories go without a session, in one application", async 
   expect([await left("gardenword"), await left("garageword")]).toEqual([0, 2]);
 });
 
-test.each(ports)("the %s erases the user's records outside conversations", async (service, options) => {
+test("the server erases the user's records outside conversations", async () => {
+  const service = "server";
   const resourceOf = (attributes: JsonObject): JsonObject => ({
     attributes: { "service.name": service, ...attributes },
   });
@@ -110,7 +108,7 @@ test.each(ports)("the %s erases the user's records outside conversations", async
   const elsewhere = resourceOf({ "service.name": "clinic", "user.id": "7" });
   await send(url, [{ body: "sparedword", resource: elsewhere }, span("clinic", 1, "sparedword", {})]);
   const spared = await left("sparedword");
-  expect(await erase(`--user 7 --prefix otel/${service}/`, options)).toEqual([]);
+  expect(await erase(`--user 7 --prefix otel/${service}/`)).toEqual([]);
   expect([await left("lostword"), await left("sparedword")]).toEqual([0, spared]);
 });
 

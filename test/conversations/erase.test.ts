@@ -1,6 +1,5 @@
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { createHash } from "node:crypto";
-import { ClosedPipeError } from "../../src/cli/cli-io.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { limits } from "../../src/core/limits.ts";
 import { send } from "../console/recorded-traces.ts";
@@ -8,7 +7,16 @@ import { temporaryDirectory } from "../store/temporary-directory.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { withRepeats } from "../support/release-tier.ts";
 import { patienceMs } from "../support/until.ts";
-import { cli, entriesWith, type RunOptions, sendChat, store, traceContext, turnOf } from "./erasing.ts";
+import {
+  cli,
+  entriesWith,
+  repeatInterrupted,
+  type RunOptions,
+  sendChat,
+  store,
+  traceContext,
+  turnOf,
+} from "./erasing.ts";
 
 setDefaultTimeout(4 * patienceMs);
 const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
@@ -191,15 +199,7 @@ test.each(withRepeats(["--user"], ["--conversation"]))(
       );
     const before = await left("besideword");
     const args = ["erase", flag, flag === "--user" ? name : `otel/shop/${name}`];
-    const onOutput = (_: number, text: string): void => {
-      if (text.startsWith("erased")) throw new ClosedPipeError("gone");
-    };
-    let [runs, code] = [0, 1];
-    for (; code !== 0; runs += 1) {
-      ({ code } = await cli(url, args, { onOutput }));
-      expect(runs).toBeLessThan(30);
-    }
-    expect(runs).toBeGreaterThan(4);
+    expect(await repeatInterrupted(url, args)).toBeGreaterThan(4);
     expect([await left("cutword"), await left("besideword")]).toEqual([0, before]);
     expect([await listed(`otel/shop/${name}`), await listed(`otel/tools/${name}`)]).toEqual([[], []]);
   },
@@ -211,15 +211,7 @@ test.each([
 ])("--user with the prefix %s can be repeated after an interruption at any step", async (prefix, name) => {
   await sendChat(url, name, "prefixword", name);
   const args = ["erase", "--user", name, "--prefix", prefix];
-  const onOutput = (_: number, text: string): void => {
-    if (text.startsWith("erased")) throw new ClosedPipeError("gone");
-  };
-  let [runs, code] = [0, 1];
-  for (; code !== 0; runs += 1) {
-    ({ code } = await cli(url, args, { onOutput }));
-    expect(runs).toBeLessThan(30);
-  }
-  expect(runs).toBeGreaterThan(2);
+  expect(await repeatInterrupted(url, args)).toBeGreaterThan(2);
   expect(await left("prefixword")).toBe(0);
 });
 

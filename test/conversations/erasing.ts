@@ -9,7 +9,9 @@ import { createHash } from "node:crypto";
 import { runCli } from "../../src/cli/cli.ts";
 import type { LedgerClient } from "../../src/client/index.ts";
 import { ConversationErasures } from "../../src/answers/erasure/conversation-erasures.ts";
+import { ServerErasurePort } from "../../src/answers/erasure/server-port.ts";
 import { type JsonObject, objectAt } from "../../src/core/json-values.ts";
+import { refused } from "../../src/core/reasons.ts";
 import { clientTools } from "../cli/client-tools.ts";
 import { recordings, send } from "../console/recorded-traces.ts";
 import { readRecording } from "../console/recording.ts";
@@ -22,27 +24,36 @@ export interface Ran {
 }
 
 export interface RunOptions extends MemoryIoOptions {
-  /**
-   * Is awaited after each write to standard output: the plan, and then each erasure. A server would run ahead of it, so
-   * the command gets one without the call, and carries out the plan itself.
-   */
+  /** Is awaited after each write to standard output. */
   readonly onOutput?: (count: number, text: string) => unknown;
 }
 
 /** Is awaited after the plan, and then after each erasure. */
 export type OnStep = (count: number) => unknown;
 
-/** The ways to run a command that erases, and to write between its steps. The server must run in this process. */
-export const racedErasures: [string, (url: string, args: string[], onStep: OnStep) => Promise<Ran>][] = [
-  [
-    "the server's call",
-    async (url, args, onStep) => {
-      using _ = holdingServer(onStep);
-      return await cli(url, args);
-    },
-  ],
-  ["the command's own plan", (url, args, onStep) => cli(url, args, { onOutput: onStep })],
-];
+/** Runs a command that erases, and awaits `onStep` between its steps. The server must run in this process. */
+export async function racedErasure(url: string, args: string[], onStep: OnStep): Promise<Ran> {
+  using _ = holdingServer(onStep);
+  return await cli(url, args);
+}
+
+/** Repeats a command whose erasure fails after each part that it erases. Returns the number of runs. The server must run in this process. */
+export async function repeatInterrupted(url: string, args: string[]): Promise<number> {
+  const { prototype } = ServerErasurePort;
+  const erase = Reflect.get(prototype, "erase");
+  let hasErased = false;
+  using _ = spyOn(prototype, "erase").mockImplementation(async function (this: ServerErasurePort, ...part) {
+    if (hasErased) throw refused("ERASURE_UNFINISHED", "interrupted");
+    const result = await erase.apply(this, part);
+    hasErased ||= !result.duplicate;
+    return result;
+  });
+  for (let runs = 1; ; runs += 1) {
+    hasErased = false;
+    if ((await cli(url, args)).code === 0) return runs;
+    expect(runs).toBeLessThan(30);
+  }
+}
 
 function holdingServer(onStep: OnStep): Disposable {
   const { prototype } = ConversationErasures;
@@ -67,29 +78,8 @@ export async function cli(
     await io.stdout.write(data);
     await onOutput?.((count += 1), String(data));
   };
-  using older = onOutput && withoutErasureCall(url);
-  const code = await runCli(
-    [...args, "--url", older?.url.origin ?? url],
-    { ...io, stdout: { ...io.stdout, write } },
-    clientTools,
-  );
+  const code = await runCli([...args, "--url", url], { ...io, stdout: { ...io.stdout, write } }, clientTools);
   return { code, out: io.written.out(), err: io.written.err() };
-}
-
-/** Starts a proxy that lacks EraseConversations, as version 0.4.0 does. */
-function withoutErasureCall(url: string): Bun.Server<undefined> {
-  return Bun.serve({
-    hostname: "127.0.0.1",
-    port: 0,
-    idleTimeout: 0,
-    async fetch(request) {
-      const { pathname } = new URL(request.url);
-      if (pathname.endsWith("/EraseConversations")) return new Response(null, { status: 404 });
-      const { method, headers } = request;
-      return await fetch(url + pathname, { method, headers, body: await request.bytes(), decompress: false });
-    },
-    error: () => new Response(null, { status: 502 }),
-  });
 }
 
 const digest = (text: string): string => createHash("sha256").update(text).digest("hex");

@@ -1,4 +1,4 @@
-/** Erasure of conversations in executables: their files, their tokens, and their crashes. */
+/** Erasure of conversations in executables: their files and their tokens. */
 
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ import { lacksPostgres, startPostgres } from "../../support/postgres-server.ts";
 import { isReleaseTier, withRepeats } from "../../support/release-tier.ts";
 import { type ServerProcess, startServerProcess } from "../../support/server-process.ts";
 import { patienceMs, until } from "../../support/until.ts";
-import { cli, entriesWith, eraseBesideNeighbours, sendChat, store } from "../erasing.ts";
+import { cli, entriesWith, eraseBesideNeighbours, store } from "../erasing.ts";
 
 setDefaultTimeout((isReleaseTier ? 120 : 4) * patienceMs);
 
@@ -22,20 +22,12 @@ test("no file has a word of an erased recording, and the others are whole", asyn
   await forgetRecordings(server.url, files, () => [server.data]);
 });
 
-test("no file has a word afterwards, also if the server is killed on the way", async () => {
+test("no file has a word afterwards", async () => {
   await using server = await startCliServer();
   const { url } = server;
   const client = createLedgerClient({ url, onRetry() {} });
   const leftOf = (word: string): string[] => filesWith(`${server.folder}/data`, word);
   await eraseBesideNeighbours(url, client, leftOf);
-
-  await sendChat(url, "crash", "crashword");
-  const args = ["erase", "--conversation", "otel/shop/crash"];
-  expect((await cli(url, args, { onOutput: (count) => count === 3 && server.kill() })).code).toBe(1);
-  await server.start();
-  expect(await entriesWith(client, "crashword")).toBeGreaterThan(0);
-  expect(await cli(url, args)).toMatchObject({ code: 0 });
-  expect(leftOf("crashword")).toEqual([]);
 });
 
 test("missing scopes are found before anything is erased", async () => {
