@@ -46,9 +46,9 @@ export async function replaceProducts(tree: string, standIns: ReadonlyMap<string
 
 /** Installs what the release's tests need, by its own steps, so that nothing is installed within the time limit of a test. */
 export async function installForTests(tree: string): Promise<void> {
-  // These peers are large, so the release gets them only if this checkout has them. Releases before 0.6.0 have none.
+  // These peers are large, so the release gets them only if this checkout has them.
   const runtimes = `${tree}/test/runtimes/programs`;
-  const peers = runtimeProgram("workerd") !== null && existsSync(runtimes) ? [runtimes] : [];
+  const peers = runtimeProgram("workerd") !== null ? [runtimes] : [];
   for (const cwd of [tree, `${tree}/test/adapters`, ...peers])
     await outputOf([bun, "install", "--frozen-lockfile"], { cwd });
   await evaluate(tree, `await (await import("./scripts/steps/go-programs.ts")).buildGoPrograms();`);

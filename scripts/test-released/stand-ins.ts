@@ -39,7 +39,8 @@ export async function standInsFor(tree: string): Promise<Map<string, string>> {
 
 /**
  * Returns the modules of the release's npm package that the new one replaces, such as `client/index`: tests import their sources.
- * Every exported module is among them. So are inner ones with a class such as LedgerError, which `instanceof` must find in both.
+ * Every entry point is among them. So are, while they keep their exports, those that a pattern exports, and inner ones with a class such
+ * as LedgerError, which `instanceof` must find in both.
  */
 async function packageModules(tree: string): Promise<string[]> {
   const git = (...words: string[]): Promise<string> => outputOf(["git", ...words], { cwd: tree });
@@ -47,23 +48,24 @@ async function packageModules(tree: string): Promise<string[]> {
     exports: Record<string, string | { default: string }>;
   };
   const exported = Object.values(manifest.exports).flatMap((target) =>
-    typeof target === "string" ? [] : new Bun.Glob(target.default),
+    typeof target === "string" ? [] : target.default,
   );
   const modules: string[] = [];
   for (const name of (await git("ls-files", "lib")).match(/(?<=^lib\/).*(?=\.js$)/gm) ?? []) {
     const path = `lib/${name}.js`;
-    if (exported.some((glob) => glob.match(`./${path}`)) || (await sharesClass(tree, path)))
+    const source = await Bun.file(`${tree}/${path}`).text();
+    const isShared =
+      exported.some((each) => new Bun.Glob(each).match(`./${path}`)) || /^export class /m.test(source);
+    if (exported.includes(`./${path}`) || (isShared && (await keepsExports(path, source))))
       modules.push(name);
   }
   return modules;
 }
 
-/** Tells whether a module exports a class, and still has all its exports in this checkout. */
-async function sharesClass(tree: string, path: string): Promise<boolean> {
-  const [released, current] = [Bun.file(`${tree}/${path}`), Bun.file(`${projectRoot}/${path}`)];
-  const source = await released.text();
-  if (!/^export class /m.test(source) || !(await current.exists())) return false;
-  return exportsOf(source).isSubsetOf(exportsOf(await current.text()));
+/** Tells whether a module of the release still has all its exports in this checkout. */
+async function keepsExports(path: string, source: string): Promise<boolean> {
+  const current = Bun.file(`${projectRoot}/${path}`);
+  return (await current.exists()) && exportsOf(source).isSubsetOf(exportsOf(await current.text()));
 }
 
 function exportsOf(source: string): Set<string> {

@@ -64,7 +64,7 @@ export function reportOf(verdict: Verdict): string {
     ...section("Allowed differences:", allowed),
     ...section(`Listed, but no longer failing. Remove them from ${differencesFile}:`, outdated),
     ...section(
-      `Failed. Mend the product, or list a corrected result or an addition in ${differencesFile}:`,
+      `Failed. Mend the product, or list a corrected result, an addition or a removal in ${differencesFile}:`,
       unlisted,
     ),
     ...(hasRun(verdict) ? [] : ["No test ran."]),
