@@ -50,7 +50,3 @@ export async function listed({ client }: NodeProcess): Promise<string[]> {
   const { conversations, gaps } = await client.conversations();
   return [...conversations.map(({ id }) => id).toSorted(), ...gaps];
 }
-
-export async function readiness({ url }: NodeProcess): Promise<string> {
-  return await (await fetch(`${url}/readyz?verbose`)).text();
-}

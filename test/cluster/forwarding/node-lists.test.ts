@@ -1,7 +1,6 @@
 /** Lists with a silent node, and with replicas that do not know what is committed. */
 
 import { expect, spyOn, test } from "bun:test";
-import { forwardedList } from "../../../src/cluster/forwarding/calls.ts";
 import { rosterMark } from "../../../src/cluster/rules/view.ts";
 import type { WriteCopies } from "../../../src/core/write-copies.ts";
 import type { ContextPage } from "../../../src/record/ledger/ledger-api.ts";
@@ -100,17 +99,13 @@ test("an erasure's list names a silent node", async () => {
   ]);
 });
 
-test.each(["one copy is enough", "all copies are needed", "another node fails", "another node is older"])(
+test.each(["one copy is enough", "all copies are needed", "another node fails"])(
   "a silent node is still asked if %s",
   async (why) => {
     using world = new ListedWorld(why.startsWith("one") ? "1" : why.startsWith("all") ? "all" : "majority");
     const { leader, second, third } = await world.begin();
     world.silent.add(leader.nodeId);
     if (why.endsWith("fails")) world.cut.add(`${second.nodeId}>${third.nodeId}`);
-    if (why.endsWith("older"))
-      third.ledger.handleForward = async () => ({
-        body: forwardedList.answer.encode({ contexts: [], more: false }),
-      });
     const list = spyOn(leader.local, "list");
     expect(linesOf(await second.ledger.list(byId))).toContain("c@2");
     expect(list).toHaveBeenCalledTimes(1);

@@ -3,7 +3,7 @@ import { connect, type Socket } from "node:net";
 import { limits } from "../../../src/core/limits.ts";
 import { gossipKeyId } from "../../../src/cluster/membership/key-holder.ts";
 import { Handshake } from "../../../src/cluster/peers/handshake.ts";
-import { encodeHello, peerMagic } from "../../../src/cluster/peers/hello.ts";
+import { encodeHello, peerMagic, peerProtocol } from "../../../src/cluster/peers/hello.ts";
 import { keyringOf } from "../../../src/cluster/swim/wire/keyring.ts";
 import { until } from "../../support/until.ts";
 import { closeLater, handlersOf, nodeId, startNode, type TestNode, testKey } from "./peer-pair.ts";
@@ -32,7 +32,7 @@ async function works(node: TestNode): Promise<void> {
 
 function helloTo(node: TestNode, changes: Partial<Parameters<typeof encodeHello>[0]> = {}): Uint8Array {
   return encodeHello({
-    versions: { min: 1, max: 1 },
+    versions: peerProtocol,
     nodeId: nodeId(99),
     to: node.id,
     random: new Uint8Array(32),
@@ -52,7 +52,7 @@ async function agree(
   socket.on("error", () => undefined);
   const self = {
     nodeId: nodeId(98),
-    versions: { min: 1, max: 1 },
+    versions: peerProtocol,
     label: "test",
     ring: keyringOf(key === undefined ? [] : [key]),
   };
@@ -115,7 +115,7 @@ describe("Strangers", () => {
     const node = await startNode(3, { handlers: echo });
     const real = new Handshake(
       "dialer",
-      { nodeId: nodeId(99), versions: { min: 1, max: 1 }, label: "test", ring: keyringOf([testKey]) },
+      { nodeId: nodeId(99), versions: peerProtocol, label: "test", ring: keyringOf([testKey]) },
       new Uint8Array(32),
       node.id,
     );

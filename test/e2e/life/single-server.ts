@@ -132,8 +132,7 @@ export class SingleServer implements Deployment {
   async #moveTo(target: Store, command: readonly string[]): Promise<void> {
     const { keyFile } = this.#store;
     const isFile = target.database === undefined;
-    // Version 0.6.0 cannot repeat an erasure while it fills a database in a later generation.
-    await this.#run([...command, "--key-file", keyFile], isFile ? this.#version : "current");
+    await this.#run([...command, "--key-file", keyFile]);
     this.#store = isFile ? target : { ...target, keyFile };
     await this.#serve();
   }
@@ -163,8 +162,8 @@ export class SingleServer implements Deployment {
     return stopCleanly(this.#servers.at(-1));
   }
 
-  #run(args: readonly string[], version = this.#version): Promise<string> {
-    return runCommand(this.#executables[version], args, this.#folder);
+  #run(args: readonly string[]): Promise<string> {
+    return runCommand(this.#executables[this.#version], args, this.#folder);
   }
 }
 

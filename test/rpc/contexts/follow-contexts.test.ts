@@ -9,13 +9,19 @@ import { until } from "../../support/until.ts";
 
 const urlOf = ({ httpPort }: Listening): string => `http://127.0.0.1:${httpPort}`;
 
-/** A client to which the server answers like one of version 0.2.0. */
-function olderClient(server: Listening): LedgerClient {
-  const send = async (input: string | URL | Request, init?: RequestInit): Promise<Response> =>
-    (input instanceof Request ? input.url : String(input)).endsWith("/FollowContexts")
-      ? new Response("not found", { status: 404 })
-      : await fetch(input, init);
-  return createLedgerClient({ url: urlOf(server), fetch: send });
+/** Returns the entries with the cursors that a program has saved from a server of 0.2.0. */
+async function withSavedCursors(client: LedgerClient): Promise<{ text: string; cursor: string }[]> {
+  const positions = new Map<string, { sequence: bigint; token: Uint8Array }>();
+  const items = [];
+  for await (const { contextId, entry } of client.scan()) {
+    const { sequence, contentHash } = entry;
+    positions.set(contextId, { sequence, token: encodeResumeToken(Number(sequence), contentHash) });
+    items.push({
+      text: `${contextId}:${sequence}`,
+      cursor: formatContextsCursor({ positions, onlyNew: false }),
+    });
+  }
+  return items;
 }
 
 async function untilCaughtUp(
@@ -39,9 +45,10 @@ describe("a cursor with a position for each context", () => {
   test("continues without gaps or repeats, and becomes a small one once its positions are passed", async () => {
     await using server = await startListeners();
     for (const contextId of ["a", "b", "a", "c"]) await append(server.ledger, contextId);
-    const older = await untilCaughtUp(olderClient(server), {});
-    for (const contextId of ["d", "a"]) await append(server.ledger, contextId);
     const client = createLedgerClient({ url: urlOf(server) });
+    const older = await withSavedCursors(client);
+    expect(older).toHaveLength(4);
+    for (const contextId of ["d", "a"]) await append(server.ledger, contextId);
     const all = ["a:1", "a:2", "a:3", "b:1", "c:1", "d:1"];
     const entries = (items: readonly { text: string }[]): string[] =>
       items.map(({ text }) => text).filter((text) => text !== "caught-up");
@@ -75,14 +82,6 @@ describe("a cursor with a position for each context", () => {
       "caught-up",
     ]);
   });
-});
-
-test("a small cursor is not given to an older server, which would begin again", async () => {
-  await using server = await startListeners();
-  const [item] = await untilCaughtUp(createLedgerClient({ url: urlOf(server) }), {});
-  await expect(untilCaughtUp(olderClient(server), { after: item?.cursor ?? "" })).rejects.toThrow(
-    "the server cannot continue after this cursor",
-  );
 });
 
 describe("GET /v1/watch", () => {
