@@ -1,4 +1,6 @@
+import { answerSet } from "../../../src/cluster/peers/call-sets.ts";
 import type { PeerCallKind, PeerRequest } from "../../../src/cluster/peers/messages.ts";
+import type { Peers } from "../../../src/cluster/peers/peers.ts";
 import type { Replicas } from "../../../src/cluster/replication/replicas.ts";
 import { Replication } from "../../../src/cluster/replication/replication.ts";
 import { noEpoch } from "../../../src/cluster/rules/epoch.ts";
@@ -29,6 +31,9 @@ export class OneNode implements Disposable {
     this.fake.answer = hasNothing;
     this.replication = new Replication({
       ...this.fake.parts,
+      // Calls wait a turn for others that could share their message, also while the time stands still.
+      clock: { ...this.fake.parts.clock, yield: () => Promise.resolve() },
+      peers: withSetsUnpacked(this.fake.parts),
       view: { ...this.fake.parts.view, selfId: self },
       replicas: this.ledger.replicas,
       appendMoved: (moved, lost) => this.ledger.appendMoved(moved, lost),
@@ -43,6 +48,19 @@ export class OneNode implements Disposable {
   meanwhile<T>(work: Promise<T>): Promise<T> {
     return this.fake.time.meanwhile(work);
   }
+}
+
+/** A test answers each call of a set by itself. */
+function withSetsUnpacked({ peers, clock }: FakeParts["parts"]): Peers {
+  return {
+    open: peers.open,
+    call: (to, kind, request, options) =>
+      kind === "set"
+        ? (answerSet(clock, request as PeerRequest<"set">, (each, one) =>
+            peers.call(to, each, one, options),
+          ) as never)
+        : peers.call(to, kind, request, options),
+  };
 }
 
 /** Answers for a node that has nothing of the context, whoever asks. */
