@@ -51,7 +51,15 @@ export async function installForTests(tree: string): Promise<void> {
   const peers = runtimeProgram("workerd") !== null ? [runtimes] : [];
   for (const cwd of [tree, `${tree}/test/adapters`, ...peers])
     await outputOf([bun, "install", "--frozen-lockfile"], { cwd });
+  await outputOf([bun, "add", "--no-save", ...(await developmentPackagesOf(tree))], { cwd: tree });
   await evaluate(tree, `await (await import("./scripts/steps/go-programs.ts")).buildGoPrograms();`);
+}
+
+/** The release's tests are written for these versions, and the tree has this checkout's package.json. */
+async function developmentPackagesOf(tree: string): Promise<string[]> {
+  const manifest = await outputOf(["git", "show", "HEAD:package.json"], { cwd: tree });
+  const { devDependencies } = JSON.parse(manifest) as { devDependencies: Record<string, string> };
+  return Object.entries(devDependencies).map(([name, version]) => `${name}@${version}`);
 }
 
 /** Asks the release's own helpers which programs they give to tests. Throws unless those are this checkout's, and the tests the release's. */

@@ -18,6 +18,7 @@ import {
   tracesWithoutPointers,
 } from "../../src/answers/erasure/traces-without-pointers.ts";
 import { readTrace } from "../../src/readers/read-context.ts";
+import { noNames } from "../../src/core/attribute-names.ts";
 import { refused } from "../../src/core/reasons.ts";
 import { portOf } from "./contexts-port.ts";
 import { storedSpans, traceContext } from "./written-traces.ts";
@@ -34,6 +35,7 @@ function portWith(scopes: readonly string[], methods: Partial<ErasurePort> = {})
     gaps: new Set(),
     may: (scope) => covers(parseScopes(scopes), scope),
     mayReadWithin: () => true,
+    attributeNames: () => Promise.resolve(noNames),
     read: (work) => work(outlines),
     contextsWith: () => Promise.resolve([trace]),
     chatsOf: ({ prefix }) => {

@@ -49,6 +49,8 @@ describeWaysBack("the catalog", {
       expect(await storage.catalogFilesHave("owner-of-parcel")).toBe(true);
       await whileServing(previous, storage, async (server) => {
         await previous.run(["erase", "app/chats/parcel", "--yes"], server);
+        // PostgreSQL keeps dead rows until then.
+        await previous.run(["compact"], server);
         for (const text of ["owner-of-parcel", "my parcel"])
           expect(await storage.catalogFilesHave(text)).toBe(false);
       });
