@@ -1,7 +1,6 @@
 import type { Client } from "@connectrpc/connect";
 import { quote } from "../core/errors.ts";
 import type { Consumer, ConsumerService } from "../gen/converge/ledger/v1/consumer_pb.ts";
-import { explainUnimplemented } from "./failure.ts";
 import type { SendCall } from "./integrity-calls.ts";
 import type { CallOptions } from "./ledger-client.ts";
 
@@ -24,11 +23,7 @@ export interface ConsumerCalls {
   delete(name: string, options?: CallOptions): Promise<boolean>;
 }
 
-export function consumerCalls(
-  service: Client<typeof ConsumerService>,
-  callWithRetries: SendCall,
-): ConsumerCalls {
-  const call: SendCall = (signal, send) => callWithRetries(signal, send).catch(explain);
+export function consumerCalls(service: Client<typeof ConsumerService>, call: SendCall): ConsumerCalls {
   return {
     async *list({ signal } = {}) {
       for (let startAfter: string | undefined = ""; startAfter !== undefined;) {
@@ -53,7 +48,3 @@ export function consumerCalls(
     },
   };
 }
-
-const explain = explainUnimplemented(
-  "the server keeps no consumers: it is of an older version, or no ledger; update it, or check the address",
-);

@@ -5,8 +5,7 @@
  */
 
 import type { ConversationPage } from "../../client/conversations.ts";
-import { readFailure } from "../../client/failure.ts";
-import { prefixesOfProject, projectPrefix } from "../../readers/files/project.ts";
+import { prefixesOfProject } from "../../readers/files/project.ts";
 import { localProject } from "../local-project.ts";
 import type { Run } from "./store-transcript.ts";
 
@@ -44,19 +43,8 @@ async function latestOf(run: Reach, agent: string, folder: string, limit: number
   const { signal } = run;
   const client = await run.loadClient();
   const prefixes = await prefixesOfProject({ client, signal }, localProject(folder), [agent]);
-  const page = { limit, pagesMax: 2, signal };
-  try {
-    return await client.conversations({
-      ...page,
-      prefix: sharedBeginningOf(prefixes),
-      prefixes,
-      sort: "time",
-    });
-  } catch (error) {
-    if (readFailure(error).code !== "UNIMPLEMENTED") throw error;
-    // A server of version 0.4.0 lists one folder, by the time of storing.
-    return await client.conversations({ ...page, prefix: projectPrefix(agent, folder) });
-  }
+  const prefix = sharedBeginningOf(prefixes);
+  return await client.conversations({ prefix, prefixes, sort: "time", limit, pagesMax: 2, signal });
 }
 
 /** The server need not wait for the catalog's rows outside it. */

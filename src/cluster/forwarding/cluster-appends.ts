@@ -6,7 +6,6 @@ import { type Holder, noHolder } from "../../core/shared-pool.ts";
 import type { Appended, Receipt } from "../../record/ledger/append-unit.ts";
 import type { Durability } from "../../api/rpc/acknowledged.ts";
 import { ByteBudget } from "../../api/rpc/byte-budget.ts";
-import { hasReason } from "../rules/failures.ts";
 import type { AppendCall } from "./append-wire.ts";
 import type { AskedCall } from "./call-codecs.ts";
 import { forwardedAppend, forwardedBatch } from "./calls.ts";
@@ -124,11 +123,6 @@ export class ClusterAppends {
           return write.with(output, await this.#copied(contextId, write.last(output).sequence, terms));
         },
       });
-    } catch (error) {
-      // This node has checked all other names.
-      if (!hasReason(error, "METADATA_NAME_RESERVED")) throw error;
-      const text = `nothing was appended: context ${quote(contextId)} is led by, or reached through, a node of a version without causes`;
-      throw refused("CAUSES_NEED_UPGRADE", text, { field: "causes" });
     } finally {
       account.close();
     }
