@@ -1,5 +1,5 @@
 import { parseTime } from "../../src/core/time-text.ts";
-import { sequenceBefore } from "../../src/core/windows-from-end.ts";
+import { sequenceBefore } from "../../src/core/sequence-before.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
 import { type Get, readStretch } from "./stretch.ts";
 

@@ -1,7 +1,6 @@
 import type { Client } from "@connectrpc/connect";
 import type { AccessService, IssueTicketResponse, IssueTokenResponse, RevokeTokenResponse, TokenInfo, WhoAmIResponse } from "../gen/converge/ledger/v1/access_pb.js";
-import type { SendCall } from "./integrity-calls.js";
-import type { CallOptions } from "./ledger-client.js";
+import type { CallOptions, SendCall } from "./call.js";
 export type AccessCallOptions = CallOptions;
 /** Tokens and tickets. */
 export interface AccessCalls {

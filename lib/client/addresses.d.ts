@@ -19,6 +19,6 @@ export declare class AddressRotation {
 }
 /**
  * Returns a fetch that sends what is meant for the first address to the one that answered last. When a connection fails, or a proxy
- * says that its server is away, or an older server does not know a stream, the next call goes to the next address.
+ * says that its server is away, the next call goes to the next address.
  */
 export declare function fetchFromAny(addresses: readonly [string, ...string[]], fetch: Fetch | undefined, rotation?: AddressRotation): Fetch;

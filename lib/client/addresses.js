@@ -36,17 +36,13 @@ export class AddressRotation {
             this.#index = (this.#index + 1) % this.addresses.length;
     }
 }
-function isUnknownStream(status, init) {
-    const type = new Headers(init?.headers).get("content-type") ?? "";
-    return status === 404 && type.startsWith("application/connect+");
-}
 export function fetchFromAny(addresses, fetch, rotation = new AddressRotation(addresses)) {
     return async (input, init) => {
         const address = rotation.current;
         const moved = typeof input === "string" ? `${address}${input.slice(addresses[0].length)}` : input;
         try {
             const response = await (fetch ?? globalThis.fetch)(moved, init);
-            if (isAway(response.status) || isUnknownStream(response.status, init))
+            if (isAway(response.status))
                 rotation.leave(address);
             return response;
         }

@@ -55,7 +55,7 @@ export class AppendQueue {
     }
     #sendTogether(calls, { token, timeoutMs }) {
         const unanswered = () => calls.filter(({ isOver }) => !isOver);
-        // Then each gets the answer that it would have got alone, also from an older server.
+        // Then each gets the answer that it would have got alone.
         const sendSingly = () => {
             for (const call of unanswered()) {
                 this.#singlyUntilMs = performance.now() + singlyMs;

@@ -2,8 +2,7 @@ import type { Client } from "@connectrpc/connect";
 import type { NamedFact } from "../core/attribute-names.js";
 import type * as wire from "../gen/converge/ledger/v1/attributes_pb.js";
 import { type Readable } from "./conversations.js";
-import type { SendCall } from "./integrity-calls.js";
-import type { CallOptions } from "./ledger-client.js";
+import type { CallOptions, SendCall } from "./call.js";
 export type ServiceAttributes = Readable<wire.ServiceAttributes>;
 export type AttributePreview = Readable<wire.AttributePreview>;
 export type ChangedAttributes = Readable<wire.SetAttributesResponse>;
@@ -38,4 +37,4 @@ export interface AttributeCalls {
     /** For evidence: has the server sign some of those messages for the contexts of one file. */
     seal(services: readonly wire.ServiceAttributes[], contextIds: readonly string[], options?: CallOptions): Promise<wire.SealAttributesResponse>;
 }
-export declare function attributeCalls(service: Client<typeof wire.AttributeService>, callWithRetries: SendCall): AttributeCalls;
+export declare function attributeCalls(service: Client<typeof wire.AttributeService>, call: SendCall): AttributeCalls;

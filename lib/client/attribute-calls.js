@@ -1,7 +1,5 @@
 import { readable } from "./conversations.js";
-import { explainUnimplemented } from "./failure.js";
-export function attributeCalls(service, callWithRetries) {
-    const call = (signal, send) => callWithRetries(signal, send).catch(explain);
+export function attributeCalls(service, call) {
     return {
         async list({ signal } = {}) {
             return readable((await call(signal, (how) => service.listAttributes({}, how))).services);
@@ -34,4 +32,3 @@ export function attributeCalls(service, callWithRetries) {
         seal: (services, contextIds, { signal } = {}) => call(signal, (how) => service.sealAttributes({ services: [...services], contextIds: [...contextIds] }, how)),
     };
 }
-const explain = explainUnimplemented("the server keeps no attribute names: it is of version 0.5.0 or older, or no ledger; update it, or check the address");

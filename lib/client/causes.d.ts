@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { ConnectError } from "@connectrpc/connect";
 import { type NamedCause } from "../core/causes.js";
 /** An entry, a receipt, or the place of an entry. With a hash, the stored entry must have that hash. */
 export type EntryPlace = ({
@@ -32,6 +31,3 @@ export declare function readReference(reference: EntryReference, name: string): 
 export declare function causeMessages(...lists: (readonly EntryReference[] | undefined)[]): CauseMessage[];
 /** Throws TypeError for the option `cause`: the command line and plain HTTP have that name, and nothing would be linked. */
 export declare function checkedAppendOptions<Options extends object>(options: Options): Options;
-/** Explains how a server without causes refuses the metadata that is sent beside them. Returns any other error as it is. */
-export declare function explainedAppend(error: unknown): unknown;
-export declare function withoutCauses(): ConnectError;

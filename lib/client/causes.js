@@ -1,13 +1,9 @@
-import { Code, ConnectError } from "@connectrpc/connect";
 import { parseReference, referenceText } from "../core/causes.js";
 import { checkCauses } from "../core/check-causes.js";
-import { causesMetadataName } from "../core/entry.js";
 import { quote } from "../core/errors.js";
 import { hashBytes } from "../core/hasher.js";
 import { unhex } from "../core/hex.js";
-import { refusesName } from "../core/parsed-sentences.js";
 import { sameBytes } from "../core/same-bytes.js";
-import { readFailure } from "./failure.js";
 export function readReference(reference, name) {
     const invalid = (problem) => new TypeError(`${name} ${problem}: give an entry, a hit or a receipt as the client returned it, "context@5", or { context, sequence }`);
     if (typeof reference === "string") {
@@ -68,13 +64,4 @@ export function checkedAppendOptions(options) {
     if ("cause" in options)
         throw new TypeError("an append has no option cause: write causes: [entry]");
     return options;
-}
-export function explainedAppend(error) {
-    const { reason, message } = readFailure(error);
-    return reason === "METADATA_NAME_RESERVED" && refusesName(message, causesMetadataName)
-        ? withoutCauses()
-        : error;
-}
-export function withoutCauses() {
-    return new ConnectError("this server is of a version without causes; update it", Code.Unimplemented);
 }

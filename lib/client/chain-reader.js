@@ -2,9 +2,10 @@ import { referenceText } from "../core/causes.js";
 import { accountsFor, erasureKey, recordedErasure } from "../core/erasure.js";
 import { limits } from "../core/limits.js";
 import { checkChainBound } from "../core/tlog/chain-file.js";
+import { inLanes } from "../system/in-lanes.js";
 import { storedFields } from "./entry.js";
 const gapMax = 8;
-const callsMax = 8;
+export const callsMax = 8;
 export class ChainReader {
     #client;
     #signal;
@@ -18,7 +19,7 @@ export class ChainReader {
         return this.#entries.get(referenceText(reference));
     }
     async read(references) {
-        await inBatches(runsOf(references), async ({ contextId, first, last, wanted }) => {
+        await inLanes(runsOf(references), callsMax, async ({ contextId, first, last, wanted }) => {
             const run = { first, leaves: [] };
             const range = { after: BigInt(first - 1), limit: last - first + 1, signal: this.#signal };
             for await (const entry of this.#client.get(contextId, range)) {
@@ -68,10 +69,4 @@ function runsOf(references) {
         run.wanted.add(sequence);
     }
     return runs;
-}
-export async function inBatches(items, work) {
-    const results = [];
-    for (let at = 0; at < items.length; at += callsMax)
-        results.push(...(await Promise.all(items.slice(at, at + callsMax).map(work))));
-    return results;
 }

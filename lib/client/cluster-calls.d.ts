@@ -1,7 +1,6 @@
 import type { Client } from "@connectrpc/connect";
 import type { ClusterService, ContextStatus, ContextSummary, Fork, GetReplicationStatusResponse } from "../gen/converge/ledger/v1/cluster_pb.js";
-import type { SendCall } from "./integrity-calls.js";
-import type { CallOptions } from "./ledger-client.js";
+import type { CallOptions, SendCall } from "./call.js";
 export type ClusterCallOptions = CallOptions;
 export interface ForkOptions extends ClusterCallOptions {
     /** Only forks of this context; all unless given. */

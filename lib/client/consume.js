@@ -2,7 +2,6 @@ import { Code, ConnectError } from "@connectrpc/connect";
 import { defined } from "../core/defined.js";
 import { quote } from "../core/errors.js";
 import { ConsumerPosition } from "./consumer-position.js";
-import { isOrderCursor } from "./context-positions.js";
 import { readFailure } from "./failure.js";
 import { oncePerMinute } from "./once-per-minute.js";
 const heartbeatMs = 5000;
@@ -36,7 +35,6 @@ export async function consume(ledger, name, options, handler) {
             ...defined({ after }),
         })) {
             ending.signal.throwIfAborted();
-            requireOrderCursor(item.cursor);
             if (item.kind === "entry")
                 await handler({ contextId: item.contextId, entry: item.entry });
             else
@@ -69,12 +67,6 @@ async function savedCursor(consumers, name, { prefix, key }, signal) {
     const cursor = saved?.prefix === prefix && saved.key === key ? saved.cursor : "";
     await consumers.save(name, { prefix, key, cursor }, { signal });
     return cursor;
-}
-function requireOrderCursor(cursor) {
-    if (isOrderCursor(cursor))
-        return;
-    const text = "a server or node is of an older version, so no position could be saved: upgrade all servers before you start a worker";
-    throw new ConnectError(text, Code.Unimplemented);
 }
 function warnOfErased({ message }) {
     // oxlint-disable-next-line no-console -- nobody else would learn of the loss

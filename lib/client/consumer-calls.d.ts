@@ -1,7 +1,6 @@
 import type { Client } from "@connectrpc/connect";
 import type { Consumer, ConsumerService } from "../gen/converge/ledger/v1/consumer_pb.js";
-import type { SendCall } from "./integrity-calls.js";
-import type { CallOptions } from "./ledger-client.js";
+import type { CallOptions, SendCall } from "./call.js";
 export interface SavedPosition {
     /** As for `consume`. */
     readonly prefix?: string;
@@ -19,4 +18,4 @@ export interface ConsumerCalls {
     /** Returns false if there is no such consumer. */
     delete(name: string, options?: CallOptions): Promise<boolean>;
 }
-export declare function consumerCalls(service: Client<typeof ConsumerService>, callWithRetries: SendCall): ConsumerCalls;
+export declare function consumerCalls(service: Client<typeof ConsumerService>, call: SendCall): ConsumerCalls;

@@ -1,7 +1,5 @@
 import { quote } from "../core/errors.js";
-import { explainUnimplemented } from "./failure.js";
-export function consumerCalls(service, callWithRetries) {
-    const call = (signal, send) => callWithRetries(signal, send).catch(explain);
+export function consumerCalls(service, call) {
     return {
         async *list({ signal } = {}) {
             for (let startAfter = ""; startAfter !== undefined;) {
@@ -27,4 +25,3 @@ export function consumerCalls(service, callWithRetries) {
         },
     };
 }
-const explain = explainUnimplemented("the server keeps no consumers: it is of an older version, or no ledger; update it, or check the address");

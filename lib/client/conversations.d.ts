@@ -4,12 +4,12 @@
  * @module
  */
 import type { Message, MessageInitShape } from "@bufbuild/protobuf";
-import { type Client } from "@connectrpc/connect";
+import type { Client } from "@connectrpc/connect";
 import { type FilterTable, type FilterValues, type Without } from "../core/filters/filter.js";
 import { type FilterRequest } from "../core/filters/request.js";
 import { countFilters, listFilters } from "../core/filters/tables.js";
 import type * as wire from "../gen/converge/ledger/v1/conversations_pb.js";
-import type { SendCall } from "./integrity-calls.js";
+import type { SendCall } from "./call.js";
 import { type PointInTime } from "./selection.js";
 declare const renamed: {
     readonly contextId: "context";
@@ -68,27 +68,25 @@ export type SealedExtract = Pick<wire.SealExtractResponse, "reading" | "seal" | 
 export interface ConversationCalls {
     /** Returns a page of conversations, the newest first. It is full unless it is the last. */
     conversations(options?: ConversationsOptions): Promise<ConversationPage>;
-    /** Counts all conversations of a list, and its failed, waiting and flagged ones. Throws UNIMPLEMENTED up to version 0.4.0. */
+    /** Counts all conversations of a list, and its failed, waiting and flagged ones. */
     countConversations(options?: ConversationCountOptions): Promise<ConversationCounts>;
     /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
     conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
     /**
      * Sets the title of the conversation that a context belongs to; throws NOT_FOUND if there is none. An empty title returns to that of
-     * its source. Throws UNIMPLEMENTED up to version 0.5.0.
+     * its source.
      */
     setTitle(contextId: string, title: string, options?: TitleOptions): Promise<TitledConversation>;
-    /** Returns the ids of a stored chat and of its traces; none for any other context, and on servers up to version 0.4.0. */
+    /** Returns the ids of a stored chat and of its traces; none for any other context. */
     halves(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<HalfList>;
-    /** Lists the sources of data, with what their conversations lack. Throws UNIMPLEMENTED up to version 0.4.0. */
+    /** Lists the sources of data, with what their conversations lack. */
     senders(options?: SendersOptions): Promise<SenderList>;
-    /** Has the server select and seal an extract, as `prove --extract` does, without a time limit. Throws UNIMPLEMENTED up to version 0.4.0. */
+    /** Has the server seal the reading of an extract, or with `complete` of a complete file, as `prove --conversation` does, without a time limit. */
     sealExtract(request: ExtractRequest, options?: Pick<ConversationsOptions, "signal">): Promise<SealedExtract>;
 }
 export declare function conversationCalls(service: Client<typeof wire.ConversationService>, call: SendCall): ConversationCalls;
 /** Returns the fields of a request for the filters among the options. Throws RangeError. */
 export declare function filterFields<Table extends FilterTable>(table: Table, options: object): FilterRequest<Table>;
-/** Throws UNIMPLEMENTED if a server of this revision has ignored one of the filters. */
-export declare function refuseIgnored(table: FilterTable, filters: Readonly<Record<string, unknown>>, revision: number): void;
 export declare function readableTranscript(responses: readonly wire.ReadConversationResponse[]): Transcript;
 export declare function readable<Value>(value: Value): Readable<Value>;
 export declare function readableName(name: string): string;

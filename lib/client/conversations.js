@@ -1,11 +1,10 @@
-import { Code, ConnectError } from "@connectrpc/connect";
 import { defined } from "../core/defined.js";
 import { emptyFilterOf, valuesOf, } from "../core/filters/filter.js";
-import { ignoredFilterOf, requestOf } from "../core/filters/request.js";
+import { requestOf } from "../core/filters/request.js";
 import { countFilters, listFilters } from "../core/filters/tables.js";
 import { limits } from "../core/limits.js";
 import { withJsonNumbers } from "./entry.js";
-import { explainUnimplemented, readFailure } from "./failure.js";
+import { readFailure } from "./failure.js";
 import { randomKey } from "./random-id.js";
 import { boundOf } from "./selection.js";
 const renamed = {
@@ -19,7 +18,6 @@ const renamed = {
     sinceNs: "since",
     untilNs: "until",
 };
-const firstCountingRevision = 1;
 export function conversationCalls(service, call) {
     return {
         async conversations({ limit = limits.conversationsDefault, pageToken = "", ...options } = {}) {
@@ -34,8 +32,7 @@ export function conversationCalls(service, call) {
             do {
                 const size = Math.min(limit - conversations.length, limits.conversationsMax);
                 const request = { ...filters, limit: size, pageToken };
-                const page = await call(signal, (how) => service.listConversations(request, how)).catch(explain);
-                refuseIgnored(listFilters, filters, page.revision);
+                const page = await call(signal, (how) => service.listConversations(request, how));
                 conversations.push(...readable(page.conversations));
                 for (const gap of page.gaps)
                     gaps.add(gap);
@@ -48,38 +45,32 @@ export function conversationCalls(service, call) {
         },
         async countConversations(options = {}) {
             const request = { list: filterFields(countFilters, options), quick: options.quick ?? false };
-            // A count does not name its server's revision, so a list is asked if that matters.
-            if (ignoredFilterOf(listFilters, request.list, firstCountingRevision) !== undefined) {
-                const probe = call(options.signal, (how) => service.listConversations({ ...request.list, limit: 1 }, how));
-                refuseIgnored(listFilters, request.list, (await probe.catch(explain)).revision);
-            }
-            const counts = call(options.signal, (how) => service.countConversations(request, how));
-            return readable(await counts.catch(explainNoCounts));
+            return readable(await call(options.signal, (how) => service.countConversations(request, how)));
         },
         conversation: (contextId, { signal } = {}) => call(signal, async (how) => {
             const responses = [];
             for await (const response of service.readConversation({ contextId }, how))
                 responses.push(response);
             return readableTranscript(responses);
-        }).catch(explain),
+        }),
         async setTitle(conversationId, title, { idempotencyKey = randomKey(), signal } = {}) {
             // A missing title must not pass for an empty one.
             if (typeof title !== "string")
                 throw new TypeError(`title is of type ${typeof title}: give text, or "" to take the title back`);
             const request = { conversationId, title, idempotencyKey };
-            return readable(await call(signal, (how) => service.setTitle(request, how)).catch(explainNoTitles));
+            return readable(await call(signal, (how) => service.setTitle(request, how)));
         },
         halves: (contextId, { signal } = {}) => call(signal, (how) => service.listHalves({ contextId }, how)).then(readable, noHalves),
         async senders({ prefix = "", since, signal } = {}) {
             const request = { prefix, sinceNs: boundOf("since", since) };
-            return readable(await call(signal, (how) => service.listSenders(request, how)).catch(explainNoSenders));
+            return readable(await call(signal, (how) => service.listSenders(request, how)));
         },
         sealExtract: (request, { signal } = {}) => call(signal, async () => {
             let sealed = { reading: "", seal: "", verifierKeys: [] };
             for await (const { reading, seal, verifierKeys } of service.sealExtract(request, defined({ signal })))
                 sealed = { reading: sealed.reading + reading, seal, verifierKeys };
             return sealed;
-        }).catch(explainNoExtracts),
+        }),
     };
 }
 export function filterFields(table, options) {
@@ -89,13 +80,6 @@ export function filterFields(table, options) {
         throw new RangeError(`${empty.name} is empty: ${empty.remedy}`);
     const values = valuesOf(table, "javascript", ({ name, kind }) => kind === "time" ? boundOf(name, given[name]) : given[name]);
     return requestOf(table, values);
-}
-export function refuseIgnored(table, filters, revision) {
-    const ignored = ignoredFilterOf(table, filters, revision);
-    if (ignored === undefined)
-        return;
-    const { name, release } = ignored;
-    throw new ConnectError(`"${name}" needs a server newer than ${release}; update it, or leave "${name}" out`, Code.Unimplemented);
 }
 export function readableTranscript(responses) {
     const [first] = responses;
@@ -126,13 +110,7 @@ function readableField(name, value) {
     return name.endsWith("Tokens") || name === "tokens" ? Number(value) : value;
 }
 function noHalves(error) {
-    const { code, reason } = readFailure(error);
-    if (code === "UNIMPLEMENTED" || reason === "CONVERSATION_NOT_FOUND")
+    if (readFailure(error).reason === "CONVERSATION_NOT_FOUND")
         return { halves: [], gaps: [] };
     throw error;
 }
-const explain = explainUnimplemented("the server cannot list or read conversations: it is of version 0.3.0 or older, or no ledger; update it, or check the address");
-const explainNoCounts = explainUnimplemented("the server cannot count conversations: it is of version 0.4.0 or older, or no ledger; update it, or check the address");
-const explainNoExtracts = explainUnimplemented("the server cannot seal an extract: it is of version 0.4.0 or older; update it, or make a complete file");
-const explainNoTitles = explainUnimplemented("the server cannot set a title: it is of version 0.5.0 or older, or no ledger; update it, or check the address");
-const explainNoSenders = explainUnimplemented("the server cannot list senders: it is of version 0.4.0 or older, or no ledger; update it, or check the address");

@@ -1,10 +1,9 @@
-import { Code, ConnectError } from "@connectrpc/connect";
 import { countsOf } from "../core/counts.js";
 import { parseDecimal } from "../core/decimal.js";
 import { quote } from "../core/errors.js";
 import { limits } from "../core/limits.js";
-import { isAddedUpByServer, Tally, totalRow } from "../core/tally.js";
-import { explained, gapTeller } from "./scan.js";
+import { Tally, totalRow } from "../core/tally.js";
+import { gapTeller } from "./scan.js";
 import { selectionMessage } from "./selection.js";
 const sumLengthMax = 2000;
 export async function count(options, send) {
@@ -28,11 +27,7 @@ export async function count(options, send) {
     const notices = new Set();
     let pageToken = "";
     do {
-        const page = await send({ ...request, pageToken }).catch((error) => {
-            throw explained(error);
-        });
-        if (isAddedUpByServer(request) && !page.addedUp)
-            throw new ConnectError("median, p95, top and sort need a server newer than 0.4.0; update it", Code.Unimplemented);
+        const page = await send({ ...request, pageToken });
         tell(page.gaps);
         for (const notice of page.notices)
             notices.add(notice);

@@ -1,6 +1,6 @@
 import type { Client } from "@connectrpc/connect";
 import type { CompactResponse, EraseResponse, ErasureService } from "../gen/converge/ledger/v1/erasure_pb.js";
-import type { SendCall } from "./integrity-calls.js";
+import type { SendCall } from "./call.js";
 /** One entry by its sequence, a range with both ends inclusive, or the whole context. */
 export type ErasedEntries = number | bigint | {
     readonly from: number | bigint;

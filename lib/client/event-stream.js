@@ -24,7 +24,7 @@ export async function* streamEvents(stream, signal) {
         signal?.removeEventListener("abort", abort);
     }
 }
-async function* attempts({ name, open, explain, isProgress, policy, restarts }, signal) {
+async function* attempts({ name, open, isProgress, policy, restarts }, signal) {
     let failover = failoverOf(policy, policy.timeoutMs);
     let failures = 0;
     let failingSinceMs = 0;
@@ -67,7 +67,7 @@ async function* attempts({ name, open, explain, isProgress, policy, restarts }, 
             // A proxy may end a broken answer as if it were whole.
             const mayPass = failure.transient || mayRenew || failure.message.includes("incomplete envelope");
             if (!mayPass || isEnough(policy, failure, failures, failingSinceMs))
-                explain(error);
+                throw error;
             await waitBefore(policy, signal, failure, failures);
         }
     }

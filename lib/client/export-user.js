@@ -3,7 +3,6 @@ import { defined } from "../core/defined.js";
 import { quote } from "../core/errors.js";
 import { streamEvents } from "./event-stream.js";
 import { exportReportOf, IncompleteExportError } from "./export-report.js";
-import { explainUnimplemented } from "./failure.js";
 import { joinBytes } from "./split-value.js";
 import { checkedNamespaces, checkTypes, requireApplications, } from "./strict-options.js";
 const optionTypes = {
@@ -14,7 +13,6 @@ const optionTypes = {
 };
 const safePath = /^(?:[a-z\d][a-z\d-]{0,99}\/)?[a-z\d][a-z\d-]{0,99}\.[a-z\d]{1,8}$/i;
 const windowsDevice = /(?:^|\/)(?:con|prn|aux|nul|com\d|lpt\d)[./]/i;
-const explain = explainUnimplemented("the server cannot export a person's data: it is of version 0.5.0 or older, or no ledger; update it, or check the address");
 export function exportCalls(service, policy) {
     return {
         async exportUser(user, write, options) {
@@ -28,7 +26,6 @@ export function exportCalls(service, policy) {
                 name: "export",
                 remedy: "allow more time",
                 open: (signal) => service.exportUser(request, { signal }),
-                explain,
                 policy,
                 restarts: false,
             }, options.signal);

@@ -21,5 +21,3 @@ export interface Failure {
 }
 /** Returns what is known about anything a call threw. */
 export declare function readFailure(thrown: unknown): Failure;
-/** Returns a handler of rejections that gives UNIMPLEMENTED, the answer of an older server, this message. */
-export declare function explainUnimplemented(message: string): (error: unknown) => never;

@@ -39,12 +39,6 @@ export function readFailure(thrown) {
     const known = defined({ field, value, limit, remedy, sequence });
     return { ...common, transient, reason: info.reason, ...known };
 }
-export function explainUnimplemented(message) {
-    return (error) => {
-        const isUnimplemented = error instanceof ConnectError && error.code === Code.Unimplemented;
-        throw isUnimplemented ? new ConnectError(message, Code.Unimplemented) : error;
-    };
-}
 const retryAfterMsMax = 3_600_000;
 function retryAfterMsOf(headers) {
     const text = headers.get("retry-after") ?? "";

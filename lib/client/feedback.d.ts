@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { type Client } from "@connectrpc/connect";
+import type { Client } from "@connectrpc/connect";
 import type { FeedbackService } from "../gen/converge/ledger/v1/feedback_pb.js";
 import { type TranscriptMessage } from "./conversations.js";
-import type { SendCall } from "./integrity-calls.js";
+import type { SendCall } from "./call.js";
 export type Feedback = TranscriptMessage["feedback"][number];
 /** A message of a transcript has these fields. */
 export interface MessagePlace {
@@ -33,7 +33,7 @@ export interface FeedbackOptions {
     readonly idempotencyKey?: string | undefined;
     readonly signal?: AbortSignal | undefined;
 }
-/** Both take any context of the conversation, and throw UNIMPLEMENTED up to version 0.4.0. */
+/** Both take any context of the conversation. */
 export interface FeedbackCalls {
     /** Adds a thumb, a score or a note to a message. */
     addFeedback(conversationId: string, options: FeedbackOptions): Promise<Feedback>;

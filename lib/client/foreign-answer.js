@@ -53,6 +53,7 @@ export function describeAnswer(status, headers) {
 export function isFinal({ status }) {
     return [405, 413, 414, 431].includes(status);
 }
+const addressRemedy = "use the HTTP address of a ledger as the URL; if a proxy is there, let it pass every path and POST";
 function remedyFor(status, location) {
     if (location !== null)
         return `it leads to ${location.slice(0, 200)}: if the ledger is there, use that address as the URL`;
@@ -61,6 +62,8 @@ function remedyFor(status, location) {
         case 403:
         case 407:
             return "let the proxy pass the calls of this client, or use the address of the ledger itself as the URL";
+        case 404:
+            return `${addressRemedy}; if the ledger lacks this call, update it`;
         case 413:
             return "allow larger requests in the proxy (client_max_body_size in nginx), or send less at once";
         case 429:
@@ -70,6 +73,6 @@ function remedyFor(status, location) {
         case 504:
             return "see whether the ledger behind the proxy is running, and whether the proxy has its address";
         default:
-            return "use the HTTP address of a ledger as the URL; if a proxy is there, let it pass every path and POST";
+            return addressRemedy;
     }
 }

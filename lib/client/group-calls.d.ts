@@ -1,7 +1,6 @@
 import type { Client } from "@connectrpc/connect";
 import type { BroadcastResponse, DiscoveryService, DiscoveryServiceMembersResponse, GroupChangeKind, GroupMember, GroupMessage } from "../gen/converge/ledger/v1/discovery_pb.js";
-import type { SendCall } from "./integrity-calls.js";
-import type { CallOptions } from "./ledger-client.js";
+import type { CallOptions, SendCall } from "./call.js";
 import type { RetryPolicy } from "./retry.js";
 export type GroupCallOptions = CallOptions;
 export interface GroupJoinOptions extends GroupCallOptions {

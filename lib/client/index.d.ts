@@ -3,7 +3,8 @@
  *
  * @module
  */
-export { type Appended, type AppendedBatch, type AppendOptions, type CallOptions, createLedgerClient, type EntryOptions, type GetOptions, type LedgerClient, type LedgerClientOptions, type ListOptions, type LoadOptions, type NewEntry, } from "./ledger-client.js";
+export { type Appended, type AppendedBatch, type AppendOptions, createLedgerClient, type EntryOptions, type GetOptions, type LedgerClient, type LedgerClientOptions, type ListOptions, type LoadOptions, type NewEntry, } from "./ledger-client.js";
+export type { CallOptions } from "./call.js";
 export type { ConversationCountOptions, ConversationCounts, ConversationPage, ConversationsOptions, ConversationSummary, Sender, SenderLack, HalfList, SenderList, SendersOptions, TitledConversation, TitleOptions, Transcript, TranscriptMessage, TranscriptPart, } from "./conversations.js";
 export type { EntryPlace, EntryReference } from "./causes.js";
 export type { LinkedEntry, LinkState, WhyOptions, WhyResult } from "./why.js";

@@ -9,7 +9,7 @@ import type * as wire from "../gen/converge/ledger/v1/conversations_pb.js";
 import { type FlaggedAnswer } from "./chat-request.js";
 import { type FilterOptions, type Readable } from "./conversations.js";
 import type { MessagePlace } from "./feedback.js";
-import type { SendCall } from "./integrity-calls.js";
+import type { SendCall } from "./call.js";
 export type ModelInput = Readable<wire.ModelInput>;
 export interface InputOptions {
     /** The conversation's id. Only needed for a trace that several conversations share. */
@@ -25,7 +25,6 @@ export interface FlaggedAnswersOptions extends FilterOptions<typeof listFilters>
     readonly onGap?: ((gap: string) => void) | undefined;
     readonly signal?: AbortSignal | undefined;
 }
-/** Both throw UNIMPLEMENTED up to version 0.5.0. */
 export interface InputCalls {
     /** Returns what the model was given for an answer of a transcript, or for the last answer of the conversation with this id. */
     input(answer: MessagePlace | string, options?: InputOptions): Promise<ModelInput>;

@@ -2,7 +2,7 @@ import { defined } from "../core/defined.js";
 import { listFilters } from "../core/filters/tables.js";
 import { flaggedAnswerOf } from "./chat-request.js";
 import { conversationCalls, filterFields, readable, } from "./conversations.js";
-import { explainUnimplemented, readFailure } from "./failure.js";
+import { readFailure } from "./failure.js";
 const pageSize = 100;
 const selectingFilters = ["feedback", "failed", "error", "finish"];
 const ownFailures = new Set(["RESOURCE_EXHAUSTED", "FAILED_PRECONDITION", "PERMISSION_DENIED", "DATA_LOSS"]);
@@ -67,7 +67,7 @@ async function* inputsOf(service, call, request, signal) {
         const { responses, first } = await call(signal, async (bounds) => {
             const opened = service.readInputs(request, { ...bounds, ...how })[Symbol.asyncIterator]();
             return { responses: opened, first: await opened.next() };
-        }).catch(explain);
+        });
         for (let next = first; next.done !== true; next = await responses.next())
             if (next.value.input !== undefined)
                 yield readable(next.value.input);
@@ -77,4 +77,3 @@ async function* inputsOf(service, call, request, signal) {
         ended.abort();
     }
 }
-const explain = explainUnimplemented("the server cannot show the input of an answer: it is of version 0.5.0 or older, or no ledger; update it, or check the address");

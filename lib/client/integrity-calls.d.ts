@@ -1,7 +1,7 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import type { CallOptions as ConnectOptions, Client } from "@connectrpc/connect";
+import type { Client } from "@connectrpc/connect";
 import type { GetCheckpointResponse, GetTreeHeadResponse, GetVerifierKeysResponse, IntegrityService, ProveConsistencyRequestSchema, ProveConsistencyResponse, ProveContextResponse, ProveCosignedResponse, ProveInclusionRequestSchema, ProveInclusionResponse, TreeProfile, VerifyContextResponse } from "../gen/converge/ledger/v1/integrity_pb.js";
-import type { CallOptions } from "./ledger-client.js";
+import type { CallOptions, SendCall } from "./call.js";
 /** The log of a context, or the node's log of logs. */
 export type LogChoice = {
     readonly contextId: string;
@@ -41,7 +41,5 @@ export interface IntegrityCalls {
     verifyContext(log: LogChoice, options?: IntegrityCallOptions): AsyncIterable<VerifyContextResponse>;
     verifierKeys(log: LogChoice, options?: IntegrityCallOptions): Promise<GetVerifierKeysResponse>;
 }
-/** Sends one call, again if that does no harm. */
-export type SendCall = <T>(signal: AbortSignal | undefined, send: (how: ConnectOptions) => Promise<T>) => Promise<T>;
 /** Returns the calls of IntegrityService. */
 export declare function integrityCalls(service: Client<typeof IntegrityService>, call: SendCall): IntegrityCalls;

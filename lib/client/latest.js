@@ -2,10 +2,8 @@ import { create } from "@bufbuild/protobuf";
 import { limits } from "../core/limits.js";
 import { EntrySchema } from "../gen/converge/context/v1/context_pb.js";
 import { ledgerEntry } from "./entry.js";
-import { explainUnimplemented } from "./failure.js";
 import { gapTeller } from "./scan.js";
 import { selectionMessage } from "./selection.js";
-const explain = explainUnimplemented("latest needs a server newer than 0.3.0; update it, or check the address");
 export async function latest(options, send) {
     if (typeof options !== "object")
         throw new TypeError('latest takes options, such as { context: "users/7" }');
@@ -23,7 +21,7 @@ export async function latest(options, send) {
     const entries = new Map();
     for (let start = { offset, pageToken };;) {
         const limit = Math.min(wanted - entries.size, limits.latestEntriesMax);
-        const { nextPageToken, ...page } = await send({ ...request, ...start, limit }).catch(explain);
+        const { nextPageToken, ...page } = await send({ ...request, ...start, limit });
         tell(page.gaps);
         for (const { contextId, entry = create(EntrySchema) } of page.entries)
             entries.set(`${contextId}\n${entry.key}`, { contextId, entry: ledgerEntry(entry, contextId) });

@@ -48,6 +48,7 @@ import { type WatchAllItem, type WatchAllOptions } from "./watch-all.js";
 import { type WatchItem, type WatchOptions } from "./watch.js";
 import { type WhyOptions, type WhyResult } from "./why.js";
 import { type AccessCalls } from "./access-calls.js";
+import type { CallOptions } from "./call.js";
 export interface LedgerClientOptions {
     /** The server's HTTP address, such as http://127.0.0.1:8080, or those of several nodes of one cluster. */
     readonly url: string | readonly string[];
@@ -84,9 +85,6 @@ export interface LedgerClientOptions {
     readonly onRetry?: (failure: Failure, delayMs: number) => void;
 }
 export type { NewEntry };
-export interface CallOptions {
-    readonly signal?: AbortSignal;
-}
 export interface AppendOptions extends CallOptions {
     /** Up to 64 entries that led to this one. In a batch, every entry gets them after its own. */
     readonly causes?: readonly EntryReference[] | undefined;
@@ -164,7 +162,7 @@ export interface LedgerClient extends ConversationCalls, ConversationErasureCall
     scan(options?: ScanOptions): AsyncGenerator<ScannedEntry, void>;
     /** Counts the selected entries and adds up their fields, in groups. */
     count(options?: CountOptions): Promise<Counts>;
-    /** Returns the newest entry of each key, if it is selected. Throws UNIMPLEMENTED with a server up to 0.3.0. */
+    /** Returns the newest entry of each key, if it is selected. */
     latest(options?: LatestOptions): Promise<LatestPage>;
     /** Returns the entries that led to an entry, or with `effects` those that were built on it. */
     why(entry: EntryReference, options?: WhyOptions): Promise<WhyResult>;

@@ -20,7 +20,7 @@ import { AcknowledgedSequences } from "./acknowledged-sequences.js";
 import { AddressRotation, readAddresses } from "./addresses.js";
 import { attributeCalls } from "./attribute-calls.js";
 import { defaultBackoff } from "./backoff.js";
-import { checkedAppendOptions, explainedAppend } from "./causes.js";
+import { checkedAppendOptions } from "./causes.js";
 import { clusterCalls } from "./cluster-calls.js";
 import { consume } from "./consume.js";
 import { consumerCalls } from "./consumer-calls.js";
@@ -82,11 +82,6 @@ export function clientWithRotation(options, rotation) {
     const call = (signal, send, bounds = policy) => withRetries(bounds, signal, signal === undefined ? send : (limit) => send({ signal, ...limit }));
     // A frozen node makes the call when it wakes up, so a second node would make it too.
     const callOneNode = (signal, send) => call(signal, send, { ...policy, nodes: undefined });
-    const write = (hasCauses, signal, send) => hasCauses
-        ? call(signal, send).catch((error) => {
-            throw explainedAppend(error);
-        })
-        : call(signal, send);
     const acknowledged = new AcknowledgedSequences();
     const acknowledgedIn = (contextId) => options.readYourWrites === false ? 0n : acknowledged.of(contextId);
     const get = (contextId, { minSequence = acknowledgedIn(contextId), newestFirst = false, ...range }) => (newestFirst ? readNewest : readPages)(contextId, { ...range, minSequence }, async (page) => {
@@ -118,7 +113,7 @@ export function clientWithRotation(options, rotation) {
             const [added, appending] = readAppend(given);
             const { signal, proof = false, minCopies = 0, salt = false, causes } = checkedAppendOptions(appending);
             const request = { ...entryMessage(added, causes), contextId, proof, minCopies, salt };
-            const answer = await write(request.causes !== undefined, signal, (how) => contexts.append(request, how));
+            const answer = await call(signal, (how) => contexts.append(request, how));
             const entry = ledgerEntry(answer.entry ?? create(EntrySchema), contextId);
             acknowledged.note(contextId, entry.sequence);
             return { ...answer, entry };
@@ -127,8 +122,7 @@ export function clientWithRotation(options, rotation) {
             const { signal, proof = false, minCopies = 0, salt = false, causes } = checkedAppendOptions(appending);
             const sent = entries.map((entry) => entryMessage(entry, causes));
             const request = { contextId, entries: sent, proof, minCopies, salt };
-            const hasCauses = sent.some((entry) => entry.causes !== undefined);
-            const answer = await write(hasCauses, signal, (how) => ledger.appendBatch(request, how));
+            const answer = await call(signal, (how) => ledger.appendBatch(request, how));
             const context = contextProperty(contextId);
             for (const receipt of answer.receipts) {
                 acknowledged.note(contextId, receipt.sequence);
@@ -145,7 +139,7 @@ export function clientWithRotation(options, rotation) {
         },
         watch: (contextId, range = {}) => follow(contextId, range),
         entries: (contextId, range = {}) => entriesOf(follow(contextId, range)),
-        watchAll: (range = {}) => watchAll(ledger, range, policy, addresses.length),
+        watchAll: (range = {}) => watchAll(ledger, range, policy),
         consume: (name, range, handler) => consume(calls, name, range, handler),
         list: (range = {}) => listPages(range, (page) => call(range.signal, (how) => ledger.listContexts(page, how))),
         listRecent: (range = {}) => listRecent(range, (page) => call(range.signal, (how) => ledger.listRecentContexts(page, how))),

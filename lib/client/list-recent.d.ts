@@ -11,7 +11,7 @@ export interface RecentContexts {
     readonly contexts: ContextInfo[];
     /** Empty on the last page. */
     readonly nextPageToken: string;
-    /** Nodes that did not answer, or are of an older version. Contexts stored only there are not listed. */
+    /** Nodes that did not answer. Contexts stored only there are not listed. */
     readonly unanswered: string[];
 }
 type Request = Required<Omit<ListRecentOptions, "signal">>;

@@ -1,5 +1,4 @@
 import { limits } from "../core/limits.js";
-import { explainUnimplemented } from "./failure.js";
 export async function listRecent({ prefix = "", limit = limits.listContextsDefault, pageToken = "" }, send) {
     if (!(limit >= 1 && Math.floor(limit) === limit))
         throw new RangeError(`limit is ${limit}: give a whole number from 1 on, or Infinity`);
@@ -7,7 +6,7 @@ export async function listRecent({ prefix = "", limit = limits.listContextsDefau
     const unanswered = new Set();
     do {
         const size = Math.min(limit - contexts.length, limits.listContextsMax);
-        const page = await send({ prefix, limit: size, pageToken }).catch(explain);
+        const page = await send({ prefix, limit: size, pageToken });
         contexts.push(...page.contexts);
         for (const node of page.unanswered)
             unanswered.add(node);
@@ -15,4 +14,3 @@ export async function listRecent({ prefix = "", limit = limits.listContextsDefau
     } while (pageToken !== "" && contexts.length < limit);
     return { contexts, nextPageToken: pageToken, unanswered: [...unanswered] };
 }
-const explain = explainUnimplemented("the server cannot list contexts by last change: it is of an older version, or no ledger; update it, or check the address");

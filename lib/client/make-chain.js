@@ -6,7 +6,8 @@ import { refused } from "../core/reasons.js";
 import { sameBytes } from "../core/same-bytes.js";
 import { formatChain } from "../core/tlog/chain-file.js";
 import { linkOf } from "../core/tlog/open-chain.js";
-import { ChainReader, inBatches } from "./chain-reader.js";
+import { inLanes } from "../system/in-lanes.js";
+import { callsMax, ChainReader } from "./chain-reader.js";
 import { provenChain, treeOf } from "./chain.js";
 import { runPaths } from "./run-paths.js";
 import { twoStepEvidence } from "./when-cosigned.js";
@@ -23,7 +24,7 @@ export async function proveChain(client, entry, options) {
     for (const { contextId, sequence } of entries)
         newest.set(contextId, Math.max(sequence, newest.get(contextId) ?? 0));
     // Evidence in two steps also without witnesses, so that one key of each node verifies all contexts.
-    const made = await inBatches([...newest], ([contextId, sequence]) => twoStepEvidence(source, { contextId, sequence: BigInt(sequence) }, options));
+    const made = await inLanes([...newest], callsMax, ([contextId, sequence]) => twoStepEvidence(source, { contextId, sequence: BigInt(sequence) }, options));
     const contexts = made.map(({ proven }) => proven);
     const sizes = new Map(contexts.map(treeOf).map(({ contextId, size }) => [contextId, size]));
     const pathOf = await pathsOf(source, [...entries, ...erased], sizes, hasher);
@@ -89,7 +90,7 @@ async function membersOf(subject, walked, reader) {
 async function pathsOf({ client, signal }, entries, sizes, hasher) {
     const runs = new Map(entries.map(({ run, contextId }) => [run, contextId]));
     const paths = new Map();
-    await inBatches([...runs], async ([run, contextId]) => {
+    await inLanes([...runs], callsMax, async ([run, contextId]) => {
         const size = sizes.get(contextId) ?? 0;
         const ask = async (sequence) => {
             const request = { sequence: BigInt(sequence), treeSize: BigInt(size) };

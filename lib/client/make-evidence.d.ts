@@ -31,7 +31,7 @@ export declare function cosignedEvidence({ client, signal }: Source, hasher: Has
 }): Promise<MadeEvidence & {
     readonly policy: string;
 }>;
-/** Tells if {@link cosignedEvidence} has failed because the node has no witnesses, or is of a version without them. */
+/** Tells if {@link cosignedEvidence} has failed because the node has no witnesses. */
 export declare function lacksWitnesses(error: unknown): boolean;
 /** Returns verified evidence of an entry that the node alone has signed. */
 export declare function entryEvidence(source: Source, hasher: Hasher, entry: EntryName): Promise<MadeEvidence>;

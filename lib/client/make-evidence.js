@@ -19,8 +19,7 @@ export async function cosignedEvidence({ client, signal }, hasher, { contextId, 
     return { text, proven, keys, policy };
 }
 export function lacksWitnesses(error) {
-    const { reason, code } = readFailure(error);
-    return ["WITNESSES_OFF", "PATH_UNKNOWN", "FORWARD_UNKNOWN"].includes(reason) || code === "UNIMPLEMENTED";
+    return readFailure(error).reason === "WITNESSES_OFF";
 }
 export async function entryEvidence(source, hasher, entry) {
     const { client, signal } = source;

@@ -1,6 +1,7 @@
 import type { Client } from "@connectrpc/connect";
 import type { GossipKeyReport, JoinResponse, MembershipService, MembersResponse } from "../gen/converge/ledger/v1/membership_pb.js";
-import type { IntegrityCallOptions, SendCall } from "./integrity-calls.js";
+import type { IntegrityCallOptions } from "./integrity-calls.js";
+import type { SendCall } from "./call.js";
 import { type MemberWatchItem, type MemberWatchOptions } from "./member-watch.js";
 import type { RetryPolicy } from "./retry.js";
 /** The cluster as one of its nodes sees it. Calls of the same thing twice are as good as one. */

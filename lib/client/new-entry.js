@@ -23,10 +23,6 @@ export function entryMessage(entry, sharedCauses) {
     if (ownCauses === undefined && sharedCauses === undefined && metadata?.[causesMetadataName] === undefined)
         return message;
     const causes = causeMessages(ownCauses, sharedCauses);
-    // Servers that would ignore the causes refuse this name. Others drop it.
-    if (causes.length > 0)
-        message.metadata[causesMetadataName] = "";
-    else
-        delete message.metadata[causesMetadataName];
+    delete message.metadata[causesMetadataName];
     return { ...message, causes };
 }

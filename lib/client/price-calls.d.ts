@@ -1,9 +1,8 @@
 import type { Client } from "@connectrpc/connect";
-import { type FurtherRates } from "../core/price-rates.js";
+import type { FurtherRates } from "../core/price-rates.js";
 import type * as wire from "../gen/converge/ledger/v1/prices_pb.js";
 import { type Readable } from "./conversations.js";
-import type { SendCall } from "./integrity-calls.js";
-import type { CallOptions } from "./ledger-client.js";
+import type { CallOptions, SendCall } from "./call.js";
 /** A price with `like` lacks the rates while that model has none. */
 export type Price = Readable<wire.Price>;
 export type PriceList = Readable<wire.ListPricesResponse>;
@@ -35,4 +34,4 @@ export interface PriceCalls {
     /** Returns to the built-in list. Returns the list that was loaded, if any. */
     unload(options?: CallOptions): Promise<LoadedPriceList | undefined>;
 }
-export declare function priceCalls(service: Client<typeof wire.PriceService>, callWithRetries: SendCall): PriceCalls;
+export declare function priceCalls(service: Client<typeof wire.PriceService>, call: SendCall): PriceCalls;

@@ -1,11 +1,9 @@
 import { encodeResumeToken } from "../core/cursor.js";
-import { windowsFromEnd } from "../core/windows-from-end.js";
 import { Read } from "../gen/converge/context/v1/context_pb.js";
 import { ledgerEntry } from "./entry.js";
 import { readFailure } from "./failure.js";
-import { pageBytes, readPages } from "./read-pages.js";
+import { pageBytes } from "./read-pages.js";
 import { isBehind } from "./replaced-history.js";
-const windowEntries = 256;
 export async function* readNewest(contextId, range, get) {
     const { after = 0n, limit = Infinity, key = "", minSequence = 0n } = range;
     const read = range.read === "any" ? Read.ANY : Read.UNSPECIFIED;
@@ -15,16 +13,13 @@ export async function* readNewest(contextId, range, get) {
     for (let left = limit; left > 0;) {
         const bounds = { limit: left === Infinity ? 0 : Math.min(left, 2 ** 32 - 1), maxBytes: pageBytes };
         const page = await get({ ...fixed, ...bounds, newestFirst: true, beforeSequence: before });
-        const isOlder = !page.newestFirst && page.latestSequence > 0n;
-        const entries = isOlder
-            ? await newestOf(contextId, { ...range, after, before, limit: left }, page.latestSequence, get)
-            : page.entries.map((entry) => ledgerEntry(entry, contextId));
+        const entries = page.entries.map((entry) => ledgerEntry(entry, contextId));
         // The page is of the history that the entries before it are of, if their cursor is still good after it was read.
         if (from !== undefined)
             await checkCursor(from, { ...fixed, beforeSequence: before + 1n }, get);
         yield* entries;
         const last = entries.at(-1);
-        if (last === undefined || !(isOlder || page.more))
+        if (last === undefined || !page.more)
             return;
         left -= entries.length;
         before = last.sequence;
@@ -40,23 +35,4 @@ async function checkCursor({ sequence, contentHash }, range, get) {
         if (!isBehind(readFailure(error)))
             throw error;
     }
-}
-async function newestOf(contextId, { after = 0n, before = 0n, limit = Infinity, ...range }, latestSequence, get) {
-    const through = before === 0n || before > latestSequence ? latestSequence : before - 1n;
-    const wanted = Math.min(limit, windowEntries);
-    const isFiltered = range.key !== undefined && range.key !== "";
-    let found = [];
-    for (const window of windowsFromEnd({ after: Number(after), through: Number(through) }, wanted, isFiltered)) {
-        const bounds = { after: BigInt(window.after), limit: window.through - window.after };
-        const older = [];
-        for await (const entry of readPages(contextId, { ...range, ...bounds }, get)) {
-            if (entry.sequence > window.through)
-                break;
-            older.push(entry);
-        }
-        found = [...older, ...found];
-        if (found.length >= wanted)
-            break;
-    }
-    return found.slice(-wanted).toReversed();
 }

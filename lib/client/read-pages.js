@@ -33,12 +33,8 @@ export async function* readPages(contextId, { after = 0n, before = 0n, limit, ke
             }
             continue;
         }
-        for (const entry of page.entries) {
-            // Servers of version 0.1.0 know no bound.
-            if (before > 0n && entry.sequence >= before)
-                return;
+        for (const entry of page.entries)
             yield ledgerEntry(entry, contextId);
-        }
         if (!page.more)
             return;
         left -= page.entries.length;

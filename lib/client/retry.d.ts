@@ -1,4 +1,4 @@
-import { type Backoff } from "./backoff.js";
+import { type Backoff } from "../core/backoff.js";
 import { Failover, type Nodes } from "./failover.js";
 import { type Failure } from "./failure.js";
 /** How a client treats a server that is not available. */

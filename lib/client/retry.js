@@ -1,5 +1,5 @@
 import { ConnectError } from "@connectrpc/connect";
-import { backoffMs } from "./backoff.js";
+import { backoffMs } from "../core/backoff.js";
 import { Failover } from "./failover.js";
 import { readFailure } from "./failure.js";
 import { pause } from "./pause.js";
@@ -41,7 +41,7 @@ export async function withRetries(policy, signal, call) {
                 policy.onRetry(failure, 0);
                 continue;
             }
-            const delayMs = backoffMs(policy.backoff, attempt, failure.retryAfterMs, policy.random);
+            const delayMs = Math.max(failure.retryAfterMs, backoffMs(policy.backoff, attempt, policy.random));
             // One that takes as long would be cut off, and nobody would know any more why it fails.
             const nowMs = performance.now();
             const isLast = isEnough(policy, failure, attempt, firstMs) || nowMs + delayMs + (nowMs - beganMs) >= giveUpMs;
@@ -53,7 +53,7 @@ export async function withRetries(policy, signal, call) {
     }
 }
 export async function waitBefore(policy, signal, failure, attempt) {
-    const delayMs = backoffMs(policy.backoff, attempt, failure.retryAfterMs, policy.random);
+    const delayMs = Math.max(failure.retryAfterMs, backoffMs(policy.backoff, attempt, policy.random));
     policy.onRetry(failure, delayMs);
     await pause(delayMs, signal);
 }

@@ -27,5 +27,3 @@ export interface ScannedEntry {
 export declare function scan(ledger: Pick<Client<typeof LedgerService>, "scanEntries">, options: ScanOptions, policy: RetryPolicy): AsyncGenerator<ScannedEntry, void>;
 /** Returns a function that passes each gap on once, although later calls name it again. */
 export declare function gapTeller({ onGap }: GapOptions): (gaps: readonly string[]) => void;
-/** Returns the error of a scan or count, in plain words if the server is too old for it. */
-export declare function explained(error: unknown): unknown;

@@ -5,7 +5,7 @@ import { ledgerEntry } from "./entry.js";
 import { readFailure } from "./failure.js";
 import { livelyStream } from "./lively-stream.js";
 import { failoverOf, isEnough, waitBefore } from "./retry.js";
-import { selectionMessage, stepsMember, explainedCall } from "./selection.js";
+import { selectionMessage, stepsMember } from "./selection.js";
 const silenceMs = 60_000;
 const resumeMs = 30_000;
 export async function* scan(ledger, options, policy) {
@@ -51,7 +51,7 @@ export async function* scan(ledger, options, policy) {
             const isCutShort = failure.message.includes("incomplete envelope");
             if (!(failure.transient || mayRenew || isCutShort) ||
                 isEnough(bounds, failure, attempts, failingSinceMs))
-                throw explained(error);
+                throw error;
             await waitBefore(policy, signal, failure, attempts);
         }
     }
@@ -65,7 +65,4 @@ export function gapTeller({ onGap }) {
             told.add(gap);
         }
     };
-}
-export function explained(error) {
-    return explainedCall(error, "scan or count entries");
 }

@@ -28,7 +28,7 @@ export interface SearchOptions extends SelectionOptions {
     readonly vectorModel?: string | undefined;
     /** False to rank by words alone on a server that has an embedding or rerank endpoint. */
     readonly meaning?: boolean | undefined;
-    /** Puts the messages in which a user or an assistant says a word before all other hits. Servers up to 0.6.0 ignore it. */
+    /** Puts the messages in which a user or an assistant says a word before all other hits. */
     readonly messagesFirst?: boolean | undefined;
     /** `nextPageToken` of the previous page. */
     readonly pageToken?: string | undefined;

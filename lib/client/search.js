@@ -1,10 +1,9 @@
 import { create } from "@bufbuild/protobuf";
-import { Code, ConnectError } from "@connectrpc/connect";
 import { timeFieldOfSearch } from "../core/period.js";
 import { vectorBytes } from "../core/vector.js";
 import { EntrySchema } from "../gen/converge/context/v1/context_pb.js";
 import { ledgerEntry } from "./entry.js";
-import { selectionMessage, stepsMember, explainedCall } from "./selection.js";
+import { selectionMessage, stepsMember } from "./selection.js";
 import { checkedVector } from "./vector.js";
 export async function search(options, send) {
     const { limit = 0, around = 0, newest = false, near = true, pageToken = "" } = options;
@@ -29,25 +28,13 @@ export async function search(options, send) {
         messagesFirst: options.messagesFirst ?? false,
         pageToken,
     };
-    const answer = await send(request).catch((error) => {
-        throw explainedCall(error, "search");
-    });
-    const { hits, gaps, nextPageToken } = answer;
-    if (current && !answer.current)
-        throw tooOld("for the option current");
-    if (!answer.namesConversations && (request.conversation || request.user || request.groupBy) !== "")
-        throw tooOld("to search by conversation or user");
-    if (!answer.namesConversations && request.prefixes.length > 0)
-        throw tooOld("to search a project or several prefixes");
+    const { hits, gaps, nextPageToken } = await send(request);
     return { hits: hits.map(searchHit), complete: gaps.length === 0, gaps, nextPageToken };
 }
 function checkedId(option, id) {
     if (id === "")
         throw new RangeError(`${option} is empty: give an id, or leave the option out`);
     return id ?? "";
-}
-function tooOld(purpose) {
-    return new ConnectError(`the server is too old ${purpose}: update it`, Code.Unimplemented);
 }
 function searchHit(hit) {
     const { contextId, conversation, title, user, score, replacedBy, retired } = hit;

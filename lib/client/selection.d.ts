@@ -56,6 +56,4 @@ export declare function boundOf(name: string, time: PointInTime | undefined): bi
 export declare function stepsMember(steps: readonly StepFields[]): {
     steps?: StepFields["fields"][];
 };
-/** Returns the error of a call with a selection, in plain words if the server is too old for it. */
-export declare function explainedCall(error: unknown, action: string): unknown;
 export {};

@@ -1,10 +1,8 @@
-import { Code, ConnectError } from "@connectrpc/connect";
 import { referenceText } from "../core/causes.js";
 import { LedgerError, quote } from "../core/errors.js";
 import { isOperator, operators } from "../core/filter-text.js";
 import { labelFieldFilters, labelFieldPrefix } from "../core/label-filter.js";
 import { limits } from "../core/limits.js";
-import { refusesComparisons, refusesLabelFields, refusesStepFields } from "../core/parsed-sentences.js";
 import { periodForms, periodOfSelection } from "../core/period.js";
 import { parseTime, timeAdvice } from "../core/time-text.js";
 import { readReference } from "./causes.js";
@@ -90,20 +88,4 @@ function nanosecondsOf(time) {
 }
 export function stepsMember(steps) {
     return steps.length === 0 ? {} : { steps: steps.map(({ fields }) => fields) };
-}
-const newerFeatures = [
-    [refusesLabelFields, "labels and step.finish", "0.5.0"],
-    [refusesStepFields, "the fields step.NAME", "0.3.0"],
-    [refusesComparisons, "filters with !=, < or >", "0.3.0"],
-];
-export function explainedCall(error, action) {
-    if (!(error instanceof ConnectError))
-        return error;
-    const advice = "it is of an older version, or no ledger; update it, or check the address";
-    if (error.code === Code.Unimplemented)
-        return new ConnectError(`the server cannot ${action}: ${advice}`, error.code);
-    const [, feature, release] = newerFeatures.find(([refuses]) => refuses(error.rawMessage)) ?? [];
-    if (feature === undefined)
-        return error;
-    return new ConnectError(`${feature} need a server newer than ${release}; update it`, Code.Unimplemented);
 }

@@ -7,7 +7,7 @@ import type { Client } from "@connectrpc/connect";
 import { usageFilters } from "../core/filters/tables.js";
 import type * as wire from "../gen/converge/ledger/v1/usage_pb.js";
 import { type ConversationsOptions, type FilterOptions, type Readable } from "./conversations.js";
-import type { SendCall } from "./integrity-calls.js";
+import type { SendCall } from "./call.js";
 export interface UsageOptions extends FilterOptions<typeof usageFilters>, Pick<ConversationsOptions, "signal"> {
     /** Awaited whenever the server needs a further call, as while it builds its catalog. */
     readonly onProgress?: (() => unknown) | undefined;
@@ -27,7 +27,7 @@ export type CallUsage = Readable<wire.CallUsage>;
 export type ModelNameUsage = Readable<wire.ModelNameUsage>;
 export type Spender = Readable<wire.Spender>;
 export interface UsageCalls {
-    /** Reports the failures, cost and durations of `during`, or else of all time. Throws UNIMPLEMENTED up to version 0.4.0. */
+    /** Reports the failures, cost and durations of `during`, or else of all time. */
     usage(options?: UsageOptions): Promise<UsageReport>;
 }
 export declare function usageCalls(service: Client<typeof wire.UsageService>, call: SendCall): UsageCalls;

@@ -1,6 +1,5 @@
 import { usageFilters } from "../core/filters/tables.js";
-import { filterFields, readable, refuseIgnored, } from "./conversations.js";
-import { explainUnimplemented } from "./failure.js";
+import { filterFields, readable, } from "./conversations.js";
 export function usageCalls(service, call) {
     return {
         async usage(options = {}) {
@@ -9,13 +8,10 @@ export function usageCalls(service, call) {
             let pageToken = "";
             do {
                 const request = { ...filters, pageToken };
-                const response = await call(signal, (how) => service.getUsageReport(request, how)).catch(explain);
+                const response = await call(signal, (how) => service.getUsageReport(request, how));
                 const report = readable(response.report);
-                if (report?.totals !== undefined) {
-                    // The first revision of the filters came with the outcomes.
-                    refuseIgnored(usageFilters, filters, report.totals.outcomes === undefined ? 0 : 1);
+                if (report?.totals !== undefined)
                     return { ...report, totals: report.totals };
-                }
                 pageToken = response.nextPageToken;
                 await options.onProgress?.();
             } while (pageToken !== "");
@@ -23,4 +19,3 @@ export function usageCalls(service, call) {
         },
     };
 }
-const explain = explainUnimplemented("the server cannot report usage: it is of version 0.4.0 or older, or no ledger; update it, or check the address");

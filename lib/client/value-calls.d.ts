@@ -7,7 +7,8 @@ import type { ErasedAttachment, PendingNode, Remnant } from "../gen/converge/led
 import type { AppendBatchResponse } from "../gen/converge/ledger/v1/ledger_pb.js";
 import type { LedgerEntry } from "./entry.js";
 import type { EraseOptions } from "./erasure-calls.js";
-import type { AppendOptions, CallOptions, EntryOptions, LedgerClient } from "./ledger-client.js";
+import type { AppendOptions, EntryOptions, LedgerClient } from "./ledger-client.js";
+import type { CallOptions } from "./call.js";
 import { type NewValue, type PartList, type Value } from "./split-value.js";
 export type Receipt = AppendBatchResponse["receipts"][number] & {
     /** The id of the entry's context. It is not enumerable, so `{ ...receipt }` does not copy it. */

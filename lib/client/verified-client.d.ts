@@ -9,7 +9,8 @@
  */
 import { type CheckpointStore } from "./checkpoint-follower.js";
 import type { LedgerEntry } from "./entry.js";
-import type { AppendOptions, CallOptions, LedgerClient } from "./ledger-client.js";
+import type { AppendOptions, LedgerClient } from "./ledger-client.js";
+import type { CallOptions } from "./call.js";
 import { type NewEntry } from "./new-entry.js";
 import type { WatchItem, WatchOptions } from "./watch.js";
 import { type Frontier, type Hasher } from "../core/hasher.js";

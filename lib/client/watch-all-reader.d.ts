@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { FollowContextsResponse, WatchContextsResponse } from "../gen/converge/ledger/v1/ledger_pb.js";
+import type { FollowContextsResponse } from "../gen/converge/ledger/v1/ledger_pb.js";
 import { type LedgerEntry } from "./entry.js";
 import { type Failure } from "./failure.js";
 /** What a watch of many contexts delivers. */
@@ -41,8 +41,8 @@ export type WatchAllEvent = {
 /** An event, and where the reader is after it. */
 export type WatchAllItem = WatchAllEvent & {
     /**
-     * Where a later `watchAll` continues: after this item. Its size does not depend on the number of contexts. Only from a server of
-     * version 0.2.0, and for a while after one of its cursors, it names every context, and is known until 4,096 other items have come.
+     * Where a later `watchAll` continues: after this item. Its size does not depend on the number of contexts. Only for a while after
+     * a saved cursor that names every context, it does so too, and is known until 4,096 other items have come.
      */
     readonly cursor: string;
 };
@@ -69,7 +69,6 @@ export declare class WatchAllReader {
     /** Throws TypeError for what is no cursor. */
     constructor(options: {
         after?: string;
-        key?: string;
         onErased?: unknown;
         onProgress?: WatchAllProgress;
     });
@@ -80,6 +79,6 @@ export declare class WatchAllReader {
         onlyNew: boolean;
     };
     /** Yields the items of a message. The reader's position moves as they are taken. */
-    read(message: FollowContextsResponse | WatchContextsResponse): Generator<ReadItem, void>;
+    read(message: FollowContextsResponse): Generator<ReadItem, void>;
 }
 export {};

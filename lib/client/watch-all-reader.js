@@ -1,4 +1,4 @@
-import { Code, ConnectError } from "@connectrpc/connect";
+import { ConnectError } from "@connectrpc/connect";
 import { encodeResumeToken } from "../core/cursor.js";
 import { quote } from "../core/errors.js";
 import { ContextPositions, formatContextsCursor, isOrderCursor, parseContextsCursor, } from "./context-positions.js";
@@ -7,7 +7,6 @@ import { readFailure } from "./failure.js";
 import { statusError } from "./response-error.js";
 const newest = 2n ** 64n - 1n;
 export class WatchAllReader {
-    #isFiltered;
     #reportsErased;
     #onProgress;
     #orderCursor = "";
@@ -15,8 +14,7 @@ export class WatchAllReader {
     #onlyNew = false;
     #wasCaughtUp = false;
     constructor(options) {
-        const { after, key = "" } = options;
-        this.#isFiltered = key !== "";
+        const { after } = options;
         this.#reportsErased = options.onErased !== undefined;
         this.#onProgress = options.onProgress;
         if (after === undefined || after === "now") {
@@ -36,10 +34,6 @@ export class WatchAllReader {
         return { after: this.#orderCursor, positions, onlyNew: this.#onlyNew };
     }
     *read(message) {
-        if (!("events" in message)) {
-            this.#checkOrder(message.event);
-            return yield* this.#readByPositions(message.event);
-        }
         for (const { event, cursor, erased } of message.events) {
             const notice = this.#reportsErased && erased !== undefined ? erasedEvent(erased) : undefined;
             if (cursor === "") {
@@ -76,10 +70,6 @@ export class WatchAllReader {
             const token = encodeResumeToken(Number(sequence), contentHash);
             this.#positions.set(event.value.contextId, { sequence, token });
         }
-        else if (event.case === "position") {
-            const { contextId, sequence, resumeToken } = event.value;
-            this.#positions.set(contextId, { sequence, token: resumeToken });
-        }
         else if (event.case === "reset") {
             this.#positions.set(event.value.contextId, { sequence: event.value.sequence, token: undefined });
         }
@@ -114,22 +104,10 @@ export class WatchAllReader {
                     return undefined;
                 this.#wasCaughtUp = true;
                 return { kind: "caught-up" };
-            case "position":
             case "heartbeat":
             case undefined:
                 return undefined;
         }
-    }
-    #checkOrder(event) {
-        if (event.case !== "entry" || event.value.entry === undefined)
-            return;
-        const { contextId } = event.value;
-        const { sequence } = event.value.entry;
-        const expected = (this.#positions.all.get(contextId)?.sequence ?? 0n) + 1n;
-        if (sequence === expected || (this.#isFiltered && sequence > expected))
-            return;
-        const what = `expected entry ${expected} of context ${JSON.stringify(contextId)}, but ${sequence} arrived`;
-        throw new ConnectError(what, Code.OutOfRange);
     }
 }
 function erasedEvent({ contextId, afterSequence: after, throughSequence: through, }) {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Client } from "@connectrpc/connect";
+import type { Client } from "@connectrpc/connect";
 import type { LedgerService } from "../gen/converge/ledger/v1/ledger_pb.js";
 import type { RetryPolicy } from "./retry.js";
 import { type ErasedNotice, type WatchAllItem, type WatchAllProgress } from "./watch-all-reader.js";
@@ -29,9 +29,9 @@ export interface WatchAllOptions {
     readonly signal?: AbortSignal;
 }
 /** The calls that a watch makes. */
-export type WatchAllCalls = Pick<Client<typeof LedgerService>, "followContexts" | "watchContexts">;
+export type WatchAllCalls = Pick<Client<typeof LedgerService>, "followContexts">;
 /**
- * Returns the items of all contexts below a prefix until the signal is aborted or the server refuses. `servers` is how many addresses
- * there are: some may be those of older servers, which do not know the call. Throws TypeError for what is no cursor.
+ * Returns the items of all contexts below a prefix until the signal is aborted or the server refuses.
+ * Throws TypeError for what is no cursor.
  */
-export declare function watchAll(calls: WatchAllCalls, options: WatchAllOptions, policy: RetryPolicy, servers: number): AsyncGenerator<WatchAllItem, never>;
+export declare function watchAll(calls: WatchAllCalls, options: WatchAllOptions, policy: RetryPolicy): AsyncGenerator<WatchAllItem, never>;

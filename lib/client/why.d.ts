@@ -58,8 +58,6 @@ export interface WhyResult {
     /** The bounds that were in force. */
     readonly depth: number;
     readonly limit: number;
-    /** Set if `inferred` was asked of a server before 0.4.0, which follows named links alone. */
-    readonly namedOnly?: true;
 }
 /** Rejects with CAUSE_DIFFERS if the reference has another hash than the stored entry. */
 export declare function why(reference: EntryReference, options: WhyOptions, send: (request: MessageInitShape<typeof WalkCausesRequestSchema>) => Promise<WalkCausesResponse>): Promise<WhyResult>;

@@ -1,4 +1,3 @@
-import { Code, ConnectError } from "@connectrpc/connect";
 import { referenceText } from "../core/causes.js";
 import { readableMark } from "../core/erasure.js";
 import { quote } from "../core/errors.js";
@@ -7,7 +6,7 @@ import { limits } from "../core/limits.js";
 import { refused } from "../core/reasons.js";
 import { sameBytes } from "../core/same-bytes.js";
 import { LinkState as LinkStateMessage, } from "../gen/converge/ledger/v1/causes_pb.js";
-import { readReference, withoutCauses } from "./causes.js";
+import { readReference } from "./causes.js";
 import { withJsonNumbers } from "./entry.js";
 const states = {
     [LinkStateMessage.STORED]: "stored",
@@ -18,15 +17,13 @@ const states = {
 };
 export async function why(reference, options, send) {
     const named = readReference(reference, "the entry");
-    const { entries, gaps, depth, limit, inferred } = await send({
+    const { entries, gaps, depth, limit } = await send({
         contextId: named.contextId,
         sequence: BigInt(named.sequence),
         effects: options.effects ?? false,
         inferred: options.inferred ?? false,
         depth: boundOf("depth", options.depth, limits.walkDepthMax),
         limit: boundOf("limit", options.limit, limits.walkEntriesMax),
-    }).catch((error) => {
-        throw error instanceof ConnectError && error.code === Code.Unimplemented ? withoutCauses() : error;
     });
     const [first] = entries;
     if (first && named.contentHash && !sameBytes(first.contentHash, named.contentHash))
@@ -37,7 +34,6 @@ export async function why(reference, options, send) {
         gaps,
         depth,
         limit,
-        ...(options.inferred === true && !inferred && { namedOnly: true }),
     };
 }
 function boundOf(name, value, max) {

@@ -9,11 +9,3 @@ export interface Backoff {
  * all of it, so that many who lost the same server do not come back in step.
  */
 export declare function backoffMs({ firstMs, maxMs }: Backoff, failures: number, random?: () => number): number;
-/**
- * Returns for how many milliseconds to wait after `failures` failures in a row: twice as long each time between two bounds, and up
- * to half of it less by `random`, a number from 0 to below 1, so that not everybody tries at the same moment.
- */
-export declare function retryWait({ retryMsMin, retryMsMax }: {
-    readonly retryMsMin: number;
-    readonly retryMsMax: number;
-}, failures: number, random: number): number;

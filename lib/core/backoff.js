@@ -2,6 +2,3 @@ export function backoffMs({ firstMs, maxMs }, failures, random = () => 1) {
     const bound = Math.min(maxMs, firstMs * 2 ** Math.min(failures - 1, 30));
     return Math.ceil(bound * (0.5 + random() / 2));
 }
-export function retryWait({ retryMsMin, retryMsMax }, failures, random) {
-    return Math.min(retryMsMax, retryMsMin * 2 ** Math.min(failures, 16)) * (0.5 + random / 2);
-}

@@ -1,24 +1,11 @@
-const pieceBytes = 8192;
+import { unlessThrown } from "./unless-thrown.js";
 export function base64(bytes) {
-    let binary = "";
-    for (let at = 0; at < bytes.length; at += pieceBytes)
-        binary += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(at, at + pieceBytes));
-    return btoa(binary);
+    return bytes.toBase64();
 }
 export function unbase64(text) {
-    try {
-        const binary = atob(text);
-        // `atob` also takes blanks, missing padding and bits that no byte has: other texts would give the same bytes.
-        if (btoa(binary) !== text)
-            return undefined;
-        const bytes = new Uint8Array(binary.length);
-        for (let at = 0; at < bytes.length; at += 1)
-            bytes[at] = binary.charCodeAt(at);
-        return bytes;
-    }
-    catch {
-        return undefined;
-    }
+    const bytes = unlessThrown(() => Uint8Array.fromBase64(text));
+    // `fromBase64` also takes blanks, missing padding and bits that no byte has: other texts would give the same bytes.
+    return bytes?.toBase64() === text ? bytes : undefined;
 }
 export function plainBase64(text) {
     const line = unwrapped(text);

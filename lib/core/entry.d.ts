@@ -40,6 +40,8 @@ export declare function sortMetadata(pairs: Iterable<readonly [string, string]>)
 /** Appends the canonical record of an entry to `writer`. */
 export declare function writeRecord(writer: ByteWriter, contextId: string, entry: Entry, payloadHash: Hash): void;
 export declare function recordOf(contextId: string, entry: Entry, hasher: Hasher): Uint8Array;
+/** Returns 0x00 ‖ record: what is hashed of an entry. Whoever has several gives them to `sha256Many` together. */
+export declare function leafInput(contextId: string, entry: Entry, hasher: Hasher): Uint8Array;
 /**
  * Returns SHA-256(0x00 ‖ record): the entry's hash and its leaf hash.
  * [RFC 6962, section 2.1](https://www.rfc-editor.org/rfc/rfc6962#section-2.1)

@@ -26,9 +26,12 @@ export function recordOf(contextId, entry, hasher) {
     writeRecord(scratch.reset(), contextId, entry, hasher.sha256(entry.payload));
     return scratch.copy();
 }
-export function contentHash(contextId, entry, hasher) {
+export function leafInput(contextId, entry, hasher) {
     writeRecord(scratch.reset().u8(0), contextId, entry, hasher.sha256(entry.payload));
-    return hasher.sha256(scratch.view());
+    return scratch.copy();
+}
+export function contentHash(contextId, entry, hasher) {
+    return hasher.sha256Many([leafInput(contextId, entry, hasher)]);
 }
 export function compareCodePoints(a, b) {
     const length = Math.min(a.length, b.length);

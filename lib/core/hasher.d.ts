@@ -23,7 +23,7 @@ export interface Frontier {
  * SingleHasher. Results are fresh arrays; inputs of any length are taken, in bounded memory beside the result.
  */
 export interface Hasher extends SingleHasher {
-    /** Returns the packed digests of `messages`, in their order. */
+    /** Returns the packed digests of `messages`, in their order. It is for leaves, which the Merkle core hashes four at a time. */
     sha256Many(messages: readonly Uint8Array[]): Uint8Array;
     /**
      * Returns the packed parents of the packed nodes of one level. A last node without a sibling has no
@@ -46,5 +46,7 @@ export interface HashStream {
 }
 /** Returns hashes side by side in one array. */
 export declare function packHashes(hashes: readonly Hash[]): Uint8Array;
+/** Returns a copy of one of the hashes that stand side by side. Unlike a view, it does not keep the others in memory. */
+export declare function copyOfHash(packed: Uint8Array, index: number): Hash;
 /** Returns views of the hashes that stand side by side. */
 export declare function unpackHashes(packed: Uint8Array): Hash[];

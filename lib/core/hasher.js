@@ -5,6 +5,9 @@ export function packHashes(hashes) {
         packed.set(hashes[index], hashBytes * index);
     return packed;
 }
+export function copyOfHash(packed, index) {
+    return packed.slice(hashBytes * index, hashBytes * (index + 1));
+}
 export function unpackHashes(packed) {
     const count = packed.length / hashBytes;
     return Array.from({ length: count }, (_, index) => packed.subarray(hashBytes * index, hashBytes * (index + 1)));

@@ -28,20 +28,8 @@ export function isUnpricedProviderNotice(notice, model) {
 export function reservedNameRefusal(name) {
     return `metadata name ${quote(name)} begins with "converge-ledger/", which is reserved`;
 }
-export function refusesName(message, name) {
-    return message.includes(quote(name));
-}
 export function emptyFilterRefusal(field) {
     return `the filter on ${quote(field)} has no value to match`;
-}
-export function refusesComparisons(message) {
-    return /^the filter on .*" has no value(?! to match)/s.test(message);
-}
-export function refusesStepFields(message) {
-    return /(?:no field|grouped by) "step\..*span\.NAME/s.test(message);
-}
-export function refusesLabelFields(message) {
-    return /no field "step\.(?:finish"|label\.[^"])/.test(message);
 }
 export const prefixAdvice = "name a prefix that it covers in the header Ledger-Prefix";
 export function withPrefixFlag(message) {

@@ -1,22 +1,15 @@
 import { unlessThrown } from "./unless-thrown.js";
-import { decodeUtf8 } from "./utf8.js";
-export function textEncodingOf(start) {
-    const [first, second] = start;
+export function textEncodingOf([first, second]) {
     if (first === 0xff && second === 0xfe)
         return "utf-16le";
-    if (first === 0xfe && second === 0xff)
-        return "utf-16be";
-    if (first === undefined || second === undefined)
-        return "utf-8";
-    if (first !== 0 && second === 0)
-        return "utf-16le";
-    return first === 0 && second !== 0 ? "utf-16be" : "utf-8";
+    return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
 }
 export function decodeTextFile(bytes) {
-    const encoding = textEncodingOf(bytes);
-    if (encoding !== "utf-8")
-        return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    return decodeUtf8(withoutByteOrderMark(bytes));
+    const text = new TextDecoder(textEncodingOf(bytes), { fatal: true }).decode(bytes);
+    // UTF-16 without a mark is often valid UTF-8. Later zeros may be those of a payload that the file quotes.
+    if (text.slice(0, 2).includes("\0"))
+        throw new TypeError("the text has zero bytes");
+    return text;
 }
 export function fileText(bytes) {
     return unlessThrown(() => decodeTextFile(bytes));

@@ -142,9 +142,8 @@ function checkMetadata(pairs) {
     if (Array.isArray(pairs) && pairs.length === 0)
         return noneChecked;
     const byName = new Map(pairs);
-    // Programs pass on the metadata of entries that they have read.
+    // Programs pass on the metadata of entries that they have read. Clients and nodes of 0.7.0 also send the second name beside causes.
     byName.delete(saltMetadataName);
-    // Clients also send it beside causes, so that a server which would ignore those refuses the append.
     byName.delete(causesMetadataName);
     if (byName.size === 0)
         return noneChecked;

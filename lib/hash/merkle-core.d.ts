@@ -9,12 +9,11 @@ export interface MerkleCore extends Omit<Hasher, "stream"> {
     /** What `sha256`, and each message of `sha256Many`, may have at most. */
     readonly messageBytesMax: number;
     /** Returns how many tree nodes this instance has hashed. */
-    nodesHashed(): number;
+    readonly nodesHashed: () => number;
 }
-export type CoreBuild = "simd" | "scalar";
-/** Returns the build that is fastest here: with vectors of four words wherever the runtime has them. */
-export declare function fittingBuild(): CoreBuild;
+type CoreBuild = "simd" | "scalar";
 /** Loads the core. Rejects if the runtime has no WebAssembly, or its policy forbids it. */
 export declare function loadMerkleCore(build?: CoreBuild): Promise<MerkleCore>;
 /** As {@link loadMerkleCore}, for callers that cannot wait. Browsers may refuse it on their main thread. */
 export declare function loadMerkleCoreSync(build?: CoreBuild): MerkleCore;
+export {};

@@ -3,7 +3,7 @@ import { hashBytes } from "../core/hasher.js";
 import { scalarCore, simdCore } from "./core-bytes.js";
 import { oneBits } from "../core/merkle/frontier.js";
 const profileCodes = { seed: 0, rfc6962: 1 };
-export function fittingBuild() {
+function fittingBuild() {
     return WebAssembly.validate(simdProbe) ? "simd" : "scalar";
 }
 const simdProbe = new Uint8Array([
@@ -137,5 +137,5 @@ function nodesAbove(leaves) {
     return nodes;
 }
 function moduleBytes(build) {
-    return Uint8Array.from(atob(build === "simd" ? simdCore : scalarCore), (char) => char.charCodeAt(0));
+    return Uint8Array.fromBase64(build === "simd" ? simdCore : scalarCore);
 }

@@ -1,20 +1,17 @@
 import { createJavaScriptHasher } from "./javascript.js";
 import { loadMerkleCore } from "./merkle-core.js";
-import { selfCheck, selfCheckBatches } from "./self-check.js";
+import { checked } from "./self-check.js";
 import { loadWasmHasher } from "./wasm.js";
 export async function loadPortableHasher() {
-    const hasher = await loadWasmPair().catch(createJavaScriptHasher);
-    const fault = selfCheck(hasher) ?? selfCheckBatches(hasher);
-    if (fault !== undefined)
-        throw new Error(`no trustworthy SHA-256: ${fault}`);
-    return hasher;
+    return checked(await loadWasmPair().catch(createJavaScriptHasher));
 }
-async function loadWasmPair() {
+export async function loadWasmPair() {
     // One after the other, so that a policy reports one violation.
     const core = await loadMerkleCore();
     const long = await loadWasmHasher();
-    const { messageBytesMax, parents, pyramid, extend } = core;
+    const { messageBytesMax, nodesHashed, parents, pyramid, extend } = core;
     return {
+        nodesHashed,
         parents,
         pyramid,
         extend,

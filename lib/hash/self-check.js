@@ -4,6 +4,12 @@ import { sameBytes } from "../core/same-bytes.js";
 import { encodeUtf8 } from "../core/utf8.js";
 import { batchHashing } from "../core/merkle/batch-hashing.js";
 import { emptyFrontier } from "../core/merkle/frontier.js";
+export function checked(hasher) {
+    const fault = selfCheck(hasher) ?? selfCheckBatches(hasher);
+    if (fault !== undefined)
+        throw new Error(`no trustworthy SHA-256: ${fault}`);
+    return hasher;
+}
 export function selfCheck(hasher) {
     for (const [message, expected] of published) {
         const bytes = encodeUtf8(message);

@@ -19,8 +19,6 @@ const entries = [
   "adapters/openai-agents/index.ts",
 ];
 
-/** The package also exports each module of these folders, by its path in a checkout. */
-const exportedTypes = /^(?:client|hash)[\\/].*\.d\.ts$/;
 const typeImports = /(?<=(?:from|import\(?)\s*")(\.[^"]*)\.ts(?=")/g;
 const docComments = /^ *\/\*\*(?:(?!\*\/)[^])*\*\/\n/gm;
 
@@ -56,7 +54,7 @@ export async function buildLib(folder: string): Promise<void> {
     await rm(settings, { force: true });
   }
   const paths = await readdir(folder, { recursive: true });
-  const needed = await neededTypes(folder, paths);
+  const needed = await neededTypes(folder);
   for (const path of paths) {
     const file = join(folder, path);
     // Editors show the documentation that is in the types.
@@ -68,11 +66,8 @@ export async function buildLib(folder: string): Promise<void> {
 }
 
 /** Returns the files of types that a program can import, and those that they import. */
-async function neededTypes(folder: string, paths: readonly string[]): Promise<ReadonlySet<string>> {
-  const needed = new Set([
-    ...entries.map((entry) => join(folder, entry.replace(/\.ts$/, ".d.ts"))),
-    ...paths.filter((path) => exportedTypes.test(path)).map((path) => join(folder, path)),
-  ]);
+async function neededTypes(folder: string): Promise<ReadonlySet<string>> {
+  const needed = new Set(entries.map((entry) => join(folder, entry.replace(/\.ts$/, ".d.ts"))));
   for (const file of needed)
     for (const [, name] of (await Bun.file(file).text()).matchAll(typeImports))
       needed.add(join(dirname(file), `${name}.d.ts`));

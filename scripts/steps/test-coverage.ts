@@ -117,7 +117,7 @@ export const testsElsewhere: Readonly<Record<string, readonly string[]>> = {
   "src/api/{http2,rpc}": ["interop/*.test.ts"],
   "src/{answers,api/otel,indexes,readers,record,server}": ["budgets"],
   "src/api/mcp": ["adapters/mcp", "{conversations,fuzz}/mcp"],
-  "src/api/otel": ["adapters/otel", "fuzz/otlp", "tracers"],
+  "src/{api/otel,answers/erasure/late}": ["adapters/otel", "fuzz/otlp", "tracers"],
   "src/api/otel/langfuse-receiver.ts": ["feedback"],
   "src/api/rpc/{backup-service,verified-backups}.ts": ["backup"],
   "src/api/rpc/discovery-service.ts": ["groups"],

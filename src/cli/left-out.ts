@@ -1,5 +1,6 @@
 import { copiesOf, type CopyPort } from "../answers/erasure/copies.ts";
 import type { Part } from "../answers/erasure/parts.ts";
+import { translateDenial, translatingDenial } from "../readers/client-denial.ts";
 import { clientPort } from "../readers/client-port.ts";
 import { identify, membersOfKnown } from "../readers/members.ts";
 import { outlinePort } from "../readers/read-context.ts";
@@ -43,8 +44,11 @@ async function copyPort({ client, signal }: Session): Promise<CopyPort> {
   return {
     gaps: new Set(),
     may: (scope) => covers(scopes, scope),
-    scan: (selection) => client.scan({ ...selection, keepParts: true, signal, onGap() {} }),
+    scan: (selection) =>
+      translatingDenial(client.scan({ ...selection, keepParts: true, signal, onGap() {} })),
     sequencesOf: (contextId, key, before) =>
-      Array.fromAsync(client.get(contextId, { key, before, signal }), ({ sequence }) => sequence),
+      Array.fromAsync(client.get(contextId, { key, before, signal }), ({ sequence }) => sequence).catch(
+        translateDenial,
+      ),
   };
 }

@@ -2,7 +2,7 @@ import type { Failure } from "../client/failure.ts";
 import { refused } from "../core/reasons.ts";
 import type { LogChoice } from "../client/integrity-calls.ts";
 import type { LedgerClient } from "../client/ledger-client.ts";
-import type { LedgerError } from "../core/errors.ts";
+import { LedgerError } from "../core/errors.ts";
 import type { CliIo } from "./cli-io.ts";
 import type { Credentials } from "./credentials.ts";
 import { AccessError, Ended, interruptedExitCode, UnreachableError } from "./errors.ts";
@@ -105,7 +105,11 @@ export async function withSession<Result>(
 }
 
 /** Adds to the error of a call what the user of a command can do about it. */
-export async function explained(error: unknown, { env }: CliIo, target: Target): Promise<unknown> {
+export async function explained(thrown: unknown, { env }: CliIo, target: Target): Promise<unknown> {
+  // A port of the readers has translated the call's error.
+  const isTranslated =
+    thrown instanceof LedgerError && thrown.code === "PERMISSION_DENIED" && isCallError(thrown.cause);
+  const error = isTranslated ? thrown.cause : thrown;
   if (!isCallError(error)) return error;
   const failure = (await import("../client/failure.ts")).readFailure(error);
   const address = { url: target.url, env };

@@ -2,8 +2,7 @@ import type { Client } from "@connectrpc/connect";
 import type { NamedFact } from "../core/attribute-names.ts";
 import type * as wire from "../gen/converge/ledger/v1/attributes_pb.ts";
 import { readable, type Readable } from "./conversations.ts";
-import type { SendCall } from "./integrity-calls.ts";
-import type { CallOptions } from "./ledger-client.ts";
+import type { CallOptions, SendCall } from "./call.ts";
 
 export type ServiceAttributes = Readable<wire.ServiceAttributes>;
 export type AttributePreview = Readable<wire.AttributePreview>;

@@ -106,8 +106,3 @@ function runsOf(references: readonly EntryReference[]): WantedRun[] {
   }
   return runs;
 }
-
-/** Runs `work` on a few items at a time, and returns the results in order. */
-export function inBatches<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<R[]> {
-  return inLanes(items, callsMax, work);
-}

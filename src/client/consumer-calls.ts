@@ -1,8 +1,7 @@
 import type { Client } from "@connectrpc/connect";
 import { quote } from "../core/errors.ts";
 import type { Consumer, ConsumerService } from "../gen/converge/ledger/v1/consumer_pb.ts";
-import type { SendCall } from "./integrity-calls.ts";
-import type { CallOptions } from "./ledger-client.ts";
+import type { CallOptions, SendCall } from "./call.ts";
 
 export interface SavedPosition {
   /** As for `consume`. */

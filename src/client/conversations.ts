@@ -20,7 +20,7 @@ import { limits } from "../core/limits.ts";
 import type * as wire from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { withJsonNumbers } from "./entry.ts";
 import { readFailure } from "./failure.ts";
-import type { SendCall } from "./integrity-calls.ts";
+import type { SendCall } from "./call.ts";
 import { randomKey } from "./random-id.ts";
 import { boundOf, type PointInTime } from "./selection.ts";
 
@@ -120,7 +120,7 @@ export interface ConversationCalls {
   halves(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<HalfList>;
   /** Lists the sources of data, with what their conversations lack. */
   senders(options?: SendersOptions): Promise<SenderList>;
-  /** Has the server select and seal an extract, as `prove --extract` does, without a time limit. */
+  /** Has the server seal the reading of an extract, or with `complete` of a complete file, as `prove --conversation` does, without a time limit. */
   sealExtract(
     request: ExtractRequest,
     options?: Pick<ConversationsOptions, "signal">,

@@ -8,7 +8,7 @@ import type { Client } from "@connectrpc/connect";
 import { defined } from "../core/defined.ts";
 import type { FeedbackService } from "../gen/converge/ledger/v1/feedback_pb.ts";
 import { readable, type TranscriptMessage } from "./conversations.ts";
-import type { SendCall } from "./integrity-calls.ts";
+import type { SendCall } from "./call.ts";
 import { randomKey } from "./random-id.ts";
 
 export type Feedback = TranscriptMessage["feedback"][number];

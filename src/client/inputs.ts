@@ -19,7 +19,7 @@ import {
 } from "./conversations.ts";
 import { readFailure } from "./failure.ts";
 import type { MessagePlace } from "./feedback.ts";
-import type { SendCall } from "./integrity-calls.ts";
+import type { SendCall } from "./call.ts";
 
 export type ModelInput = Readable<wire.ModelInput>;
 

@@ -63,7 +63,7 @@ import { feedbackCalls, type FeedbackCalls } from "./feedback.ts";
 import type { Fetch } from "./foreign-answer.ts";
 import { groupCalls, type GroupCalls } from "./group-calls.ts";
 import { inputCalls, type InputCalls } from "./inputs.ts";
-import { integrityCalls, type IntegrityCalls, type SendCall } from "./integrity-calls.ts";
+import { integrityCalls, type IntegrityCalls } from "./integrity-calls.ts";
 import { latest, type LatestOptions, type LatestPage } from "./latest.ts";
 import { listRecent, type ListRecentOptions, type RecentContexts } from "./list-recent.ts";
 import { membershipCalls, type MembershipCalls } from "./membership-calls.ts";
@@ -86,6 +86,7 @@ import { type OpenWatch, watch, type WatchHistory, type WatchItem, type WatchOpt
 import { why, type WhyOptions, type WhyResult } from "./why.ts";
 import { AccessService } from "../gen/converge/ledger/v1/access_pb.ts";
 import { accessCalls, type AccessCalls } from "./access-calls.ts";
+import type { CallOptions, SendCall } from "./call.ts";
 
 export interface LedgerClientOptions {
   /** The server's HTTP address, such as http://127.0.0.1:8080, or those of several nodes of one cluster. */
@@ -124,10 +125,6 @@ export interface LedgerClientOptions {
 }
 
 export type { NewEntry };
-
-export interface CallOptions {
-  readonly signal?: AbortSignal;
-}
 
 export interface AppendOptions extends CallOptions {
   /** Up to 64 entries that led to this one. In a batch, every entry gets them after its own. */

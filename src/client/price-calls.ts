@@ -2,8 +2,7 @@ import type { Client } from "@connectrpc/connect";
 import type { FurtherRates } from "../core/price-rates.ts";
 import type * as wire from "../gen/converge/ledger/v1/prices_pb.ts";
 import { readable, type Readable } from "./conversations.ts";
-import type { SendCall } from "./integrity-calls.ts";
-import type { CallOptions } from "./ledger-client.ts";
+import type { CallOptions, SendCall } from "./call.ts";
 
 /** A price with `like` lacks the rates while that model has none. */
 export type Price = Readable<wire.Price>;

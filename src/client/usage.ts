@@ -14,7 +14,7 @@ import {
   type Readable,
   readable,
 } from "./conversations.ts";
-import type { SendCall } from "./integrity-calls.ts";
+import type { SendCall } from "./call.ts";
 
 export interface UsageOptions
   extends FilterOptions<typeof usageFilters>, Pick<ConversationsOptions, "signal"> {

@@ -3,6 +3,7 @@ import { nameTableOf, type NameTable } from "../core/attribute-names.ts";
 import { defined } from "../core/defined.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
 import { serviceNamesOf } from "./attribute-names/name-messages.ts";
+import { translateDenial, translatingDenial } from "./client-denial.ts";
 import { type ConversationPort, type PortOptions, sampleEntries } from "./conversation.ts";
 
 export function clientPort(
@@ -12,7 +13,7 @@ export function clientPort(
   const how = defined({ signal: options.signal });
   const tables = new Map<string, Promise<NameTable>>();
   const fetchNames = async (context: string): Promise<NameTable> =>
-    nameTableOf((await client.attributes.ofContext(context, how)).map(serviceNamesOf));
+    nameTableOf((await client.attributes.ofContext(context, how).catch(translateDenial)).map(serviceNamesOf));
   return {
     attributeNames(contextId) {
       const prefix = tracePrefixOf(contextId);
@@ -23,13 +24,17 @@ export function clientPort(
       return table;
     },
     async *entries(contextId, after) {
-      const first = await Array.fromAsync(client.get(contextId, { ...how, after, limit: sampleEntries }));
+      const first = await Array.fromAsync(
+        translatingDenial(client.get(contextId, { ...how, after, limit: sampleEntries })),
+      );
       yield* first;
       const last = first[sampleEntries - 1];
-      if (last !== undefined) yield* client.get(contextId, { ...how, after: last.sequence });
+      if (last !== undefined)
+        yield* translatingDenial(client.get(contextId, { ...how, after: last.sequence }));
     },
     async *contexts(prefix) {
-      for await (const { contextId } of client.list({ ...options, prefix })) yield contextId;
+      for await (const { contextId } of translatingDenial(client.list({ ...options, prefix })))
+        yield contextId;
     },
   };
 }

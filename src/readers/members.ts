@@ -5,7 +5,6 @@
  */
 
 import { nameOf } from "../adapters/names.ts";
-import { readFailure } from "../client/failure.ts";
 import { erasesMetadataName } from "../core/erasure.ts";
 import { refused } from "../core/reasons.ts";
 import { tracePrefixOf } from "../core/trace-contexts.ts";
@@ -27,6 +26,7 @@ import { formatOf } from "./formats/recognise.ts";
 import { SampleCollector } from "./formats/sample.ts";
 import { listsOnly, outerContextOf } from "./inner-ids.ts";
 import { type PointerIn, readTrace, type ReadTrace } from "./read-context.ts";
+import { LedgerError } from "../core/errors.ts";
 
 export interface MemberOptions {
   /** True to return a member that the caller may not read with `isWithheld`. Otherwise the port's refusal is thrown. */
@@ -340,7 +340,7 @@ export async function unlessDenied<Result>(
   try {
     return await read;
   } catch (error) {
-    if (isTolerated && readFailure(error).code === "PERMISSION_DENIED") return undefined;
+    if (isTolerated && error instanceof LedgerError && error.code === "PERMISSION_DENIED") return undefined;
     throw error;
   }
 }

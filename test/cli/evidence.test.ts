@@ -18,6 +18,8 @@ import {
   type ProveInclusionResponse,
   ProveInclusionResponseSchema,
 } from "../../src/gen/converge/ledger/v1/integrity_pb.ts";
+import { toConnectError } from "../../src/api/rpc/connect-error.ts";
+import { refused } from "../../src/core/reasons.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { signEd25519 } from "../../src/record/proofs/keys/ed25519.ts";
 import { checkpointBody } from "../../src/core/tlog/checkpoint.ts";
@@ -362,6 +364,7 @@ describe("prove", () => {
     routes = (router) =>
       router.service(IntegrityService, {
         getVerifierKeys: () => ({ origin: golden.origin, verifierKeys: [golden.key] }),
+        proveCosigned: () => Promise.reject(toConnectError(refused("WITNESSES_OFF", "no witnesses"))),
         proveInclusion: ({ sequence }) => {
           const proof = { leafIndex: BigInt(index), treeSize: 3n, hashes: [...hashes] };
           return change(create(ProveInclusionResponseSchema, { record, checkpoint, proof }), sequence);

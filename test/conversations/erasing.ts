@@ -23,10 +23,7 @@ export interface Ran {
   readonly err: string;
 }
 
-export interface RunOptions extends MemoryIoOptions {
-  /** Is awaited after each write to standard output. */
-  readonly onOutput?: (count: number, text: string) => unknown;
-}
+export type RunOptions = MemoryIoOptions;
 
 /** Is awaited after the plan, and then after each erasure. */
 export type OnStep = (count: number) => unknown;
@@ -67,18 +64,9 @@ function holdingServer(onStep: OnStep): Disposable {
   });
 }
 
-export async function cli(
-  url: string,
-  args: string[],
-  { onOutput, ...options }: RunOptions = {},
-): Promise<Ran> {
+export async function cli(url: string, args: string[], options: RunOptions = {}): Promise<Ran> {
   const io = memoryIo(options);
-  let count = 0;
-  const write = async (data: string | Uint8Array): Promise<void> => {
-    await io.stdout.write(data);
-    await onOutput?.((count += 1), String(data));
-  };
-  const code = await runCli([...args, "--url", url], { ...io, stdout: { ...io.stdout, write } }, clientTools);
+  const code = await runCli([...args, "--url", url], io, clientTools);
   return { code, out: io.written.out(), err: io.written.err() };
 }
 

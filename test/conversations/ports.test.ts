@@ -7,7 +7,8 @@ import { LedgerPort } from "../../src/readers/ledger-port.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { appendBatch, ledgerWorld } from "../support/ledger-world.ts";
 import { derivation } from "../../src/readers/derivation.ts";
-import { conversationIdOf } from "../../src/readers/members.ts";
+import { conversationIdOf, unlessDenied } from "../../src/readers/members.ts";
+import { cli } from "./evidence-data.ts";
 
 /** The sizes around a first page, and entries that fill pages by their bytes. */
 const contexts = [
@@ -66,4 +67,22 @@ test("the client's port yields each entry once", async () => {
   const client = createLedgerClient({ url: server.url });
   for (const { id, batch } of contexts) await client.appendBatch(id, batch);
   await expectAllEntries(clientPort(client));
+});
+
+test("the client's port denies as the server's does, and a command reports the call's own error", async () => {
+  const writer = new URL("../../src/server/store-writer.ts", import.meta.url);
+  await using server = await startInProcessServer(writer, { auth: "always" });
+  const { url } = server;
+  const admin = createLedgerClient({
+    url,
+    token: (await Bun.file(`${server.data}/admin.token`).text()).trim(),
+  });
+  const { token } = await admin.access.issue("reader", ["read:other"]);
+  const port = clientPort(createLedgerClient({ url, token }));
+  expect(await unlessDenied(Array.fromAsync(port.entries("chat", 0n)))).toBeUndefined();
+  const run = (...words: string[]) =>
+    cli([...words, "--url", url], { env: { CONVERGE_LEDGER_TOKEN: token } });
+  const refused = await run("get", "chat");
+  expect(refused.code).toBe(1);
+  expect(await run("prove", "--conversation", "chat")).toEqual(refused);
 });

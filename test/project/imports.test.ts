@@ -54,8 +54,8 @@ const packageUsers: Readonly<Record<string, string>> = {
   postgres: "record/store",
   // The project's own folder: the executable carries the text of its files.
   proto: "cli",
-  // Likewise: the code of earlier releases.
-  frozen: "answers/evidence/{page-1,releases}.ts",
+  // Likewise: the code of version 0.4.0.
+  frozen: "answers/evidence/page-1.ts",
 };
 
 /** Folders that may use less than all layers below them, with all that they may use. Both are paths from src/. */
@@ -80,7 +80,7 @@ const narrowFolders: Readonly<Record<string, readonly string[]>> = {
   "api/mcp": [
     "{gen,core,hash,system,client,readers}",
     "record/store/{data-directory,directory-lock,sqlite-failure}.ts",
-    "api/rpc/{byte-budget,connect-error,large/large-message}.ts",
+    "api/rpc/{byte-budget,connect-error}.ts",
   ],
   // So do the commands, except those that work on files or start a server.
   cli: [

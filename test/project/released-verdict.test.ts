@@ -49,9 +49,9 @@ describe("the verdict", () => {
   });
 });
 
-test("every allowed difference is a corrected result or an addition", async () => {
+test("every allowed difference is a corrected result, an addition or a removal", async () => {
   const differences = await readDifferences();
-  expect(differences.filter(({ reason }) => !/^(?:Corrected|Added): \S/.test(reason))).toEqual([]);
+  expect(differences.filter(({ reason }) => !/^(?:Corrected|Added|Removed): \S/.test(reason))).toEqual([]);
 });
 
 test.each([

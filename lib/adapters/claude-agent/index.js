@@ -1,5 +1,6 @@
 import { warnOfUnknownOptions } from "../../client/unknown-options.js";
-import { concurrently } from "../concurrently.js";
+import { inLanes } from "../../system/in-lanes.js";
+import { callsMax } from "../concurrently.js";
 import { adapterNames, connect } from "../connect.js";
 import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.js";
 import { KeyedSerialQueue } from "../../system/tasks/serial.js";
@@ -137,7 +138,7 @@ export class LedgerSessionStore {
         return undefined;
     }
     async #listSummaries(summaries, projectKey) {
-        const found = await concurrently(await this.listSessions(projectKey), async ({ sessionId, mtime }) => {
+        const found = await inLanes(await this.listSessions(projectKey), callsMax, async ({ sessionId, mtime }) => {
             const key = { projectKey, sessionId };
             const { data } = await summaries.read(await this.contextOf(key), key);
             return data === undefined ? [] : [{ sessionId, mtime, data }];

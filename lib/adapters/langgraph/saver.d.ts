@@ -13,10 +13,7 @@ type RunConfig = RunnableConfig & {
 export type LedgerSaverOptions = AdapterOptions & {
     /** Takes the place of LangGraph's JSON serializer. */
     readonly serde?: SerializerProtocol;
-    /**
-     * Whether subgraphs and writes name the lists that their thread has, instead of storing them again. Give false while savers of
-     * version 0.4 use the same threads. The default is `CONVERGE_LEDGER_SHARE_LISTS`, or else true.
-     */
+    /** Whether subgraphs and writes name the lists that their thread has, instead of storing them again; true by default. */
     readonly shareLists?: boolean;
     /** The user, if the context, config and state of a run have no `userId` or `user_id`, or not the right one. */
     readonly userId?: UserOption<RunConfig>;

@@ -14,7 +14,6 @@ import { Outbox } from "./outbox.js";
 import { OwnEntries } from "./own-entries.js";
 import { pruneThreads } from "./prune.js";
 import { snapshotChannels } from "./serialize.js";
-import { shareListsOf } from "./share-option.js";
 import { labelsOfRun } from "./labels.js";
 import { threadContexts } from "./threads.js";
 import { userOfCheckpoint } from "./user.js";
@@ -46,7 +45,10 @@ export class LedgerSaver extends BaseCheckpointSaver {
         this.#ledger = ledger;
         this.#hasOwnSerde = options.serde !== undefined;
         this.#defaultSerde = this.#hasOwnSerde ? undefined : new MessageSerializer(this.serde);
-        this.#sharesLists = shareListsOf(options.shareLists);
+        const { shareLists = true } = options;
+        if (typeof shareLists !== "boolean")
+            throw new TypeError(`shareLists is of type ${typeof shareLists}: give true or false`);
+        this.#sharesLists = shareLists;
         const outbox = new Outbox(ledger, this.#own, (...call) => this.#histories.addOwn(...call));
         this.#writer = new CheckpointWriter(outbox, this.#values, (thread) => this.#histories.forget(thread));
         this.#prefix = options.prefix ?? "langgraph/";

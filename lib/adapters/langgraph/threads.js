@@ -13,7 +13,7 @@ export async function* threadContexts(ledger, prefix, filter) {
     for await (const { contextId } of ledger.list({ prefix })) {
         yield contextId;
         count += 1;
-        // If the server cannot count, as version 0.3.0 cannot, the list goes on.
+        // If the count fails, as beside a silent node, the list goes on.
         const found = count === listedFirst && fields.length > 0 && (await matching().catch(() => undefined));
         if (found)
             return yield* [...found].filter((each) => each > contextId).sort();

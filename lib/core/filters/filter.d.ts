@@ -26,12 +26,6 @@ export interface Filter {
     readonly wanted?: string;
     /** False if a count does not take it. */
     readonly isCounted?: false;
-    /** The last release that ignores it. The client refuses the list of such a server. */
-    readonly ignoredUpTo?: string;
-    /** True if the answer of a server that ignores it is right too. */
-    readonly isHint?: true;
-    /** The value that those servers go by anyway. */
-    readonly formerValue?: string;
     readonly command?: Wording & {
         /** As in `--user <ID>`; `VALUE` by default. */
         readonly placeholder?: string;

@@ -10,7 +10,6 @@ export declare const labelFilter: {
     readonly kind: "repeated";
     readonly field: "labels";
     readonly help: "only turns with this label, such as release=1.5, or with release= those without one; repeat it for all of several";
-    readonly ignoredUpTo: "0.5.0";
     readonly command: {
         readonly placeholder: "NAME=VALUE";
     };
@@ -66,7 +65,6 @@ export declare const conversationFilters: {
         readonly help: "only those in which something was said or failed in 7d, 1w, today, yesterday, 2026-03, 2026-03-14, or A..B, which ends before B and may lack one end";
         readonly refusesEmpty: readonly ["http", "javascript"];
         readonly wanted: "a period such as 7d";
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "PERIOD";
         };
@@ -132,7 +130,6 @@ export declare const conversationFilters: {
         readonly kind: "flag";
         readonly help: "only those with an open approval or interrupt";
         readonly isCounted: false;
-        readonly ignoredUpTo: "0.4.0";
         readonly http: {
             readonly help: "true: only those with an open approval or interrupt";
         };
@@ -153,7 +150,6 @@ export declare const conversationFilters: {
         readonly help: "only those with such feedback: any, up, down, note, or a score as in 'relevance<0.5'";
         readonly refusesEmpty: readonly ["command"];
         readonly isCounted: false;
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "TEST";
         };
@@ -172,7 +168,6 @@ export declare const conversationFilters: {
         readonly kind: "text";
         readonly help: "only those of this application, service or named agent";
         readonly refusesEmpty: readonly ["command"];
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "NAME";
         };
@@ -188,7 +183,6 @@ export declare const conversationFilters: {
         readonly kind: "repeated";
         readonly field: "labels";
         readonly help: "only turns with this label, such as release=1.5, or with release= those without one; repeat it for all of several";
-        readonly ignoredUpTo: "0.5.0";
         readonly command: {
             readonly placeholder: "NAME=VALUE";
         };
@@ -205,7 +199,6 @@ export declare const conversationFilters: {
         readonly kind: "text";
         readonly help: "only those with a call of this tool";
         readonly refusesEmpty: readonly ["command"];
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "NAME";
         };
@@ -221,7 +214,6 @@ export declare const conversationFilters: {
         readonly kind: "text";
         readonly help: "only those with a call of this model";
         readonly refusesEmpty: readonly ["command"];
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "NAME";
         };
@@ -237,7 +229,6 @@ export declare const conversationFilters: {
         readonly kind: "text";
         readonly help: 'only those with this error, as "converge-ledger usage" words it';
         readonly refusesEmpty: readonly ["command"];
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "TEXT";
         };
@@ -254,7 +245,6 @@ export declare const conversationFilters: {
         readonly help: "only those with an answer that was cut at the token limit (length), filtered, refused or empty";
         readonly choices: readonly string[];
         readonly refusesEmpty: readonly ["command"];
-        readonly ignoredUpTo: "0.5.0";
         readonly command: {
             readonly placeholder: "REASON";
         };
@@ -267,7 +257,6 @@ export declare const conversationFilters: {
         readonly kind: "text";
         readonly help: "only those with a message or a title that has all these words";
         readonly refusesEmpty: readonly ["command"];
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "WORDS";
         };
@@ -279,13 +268,12 @@ export declare const conversationFilters: {
             readonly maxLength: 1000;
         };
     };
-    /** For a search box over one user's chats: the words of `text` may be unfinished, and in different messages. Servers up to 0.6.0 ignore it. */
+    /** For a search box over one user's chats: the words of `text` may be unfinished, and in different messages. */
     readonly asTyped: {
         readonly kind: "flag";
         readonly help: "for a search box over one user's chats: the words of text may be unfinished, and spread over the title and the messages";
         readonly only: readonly ["javascript"];
         readonly isCounted: false;
-        readonly isHint: true;
     };
     /** A coding agent's editing tools have changed this file, or one of these. A relative path is the end of a path. */
     readonly changedFile: {
@@ -293,7 +281,6 @@ export declare const conversationFilters: {
         readonly field: "changedFiles";
         readonly help: "only those in which a coding agent changed this file, other than by a shell command: an absolute path, or its end";
         readonly refusesEmpty: readonly ["command"];
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "PATH";
             readonly help: "only those in which a coding agent changed this file: /PATH or ./PATH in any worktree, or else the end of a path";
@@ -327,7 +314,6 @@ export declare const conversationFilters: {
         readonly kind: "list";
         readonly help: "only those whose ids also begin with one of these";
         readonly only: readonly ["javascript"];
-        readonly ignoredUpTo: "0.4.0";
     };
     /** False lists each half of a chat that is stored and traced by itself. */
     readonly joinTwins: {
@@ -341,7 +327,6 @@ export declare const conversationFilters: {
         readonly kind: "flag";
         readonly help: "for polls: accepts figures of running chats that are a few seconds old; behind then counts them";
         readonly only: readonly ["http", "javascript", "python"];
-        readonly isHint: true;
     };
 };
 export declare const conversationOrders: {
@@ -350,8 +335,6 @@ export declare const conversationOrders: {
         readonly kind: "text";
         readonly help: "the highest first: by last change (the default), time of the last message, duration, tokens or cost";
         readonly choices: readonly ["changed", "time", "duration", "tokens", "cost"];
-        readonly ignoredUpTo: "0.4.0";
-        readonly formerValue: "changed";
         readonly command: {
             readonly placeholder: "ORDER";
         };
@@ -419,7 +402,6 @@ export declare const listFilters: {
         readonly help: "only those in which something was said or failed in 7d, 1w, today, yesterday, 2026-03, 2026-03-14, or A..B, which ends before B and may lack one end";
         readonly refusesEmpty: readonly ["http", "javascript"];
         readonly wanted: "a period such as 7d";
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "PERIOD";
         };
@@ -485,7 +467,6 @@ export declare const listFilters: {
         readonly kind: "flag";
         readonly help: "only those with an open approval or interrupt";
         readonly isCounted: false;
-        readonly ignoredUpTo: "0.4.0";
         readonly http: {
             readonly help: "true: only those with an open approval or interrupt";
         };
@@ -506,7 +487,6 @@ export declare const listFilters: {
         readonly help: "only those with such feedback: any, up, down, note, or a score as in 'relevance<0.5'";
         readonly refusesEmpty: readonly ["command"];
         readonly isCounted: false;
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "TEST";
         };
@@ -525,7 +505,6 @@ export declare const listFilters: {
         readonly kind: "text";
         readonly help: "only those of this application, service or named agent";
         readonly refusesEmpty: readonly ["command"];
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "NAME";
         };
@@ -541,7 +520,6 @@ export declare const listFilters: {
         readonly kind: "repeated";
         readonly field: "labels";
         readonly help: "only turns with this label, such as release=1.5, or with release= those without one; repeat it for all of several";
-        readonly ignoredUpTo: "0.5.0";
         readonly command: {
             readonly placeholder: "NAME=VALUE";
         };
@@ -558,7 +536,6 @@ export declare const listFilters: {
         readonly kind: "text";
         readonly help: "only those with a call of this tool";
         readonly refusesEmpty: readonly ["command"];
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "NAME";
         };
@@ -574,7 +551,6 @@ export declare const listFilters: {
         readonly kind: "text";
         readonly help: "only those with a call of this model";
         readonly refusesEmpty: readonly ["command"];
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "NAME";
         };
@@ -590,7 +566,6 @@ export declare const listFilters: {
         readonly kind: "text";
         readonly help: 'only those with this error, as "converge-ledger usage" words it';
         readonly refusesEmpty: readonly ["command"];
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "TEXT";
         };
@@ -607,7 +582,6 @@ export declare const listFilters: {
         readonly help: "only those with an answer that was cut at the token limit (length), filtered, refused or empty";
         readonly choices: readonly string[];
         readonly refusesEmpty: readonly ["command"];
-        readonly ignoredUpTo: "0.5.0";
         readonly command: {
             readonly placeholder: "REASON";
         };
@@ -620,7 +594,6 @@ export declare const listFilters: {
         readonly kind: "text";
         readonly help: "only those with a message or a title that has all these words";
         readonly refusesEmpty: readonly ["command"];
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "WORDS";
         };
@@ -632,13 +605,12 @@ export declare const listFilters: {
             readonly maxLength: 1000;
         };
     };
-    /** For a search box over one user's chats: the words of `text` may be unfinished, and in different messages. Servers up to 0.6.0 ignore it. */
+    /** For a search box over one user's chats: the words of `text` may be unfinished, and in different messages. */
     readonly asTyped: {
         readonly kind: "flag";
         readonly help: "for a search box over one user's chats: the words of text may be unfinished, and spread over the title and the messages";
         readonly only: readonly ["javascript"];
         readonly isCounted: false;
-        readonly isHint: true;
     };
     /** A coding agent's editing tools have changed this file, or one of these. A relative path is the end of a path. */
     readonly changedFile: {
@@ -646,7 +618,6 @@ export declare const listFilters: {
         readonly field: "changedFiles";
         readonly help: "only those in which a coding agent changed this file, other than by a shell command: an absolute path, or its end";
         readonly refusesEmpty: readonly ["command"];
-        readonly ignoredUpTo: "0.4.0";
         readonly command: {
             readonly placeholder: "PATH";
             readonly help: "only those in which a coding agent changed this file: /PATH or ./PATH in any worktree, or else the end of a path";
@@ -680,7 +651,6 @@ export declare const listFilters: {
         readonly kind: "list";
         readonly help: "only those whose ids also begin with one of these";
         readonly only: readonly ["javascript"];
-        readonly ignoredUpTo: "0.4.0";
     };
     /** False lists each half of a chat that is stored and traced by itself. */
     readonly joinTwins: {
@@ -694,15 +664,12 @@ export declare const listFilters: {
         readonly kind: "flag";
         readonly help: "for polls: accepts figures of running chats that are a few seconds old; behind then counts them";
         readonly only: readonly ["http", "javascript", "python"];
-        readonly isHint: true;
     };
     /** The highest first: `changed` (the default), `time` of the last message, `duration`, `tokens` or `cost`. */
     readonly sort: {
         readonly kind: "text";
         readonly help: "the highest first: by last change (the default), time of the last message, duration, tokens or cost";
         readonly choices: readonly ["changed", "time", "duration", "tokens", "cost"];
-        readonly ignoredUpTo: "0.4.0";
-        readonly formerValue: "changed";
         readonly command: {
             readonly placeholder: "ORDER";
         };
@@ -806,7 +773,6 @@ export declare const usageFilters: {
         readonly kind: "repeated";
         readonly field: "labels";
         readonly help: "only turns with this label, such as release=1.5, or with release= those without one; repeat it for all of several";
-        readonly ignoredUpTo: "0.5.0";
         readonly command: {
             readonly placeholder: "NAME=VALUE";
         };
@@ -824,7 +790,6 @@ export declare const usageFilters: {
         readonly help: "compare the values of this label; by default release, if there are two";
         readonly refusesEmpty: readonly ["command", "http", "javascript"];
         readonly wanted: "a label's name such as release";
-        readonly ignoredUpTo: "0.5.0";
         readonly command: {
             readonly placeholder: "LABEL";
         };
@@ -840,6 +805,5 @@ export declare const usageFilters: {
         readonly kind: "flag";
         readonly help: "for polls: accepts figures of running chats that are a few seconds old; behind then counts them";
         readonly only: readonly ["http", "javascript", "python"];
-        readonly isHint: true;
     };
 };

@@ -63,5 +63,7 @@ export type EvidenceSubject = {
 export declare function openEvidence(file: EvidenceFile, options: EvidenceOptions): OpenedEvidence | EvidenceMismatch;
 /** Returns SHA-256(0x00 ‖ record). [RFC 6962, section 2.1](https://www.rfc-editor.org/rfc/rfc6962#section-2.1) */
 export declare function leafHash(record: Uint8Array, hasher: Hasher): Hash;
+/** Returns 0x00 ‖ record. */
+export declare function asLeafInput(record: Uint8Array): Uint8Array;
 export declare function payloadFault({ kind, record }: EvidenceSubject, payload: Uint8Array, hasher: Hasher): string | undefined;
 export declare function mismatch(part: EvidencePart, message: string): EvidenceMismatch;

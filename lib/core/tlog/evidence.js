@@ -139,9 +139,12 @@ function pathFault(file, { size, root }, hasher) {
     return `the record and its ${hashes.length} hashes do not lead to the root ${hex(root)} of the checkpoint`;
 }
 export function leafHash(record, hasher) {
+    return hasher.sha256Many([asLeafInput(record)]);
+}
+export function asLeafInput(record) {
     const prefixed = new Uint8Array(1 + record.length);
     prefixed.set(record, 1);
-    return hasher.sha256(prefixed);
+    return prefixed;
 }
 export function payloadFault({ kind, record }, payload, hasher) {
     if (kind === "context")

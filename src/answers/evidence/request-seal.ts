@@ -6,7 +6,8 @@
 
 import { create } from "@bufbuild/protobuf";
 import { treeOf } from "../../client/chain.ts";
-import { inBatches } from "../../client/chain-reader.ts";
+import { callsMax } from "../../client/chain-reader.ts";
+import { inLanes } from "../../system/in-lanes.ts";
 import type { MadeEvidence } from "../../client/make-evidence.ts";
 import { type Entry, EntrySchema } from "../../gen/converge/context/v1/context_pb.ts";
 import { formatEvidence, parseEvidence } from "../../core/tlog/evidence.ts";
@@ -58,7 +59,7 @@ export async function requestSeal(
   if (!isExtract && extract !== undefined)
     throw new Error("this server seals only extracts; upgrade it, or make an extract with --extract");
   const room = new FileRoom();
-  const contexts = await inBatches([...members.entries()], async ([at, { contextId }]) => {
+  const contexts = await inLanes([...members.entries()], callsMax, async ([at, { contextId }]) => {
     const context = signed.get(contextId);
     if (context === undefined)
       throw new Error("the server has sealed another conversation; nothing was written");

@@ -5,7 +5,8 @@
  */
 
 import { treeOf } from "../../client/chain.ts";
-import { inBatches } from "../../client/chain-reader.ts";
+import { callsMax } from "../../client/chain-reader.ts";
+import { inLanes } from "../../system/in-lanes.ts";
 import type { LedgerClient } from "../../client/ledger-client.ts";
 import type { MadeEvidence } from "../../client/make-evidence.ts";
 import { type ProveOptions, twoStepEvidence } from "../../client/when-cosigned.ts";
@@ -62,7 +63,7 @@ export async function signMembers<Found extends { readonly members: readonly Mem
     const ids = found.members.map(({ contextId }) => contextId).filter((id) => lastRead.has(id));
     checkFileLimit("contexts", ids.length);
     const unsigned = ids.filter((id) => !signed.has(id));
-    await inBatches(unsigned, sign);
+    await inLanes(unsigned, callsMax, sign);
     if (unsigned.every((id) => signedSizeOf(id) === lastRead.get(id)))
       return { found, port, signed: new Map(ids.map((id) => [id, signed.get(id) as MadeEvidence])) };
   }

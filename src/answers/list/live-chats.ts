@@ -15,7 +15,8 @@ import { conversationIdOf } from "../../readers/members.ts";
 import { readTrace } from "../../readers/read-context.ts";
 import { gapTextOf, throwIfFatal, undecidedText } from "./gaps.ts";
 import type { Question } from "./question.ts";
-import { type Chat, chatsOfRows, type ListCall, listedUnder } from "./source.ts";
+import { chatsOfRows, type ListCall, listedUnder } from "./source.ts";
+import type { Chat } from "./chat.ts";
 
 export class LiveChats {
   readonly #call: ListCall;

@@ -11,7 +11,8 @@ import type { ContextInfo } from "../../record/ledger/ledger-api.ts";
 import { LiveChats } from "./live-chats.ts";
 import { endOfRank, lowestId } from "./order.ts";
 import type { Question } from "./question.ts";
-import type { Chat, ChatSource, ListCall } from "./source.ts";
+import type { ChatSource, ListCall } from "./source.ts";
+import type { Chat } from "./chat.ts";
 
 /** Small contexts are read side by side, because each read may wait for a database or another node. */
 const lanes = 8;

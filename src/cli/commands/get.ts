@@ -1,5 +1,5 @@
 import { parseTime } from "../../core/time-text.ts";
-import { sequenceBefore } from "../../core/windows-from-end.ts";
+import { sequenceBefore } from "../../core/sequence-before.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { UsageError } from "../errors.ts";
 import { latestSequence, notify } from "../notices.ts";

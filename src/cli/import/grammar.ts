@@ -64,7 +64,7 @@ export const grammar = {
     },
     "--keep-secrets": "also store the passwords, keys and tokens in transcripts of coding agents",
     "--encoding <NAME>": {
-      help: "such as shift_jis; UTF-8, UTF-16 and Windows-1252 are recognised",
+      help: "such as windows-1252; else that of a byte-order mark, or UTF-8",
       parse: encodingOf,
     },
     "--source <NAME>": "the name by which a later run knows this input; the file's full path unless given",

@@ -7,7 +7,7 @@
 import { readFailure } from "../../client/failure.ts";
 import { asError, quote } from "../../core/errors.ts";
 import { EncodingError } from "../../system/decode-text.ts";
-import type { ImportOptions } from "../commands/import.ts";
+import type { ImportOptions } from "./grammar.ts";
 import { InputError } from "../errors.ts";
 import { notify, unlinkedText } from "../notices.ts";
 import type { Progress } from "../progress.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { RetryBounds } from "../replication/parts.ts";
+import type { RetryBounds } from "../replication/timing.ts";
 import { withSameKey } from "../replication/refusals.ts";
 import { hasReason, ofContext } from "../rules/failures.ts";
 import type { ClusterView } from "../rules/view.ts";

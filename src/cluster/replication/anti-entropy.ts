@@ -1,6 +1,8 @@
 import type { DigestEntry, PeerAnswer, PeerRequest } from "../peers/messages.ts";
 import { othersAlive } from "../rules/view.ts";
-import { logFailure, pageMax, type ReplicationInside, type ReplicationParts } from "./parts.ts";
+import { logFailure, type ReplicationParts } from "./parts.ts";
+import type { ReplicationInside } from "./replication-inside.ts";
+import { pageMax } from "./pages.ts";
 import { SerialQueue } from "../../system/tasks/serial.ts";
 import type { ContextReplica, Digested } from "./context-replica.ts";
 import { bucketCount, bucketOf, differingBuckets, Digest } from "../rules/digest.ts";
@@ -10,22 +12,13 @@ import { compareCodePoints } from "../../core/entry.ts";
 import { limits } from "../../core/limits.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { inLanes } from "../../system/in-lanes.ts";
+import { antiEntropyTiming, type AntiEntropyTiming } from "./timing.ts";
 
 export interface AntiEntropyParts extends ReplicationParts {
   readonly digests: DigestKeeper;
   /** Makes the leader of a context bring its holders to one history. */
   readonly nudge: (contextId: string) => Promise<void>;
 }
-
-export const antiEntropyTiming = {
-  /** Between two comparisons. */
-  intervalMs: 30_000,
-  /** From when another node is back until it is compared with. */
-  returnedMs: 1000,
-  askMs: 10_000,
-};
-
-export type AntiEntropyTiming = typeof antiEntropyTiming;
 
 /** Contexts that are asked for at once. */
 const askedMax = 256;

@@ -2,14 +2,9 @@ import type { PeerRequest } from "../peers/messages.ts";
 import { hasReason } from "../rules/failures.ts";
 import type { ContextReplica } from "./context-replica.ts";
 import type { ForkExchange } from "./fork-exchange.ts";
-import {
-  askHolding,
-  logFailure,
-  type ReplicationInside,
-  replicationTiming,
-  RetriedWork,
-  type RetryBounds,
-} from "./parts.ts";
+import { askHolding, logFailure, RetriedWork } from "./parts.ts";
+import type { ReplicationInside } from "./replication-inside.ts";
+import { replicationTiming, type RetryBounds } from "./timing.ts";
 import { SerialQueue } from "../../system/tasks/serial.ts";
 import { notHome } from "./refusals.ts";
 import type { Replicas } from "./replicas.ts";

@@ -1,6 +1,8 @@
 import type { PeerAnswer, PeerRequest } from "../peers/messages.ts";
 import { forkKey } from "./fork-records.ts";
-import { logFailure, pagesOf, type ReplicationParts, replicationTiming, Retry } from "./parts.ts";
+import { logFailure, type ReplicationParts, Retry } from "./parts.ts";
+import { pagesOf } from "./pages.ts";
+import { replicationTiming } from "./timing.ts";
 import type { ForkRecord } from "../store/tables.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import { hex } from "../../core/hex.ts";

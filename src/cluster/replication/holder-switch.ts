@@ -2,7 +2,7 @@ import { compareEpochs } from "../rules/epoch.ts";
 import type { LedgerError } from "../../core/errors.ts";
 import { promisesRequired } from "../../core/write-copies.ts";
 import type { Follower } from "./follower.ts";
-import { fewEntries, replicationTiming } from "./parts.ts";
+import { fewEntries, replicationTiming } from "./timing.ts";
 import { askForPromises } from "./promise-round.ts";
 import { deposed, notHome, tooFewHolders } from "./refusals.ts";
 import type { HolderChange } from "../rules/holder-change.ts";

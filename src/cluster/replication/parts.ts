@@ -1,9 +1,4 @@
 import type { Peers } from "../peers/peers.ts";
-import type { AntiEntropyTiming } from "./anti-entropy.ts";
-import type { Locations } from "./locations.ts";
-import type { OpenContexts, ReplicationCounts } from "./open-contexts.ts";
-import type { RebalancerTiming } from "./rebalancer.ts";
-import type { RepairTiming } from "./repair-keeper.ts";
 import type { Replicas } from "./replicas.ts";
 import { hasReason } from "../rules/failures.ts";
 import type { Holding } from "../rules/peer-messages.ts";
@@ -13,6 +8,13 @@ import { asError } from "../../core/errors.ts";
 import type { Hasher } from "../../core/hasher.ts";
 import type { Log } from "../../core/log.ts";
 import type { Clock } from "../../core/ports.ts";
+import {
+  type AntiEntropyTiming,
+  type RebalancerTiming,
+  type RepairTiming,
+  replicationTiming,
+  type RetryBounds,
+} from "./timing.ts";
 
 /** What replication is given of the world. It awaits nothing else, so a simulation replays. */
 export interface ReplicationParts {
@@ -35,38 +37,6 @@ export interface ReplicationParts {
   readonly rebalancer?: RebalancerTiming;
   readonly repairs?: RepairTiming;
 }
-
-/** What the parts of replication share. */
-export interface ReplicationInside extends ReplicationParts {
-  readonly contexts: Pick<OpenContexts, "open" | "use">;
-  readonly locations: Pick<Locations, "find">;
-  readonly counts: ReplicationCounts;
-}
-
-/** How long replication waits, in milliseconds. */
-export const replicationTiming = {
-  /** For the answer to a question about what a node has. */
-  askMs: 1000,
-  /** For the answer to rows that were sent. */
-  replicateMs: 5000,
-  /** For a whole history to be adopted. */
-  adoptMs: 600_000,
-  /** A writer that has nothing committed for so long, although something waits, takes nothing more. */
-  stallMs: 2000,
-  /** How soon a committed sequence is told if there is nothing else to say. */
-  markMs: 5,
-  /** How soon it is written. */
-  markSavedMs: 200,
-  /** For followers to take the committed sequences of a node that stops. */
-  lastMarksMs: 250,
-  /** For the answer to a small message, before the next one is sent without it. */
-  gatherMs: 200,
-  retryMsMin: 50,
-  retryMsMax: 2000,
-};
-
-/** What may be missing of a copy when a takeover or a change of holders begins: appends wait while that is fetched. */
-export const fewEntries = 1000;
 
 /** Notes why something was not done that is tried again, or goes on without. */
 export function logFailure(log: Log, text: string, error: unknown, facts: Record<string, string> = {}): void {
@@ -91,28 +61,6 @@ export async function askHolding(
     objected?.(asError(error));
     return undefined;
   }
-}
-
-/** Contexts that are looked at in one turn. */
-export const pageMax = 512;
-
-/** Gives page after page of what is stored, in the order of context ids; in between others have their turn. */
-export async function* pagesOf<Item extends { readonly contextId: string }>(
-  { clock }: Pick<ReplicationParts, "clock">,
-  read: (startAfter: string, limit: number) => Promise<readonly Item[]>,
-): AsyncGenerator<readonly Item[], void> {
-  for (let startAfter = ""; ; await clock.yield()) {
-    const page = await read(startAfter, pageMax);
-    yield page;
-    if (page.length < pageMax) return;
-    startAfter = page.at(-1)?.contextId ?? startAfter;
-  }
-}
-
-/** How long to wait before something is tried again: twice as long each time, between these. */
-export interface RetryBounds {
-  readonly retryMsMin: number;
-  readonly retryMsMax: number;
 }
 
 /** Lets something be tried again after a while, which is longer each time until it works. */

@@ -4,15 +4,10 @@ import { limits } from "../../core/limits.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { copiesRequired } from "../../core/write-copies.ts";
 import { type DigestKeeper, pairsWith } from "./anti-entropy.ts";
-import {
-  askHolding,
-  pageMax,
-  pagesOf,
-  type ReplicationInside,
-  type ReplicationParts,
-  replicationTiming,
-  RetriedWork,
-} from "./parts.ts";
+import { askHolding, type ReplicationParts, RetriedWork } from "./parts.ts";
+import type { ReplicationInside } from "./replication-inside.ts";
+import { pageMax, pagesOf } from "./pages.ts";
+import { replicationTiming } from "./timing.ts";
 import { isAbandoned } from "./rebalancer.ts";
 import { hasBegun, isHeld, sameHolders } from "../rules/terms.ts";
 import { othersAlive, rosterMark, stayingNodes } from "../rules/view.ts";

@@ -1,7 +1,9 @@
 import type { ContextReplica } from "./context-replica.ts";
 import { commonPrefix } from "./difference.ts";
 import type { Locations } from "./locations.ts";
-import { askHolding, logFailure, pagesOf, type ReplicationInside } from "./parts.ts";
+import { askHolding, logFailure } from "./parts.ts";
+import type { ReplicationInside } from "./replication-inside.ts";
+import { pagesOf } from "./pages.ts";
 import type { KnownContext } from "./replicas.ts";
 import { compareEpochs, noEpoch } from "../rules/epoch.ts";
 import { type HolderChange, nextHolderChange } from "../rules/holder-change.ts";
@@ -13,21 +15,7 @@ import { type ClusterView, homeOf, stayingNodes } from "../rules/view.ts";
 import { limits } from "../../core/limits.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { delay } from "../../system/tasks/delay.ts";
-
-export const rebalancerTiming = {
-  /** After a change of the cluster, so that a restart is not one. */
-  settleMs: 5000,
-  /** Until what could not be done is tried again. */
-  retryMs: 15_000,
-  /** In place of both while a node is about to leave, which waits; four times that after something failed. */
-  leavingMs: 500,
-  /** Another node takes the place of one that has been dead for so long. */
-  giveUpMs: 600_000,
-  /** Between two changes, so that copying leaves room for what clients want. */
-  pauseMs: 5,
-};
-
-export type RebalancerTiming = typeof rebalancerTiming;
+import { rebalancerTiming, type RebalancerTiming } from "./timing.ts";
 
 /** Contexts whose holders change at the same time: what they write to disk goes there together. */
 const contextsAtOnce = 32;

@@ -7,25 +7,11 @@ import { limits } from "../../core/limits.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { copiesRequired } from "../../core/write-copies.ts";
 import type { ContextReplica } from "./context-replica.ts";
-import {
-  askHolding,
-  logFailure,
-  type ReplicationInside,
-  type ReplicationParts,
-  replicationTiming,
-  RetriedWork,
-  type RetryBounds,
-} from "./parts.ts";
+import { askHolding, logFailure, type ReplicationParts, RetriedWork } from "./parts.ts";
+import type { ReplicationInside } from "./replication-inside.ts";
+import { type RepairTiming, repairTiming, replicationTiming } from "./timing.ts";
 import type { PeerRow } from "../rules/peer-messages.ts";
 import { delay } from "../../system/tasks/delay.ts";
-
-/** How soon what could not be repaired is tried again, and what repair leaves to clients. */
-export interface RepairTiming extends RetryBounds {
-  /** Between two entries, so that repair leaves room for what clients want. */
-  readonly pauseMs: number;
-}
-
-export const repairTiming: RepairTiming = { pauseMs: 10, retryMsMin: 1000, retryMsMax: 60_000 };
 
 type RepairKeeperParts = Omit<ReplicationInside, "locations">;
 

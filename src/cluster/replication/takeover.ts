@@ -6,7 +6,8 @@ import { promisesRequired } from "../../core/write-copies.ts";
 import { hasReason } from "../rules/failures.ts";
 import { commonPrefix } from "./difference.ts";
 import type { Follower } from "./follower.ts";
-import { askHolding, fewEntries, logFailure, replicationTiming } from "./parts.ts";
+import { askHolding, logFailure } from "./parts.ts";
+import { fewEntries, replicationTiming } from "./timing.ts";
 import {
   askEverybody,
   askForPromises,

@@ -8,7 +8,7 @@ import { retentionAuthor } from "../../core/erasure.ts";
 import { LedgerError } from "../../core/errors.ts";
 import { isOwnContext } from "../../core/own-contexts.ts";
 import { groupOf, prefixOf, retentionOf, type RetentionRule, roundMs } from "../../core/retention.ts";
-import type { LedgerInside } from "../ledger/ledger.ts";
+import type { LedgerCore } from "../ledger/ledger-core.ts";
 import type { ContextInfo } from "../ledger/ledger-api.ts";
 import type { StoredContext } from "../ledger/store-port.ts";
 import { createListCheck, type ListCheck } from "./complete-lists.ts";
@@ -41,7 +41,7 @@ export interface RetentionPeers extends Pick<Erasures, "leads"> {
 }
 
 export interface RetentionParts
-  extends ExpiryParts, Pick<LedgerInside, "contexts" | "damage">, Pick<ScheduleParts, "pausing"> {
+  extends ExpiryParts, Pick<LedgerCore, "contexts" | "damage">, Pick<ScheduleParts, "pausing"> {
   readonly ledger: GroupLedger;
   readonly recorder: Recorder;
 }

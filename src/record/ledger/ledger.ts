@@ -76,6 +76,7 @@ import { Loader, type LoadInput, type LoadResult } from "../snapshots/loader.ts"
 import { type SnapshotPart, Snapshots } from "../snapshots/snapshots.ts";
 import type { Spread } from "../proofs/node-log.ts";
 import { Turns } from "../../system/tasks/turns.ts";
+import type { LedgerCore } from "./ledger-core.ts";
 
 export interface LedgerParts {
   readonly store: Store;
@@ -98,17 +99,8 @@ export interface LedgerParts {
 }
 
 /** What those work with who keep its contexts together with other nodes. */
-export interface LedgerInside {
-  readonly store: Store;
-  readonly clock: Clock;
-  readonly hasher: Hasher;
-  readonly contexts: ContextTable;
-  readonly committer: Committer;
-  readonly appender: Appender;
-  readonly origin: Origin;
+export interface LedgerInside extends LedgerCore {
   readonly loader: Loader;
-  readonly damage: DamageList;
-  readonly repairOrder: RepairOrder;
   readonly cache: ReadCache;
   readonly verification: Verification;
   readonly proofs: Proofs;

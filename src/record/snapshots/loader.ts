@@ -18,7 +18,7 @@ import { type Holder, SharedPool } from "../../core/shared-pool.ts";
 import { judgeRows } from "../damage/verification-rows.ts";
 import type { ContextState } from "../ledger/context-state.ts";
 import { decodeStored, entryDamaged } from "../ledger/data-loss.ts";
-import type { LedgerInside } from "../ledger/ledger.ts";
+import type { LedgerCore } from "../ledger/ledger-core.ts";
 import type { Reader } from "../ledger/reader.ts";
 import { fromStoreError } from "../ledger/store-failure.ts";
 import { type Head, type StoredEntry, StoreError } from "../ledger/store-port.ts";
@@ -60,7 +60,7 @@ export interface LoadResult {
 }
 
 export interface LoaderParts extends Pick<
-  LedgerInside,
+  LedgerCore,
   "store" | "contexts" | "committer" | "clock" | "hasher"
 > {
   readonly reader: Reader;

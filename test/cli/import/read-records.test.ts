@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import * as fc from "fast-check";
-import type { ImportOptions } from "../../../src/cli/commands/import.ts";
+import type { ImportOptions } from "../../../src/cli/import/grammar.ts";
 import { readJsonRecords } from "../../../src/cli/import/read/json-records.ts";
 import { readRecords } from "../../../src/cli/import/read/read-records.ts";
 import { LineError, type SourceRecord } from "../../../src/cli/import/read/record.ts";

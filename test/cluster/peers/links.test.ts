@@ -242,6 +242,7 @@ describe("Nodes that do not fit are refused on both sides:", () => {
     ["another key", { key: new Uint8Array(32).fill(8) }, "key", "PEER_KEYS_DIFFER"],
     ["no key", { key: undefined }, "key", "PEER_KEYS_DIFFER"],
     ["another label", { gossipLabel: "other" }, "label", "PEER_LABELS_DIFFER"],
+    ["the versions of 0.6.0", { versions: { min: 1, max: 2 } }, "versions", "PEER_VERSIONS_DIFFER"],
     ["later versions", { versions: { min: 4, max: 5 } }, "versions", "PEER_VERSIONS_DIFFER"],
   ])("%s", async (_, options, problem, reason) => {
     const b = await startNode(3, { ...options, handlers: echo });

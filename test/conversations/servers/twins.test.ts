@@ -1,7 +1,6 @@
 /** A chat that is stored and traced has one row, page, proof and erasure. */
 
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
-import { ClosedPipeError } from "../../../src/cli/cli-io.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { formatConversationFile, parseConversationFile } from "../../../src/answers/evidence/file.ts";
 import { proveConversation } from "../../../src/answers/evidence/make.ts";
@@ -13,7 +12,7 @@ import { sampleOf, storeSample } from "../../recordings/samples.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
 import { withRepeats } from "../../support/release-tier.ts";
 import { patienceMs } from "../../support/until.ts";
-import { cli, entriesWith, traceContext } from "../erasing.ts";
+import { cli, entriesWith, repeatInterrupted, traceContext } from "../erasing.ts";
 
 setDefaultTimeout(4 * patienceMs);
 const server = await startInProcessServer(new URL("../../../src/server/store-writer.ts", import.meta.url), {
@@ -68,15 +67,8 @@ test.each([
   await trace(name, turns, side === "traced" ? name : undefined);
   await store(`threads/${name}`, [["Is my tortoise asleep?", "Until the spring."]]);
   const id = side === "stored" ? `chats/${name}` : `otel/vet/${name}`;
-  const onOutput = (_: number, text: string): void => {
-    if (text.startsWith("erased")) throw new ClosedPipeError("gone");
-  };
-  for (
-    let runs = 0;
-    (await cli(url, ["erase", flag, flag === "--user" ? name : id], { onOutput })).code !== 0;
-    runs += 1
-  )
-    expect(runs).toBeLessThan(10);
+  const runs = await repeatInterrupted(url, ["erase", flag, flag === "--user" ? name : id]);
+  expect(runs).toBeWithin(2, 12);
   expect(await entriesWith(client, `a ${pet}`)).toBe(0);
   expect(await client.conversation(`threads/${name}`)).toMatchObject({ turns: 1, erasedEntries: 0 });
 });

@@ -58,7 +58,7 @@ export interface SimulatedNodeParts {
 export interface Running {
   readonly process: Process;
   readonly program: Program;
-  readonly detector: SilenceDetector | undefined;
+  readonly detector: SilenceDetector;
   readonly ledger: SharedLedger;
   readonly replication: Replication;
   readonly soleCopies: SoleCopies;
@@ -121,30 +121,27 @@ export class SimulatedNode {
       hasExchanged: () => membership.hasExchanged(machine),
       canWrite: () => !this.disk.isFull,
       monotonicMs: () => clock.monotonicMs(),
-      isSilent: (other): boolean => detector?.isSilent(other) === true,
+      isSilent: (other): boolean => detector.isSilent(other),
     });
     const direct = network.of(endpoint);
     const isAlive = (other: string): boolean => view.isAlive(other);
-    const detector =
-      program.SilenceDetector && new program.SilenceDetector({ peers: direct, clock, isAlive });
-    const peers = detector ?? direct;
+    const detector = new program.SilenceDetector({ peers: direct, clock, isAlive });
     const fraction = (): number => random.fraction();
-    const base = { replicas: ledger.replicas, clock, hasher, rules, log: silentLog, view, peers };
+    const base = { replicas: ledger.replicas, clock, hasher, rules, log: silentLog, view, peers: detector };
     const shared = { ...base, random: fraction };
     const replication = new program.Replication({
       ...shared,
       ...(hasServerTiming ? {} : { antiEntropy, rebalancer }),
       appendMoved: (contextId, lost) => ledger.appendMoved(contextId, lost),
-      checkSilence: async (other) => await detector?.check(other),
+      checkSilence: (other) => detector.check(other),
     });
     const soleCopies = new program.SoleCopies(shared, { beginsMs: 1500 });
     const local = this.#parts.reads.watching(epochs.watching(ledger, replication), {
-      program,
       replication,
       parts: shared,
     });
     const parts = {
-      ...{ local, routing: replication, peers, relays: peers },
+      ...{ local, routing: replication, peers: detector, relays: detector },
       view,
       clock,
       hasher,
@@ -204,7 +201,7 @@ export class SimulatedNode {
     this.#parts.membership.crash(this.machine);
     this.#running?.replication.stop();
     this.#running?.soleCopies.stop();
-    this.#running?.detector?.stop();
+    this.#running?.detector.stop();
     this.#running = undefined;
   }
 }

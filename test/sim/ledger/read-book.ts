@@ -6,10 +6,8 @@ import type { GetRequest } from "../../../src/record/ledger/ledger-api.ts";
 import type { Ledger } from "../../../src/record/ledger/ledger.ts";
 import { kept } from "../../cluster/store/cluster-commit.ts";
 import type { Disk } from "./disk.ts";
-import type { Program } from "./program.ts";
 
 interface ReadingNode {
-  readonly program: Program;
   readonly replication: Replication;
   readonly parts: Pick<ReplicationParts, "view" | "rules">;
 }

@@ -1,6 +1,7 @@
 import { partListOf, readFailure } from "../../../client/index.js";
 import { quote } from "../../../core/errors.js";
-import { concurrently } from "../../concurrently.js";
+import { inLanes } from "../../../system/in-lanes.js";
+import { callsMax } from "../../concurrently.js";
 import { unconfirmedIn } from "../../erase.js";
 import { newestOf } from "./items.js";
 import { allKinds, hasKind, kinds } from "./layout.js";
@@ -50,8 +51,8 @@ async function eraseThrough(ledger, context, key, marker, options) {
     // The newest version and the marker go last, so that no reader takes an older version for the current one.
     const newest = ranges.splice(-2);
     const answers = [
-        ...(await concurrently(splitValues, (entry) => ledger.eraseValue(context, entry, options))),
-        ...(await concurrently(ranges, (range) => ledger.erase(context, range, options))),
+        ...(await inLanes(splitValues, callsMax, (entry) => ledger.eraseValue(context, entry, options))),
+        ...(await inLanes(ranges, callsMax, (range) => ledger.erase(context, range, options))),
     ];
     for (const { from, to } of newest) {
         // The marker stays while a node may serve an older version.

@@ -1,5 +1,6 @@
 import { readFailure } from "../../../client/index.js";
-import { concurrently } from "../../concurrently.js";
+import { inLanes } from "../../../system/in-lanes.js";
+import { callsMax } from "../../concurrently.js";
 import { kinds } from "./layout.js";
 const refreshesPerTtlMax = 100;
 export function ttlMetadata(minutes) {
@@ -34,7 +35,7 @@ export async function refresh(ledger, items) {
             failures.push(error);
         }
     };
-    await concurrently(items, extend).catch((error) => failures.push(error));
+    await inLanes(items, callsMax, extend).catch((error) => failures.push(error));
     if (failures.length > 0) {
         // oxlint-disable-next-line no-console -- BaseStore has no way to report it
         console.warn(`converge-ledger: could not refresh a TTL (${readFailure(failures[0]).message}): leave out refreshOnRead if this reader may not append`);

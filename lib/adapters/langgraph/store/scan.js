@@ -1,27 +1,14 @@
 import { isSilentNodesGap } from "../../../core/parsed-sentences.js";
-import { readFailure } from "../../../client/index.js";
 import { firstDefined } from "../../concurrently.js";
-import { erasureKey } from "../../erase.js";
 import { pastDeadline } from "./expiry.js";
-import { currentItem } from "./items.js";
 import { hasKind, itemKinds, itemNameOf, namespaceOf, newestFirst, stateKinds, } from "./layout.js";
 const states = { "meta.kind": stateKinds };
 const pageEntriesMax = 1000;
-export async function currentItems(selection, offset = 0, limit = Infinity) {
-    try {
-        return await fromServer(selection, offset, limit);
-    }
-    catch (error) {
-        if (readFailure(error).code !== "UNIMPLEMENTED")
-            throw error;
-        return (await fromVersions(selection, offset + limit)).slice(offset);
-    }
-}
 export async function areFewer(selection, count) {
     const last = await latest(selection, { offset: count - 1, limit: 1, payloads: false }).catch(() => undefined);
     return last?.length === 0;
 }
-async function fromServer(selection, offset, limit) {
+export async function currentItems(selection, offset = 0, limit = Infinity) {
     // The server can pass over items only if none of them may fail here.
     const expired = { where: pastDeadline(), limit: 1, payloads: false };
     const skips = offset > 0 && selection.where === undefined && (await latest(selection, expired)).length === 0;
@@ -41,33 +28,6 @@ async function latest({ ledger, prefix, where }, options) {
     const items = { prefix, among: states, where: { "meta.kind": itemKinds, ...where } };
     const { entries } = await ledger.latest({ ...items, newestFirst: true, onGap, ...options });
     return entries.map(({ contextId, entry }) => ({ context: contextId, entry }));
-}
-async function fromVersions(selection, wanted) {
-    const { ledger, prefix } = selection;
-    const current = new Map();
-    const lastSequences = new Map();
-    for await (const { contextId: context, entry } of ledger.scan({
-        prefix,
-        where: states,
-        keepParts: true,
-        onGap,
-    })) {
-        lastSequences.set(context, entry.sequence);
-        current.set(itemNameOf({ context, entry }), { context, entry });
-    }
-    const erasures = new Map();
-    return await firstDefined(distinctItems([...current.values()]), wanted, async ({ context, entry }) => {
-        if ((await ifWanted(selection, { context, entry })) === undefined)
-            return undefined;
-        // A deletion can erase a newer version after an older one was read. Its record then follows all that was read of the context.
-        const later = { key: erasureKey, after: lastSequences.get(context) ?? 0n, limit: 1 };
-        if (!erasures.has(context))
-            erasures.set(context, ledger.last(context, later));
-        if ((await erasures.get(context))?.length === 0)
-            return { context, entry };
-        const now = await currentItem(ledger, context, entry.key);
-        return now && (await ifWanted(selection, { context, entry: now }));
-    });
 }
 export async function ifWanted({ storePrefix, passes }, item) {
     const isItem = hasKind(item.entry, itemKinds) && namespaceOf(storePrefix, item.context) !== undefined;

@@ -2,7 +2,8 @@ import { readFailure, } from "../../../client/index.js";
 import { quote } from "../../../core/errors.js";
 import { pause } from "../../../client/pause.js";
 import { limits } from "../../../core/limits.js";
-import { concurrently } from "../../concurrently.js";
+import { inLanes } from "../../../system/in-lanes.js";
+import { callsMax } from "../../concurrently.js";
 import { isExpired, refresh } from "./expiry.js";
 import { matchesFilter, requiredStrings, serverFilters } from "./filter.js";
 import { currentItem, itemOf, valueOf } from "./items.js";
@@ -27,7 +28,7 @@ export async function searchItems(scope, ranking, offset, limit) {
     const page = await new Search(scope, ranking).page(offset, limit);
     if (scope.refreshes)
         await refresh(scope.ledger, page);
-    return await concurrently(page, async (match) => ({
+    return await inLanes(page, callsMax, async (match) => ({
         ...(await itemOf(scope.ledger, namespaceOf(scope.storePrefix, match.context) ?? [], match)),
         ...(match.score !== undefined && { score: match.score }),
     }));
@@ -82,7 +83,7 @@ class Search {
         for await (const { hits, complete } of pages(wanted, (limit, token) => this.#page(where, limit, token))) {
             if (!complete)
                 return undefined;
-            for (const match of await concurrently(hits, (hit) => this.#check(hit, states))) {
+            for (const match of await inLanes(hits, callsMax, (hit) => this.#check(hit, states))) {
                 const kept = this.#isRanked && match?.score === undefined ? updated : matches;
                 if (match !== undefined && !kept.has(itemNameOf(match)))
                     kept.set(itemNameOf(match), match);

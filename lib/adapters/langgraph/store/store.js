@@ -5,7 +5,8 @@ import { quote } from "../../../core/errors.js";
 import { adapterNames, connect } from "../../connect.js";
 import { requireConfirmed } from "../../erase.js";
 import { checkCount, checkMinutes, checkOperation, checkPaths } from "./check-operation.js";
-import { concurrently } from "../../concurrently.js";
+import { inLanes } from "../../../system/in-lanes.js";
+import { callsMax } from "../../concurrently.js";
 import { deleteItem } from "./deletion.js";
 import { isExpired, refresh } from "./expiry.js";
 import { currentItem, itemOf } from "./items.js";
@@ -108,12 +109,12 @@ export class LedgerStore extends BaseStore {
         for (const operation of operations)
             checkOperation(this.#prefix, operation);
         const changes = this.#changesOf(operations.filter((operation) => "value" in operation));
-        const results = await concurrently(operations, (operation) => this.#answer(operation));
+        const results = await inLanes(operations, callsMax, (operation) => this.#answer(operation));
         const vectors = await this.#embed(changes.flatMap(({ version }) => version?.texts ?? []));
         const byContext = new Map(changes.map(({ context }) => [context, []]));
         for (const change of changes)
             byContext.get(change.context)?.push(change);
-        const unconfirmed = await concurrently([...byContext], ([context, own]) => this.#apply(context, own, vectors));
+        const unconfirmed = await inLanes([...byContext], callsMax, ([context, own]) => this.#apply(context, own, vectors));
         requireConfirmed(unconfirmed.flat(), "delete again later to erase the item's key too");
         return results;
     }
@@ -173,13 +174,13 @@ export class LedgerStore extends BaseStore {
         return { model, byText: new Map(texts.map((text, at) => [text, vectors[at] ?? []])) };
     }
     async #apply(context, changes, vectors) {
-        const entries = await concurrently(changes, async ({ key, version }) => {
+        const entries = await inLanes(changes, callsMax, async ({ key, version }) => {
             if (version === undefined)
                 return [];
             return await version.entries(await currentItem(this.#ledger, context, await entryKeyOf(key)), vectors);
         });
         await this.#ledger.putBatch(context, entries.flat());
-        const unconfirmed = await concurrently(changes.filter(({ version }) => version === undefined), async ({ key }) => await deleteItem(this.#ledger, context, await entryKeyOf(key), this.#erases));
+        const unconfirmed = await inLanes(changes.filter(({ version }) => version === undefined), callsMax, async ({ key }) => await deleteItem(this.#ledger, context, await entryKeyOf(key), this.#erases));
         return unconfirmed.flat();
     }
 }

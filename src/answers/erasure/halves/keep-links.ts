@@ -4,7 +4,7 @@
  * @module
  */
 
-import { readFailure } from "../../../client/failure.ts";
+import { asError } from "../../../core/errors.ts";
 import type { Chat } from "../chats.ts";
 import { type Erasure, reportDeniedHalf } from "../request.ts";
 import { hasHalf, isStored, type Note, type StoredNote } from "./note.ts";
@@ -23,7 +23,7 @@ export async function noteChats(erasure: Erasure, chats: readonly Chat[]): Promi
   } catch (error) {
     port.signal.throwIfAborted();
     notices.add(
-      `if the stored chat or its traces stay, only their own id finds them: ${readFailure(error).message}`,
+      `if the stored chat or its traces stay, only their own id finds them: ${asError(error).message}`,
     );
   }
   return notes.filter((note) => note !== undefined);
@@ -38,7 +38,7 @@ async function unlessMarkFails(
     await marking;
   } catch (error) {
     port.signal.throwIfAborted();
-    notices.add(`traces that are still on their way may be stored: ${readFailure(error).message}`);
+    notices.add(`traces that are still on their way may be stored: ${asError(error).message}`);
   }
 }
 
@@ -94,6 +94,6 @@ export async function releaseNotes(
     );
   } catch (error) {
     port.signal.throwIfAborted();
-    port.gaps.add(`the notes that link the erased chats to their traces stay: ${readFailure(error).message}`);
+    port.gaps.add(`the notes that link the erased chats to their traces stay: ${asError(error).message}`);
   }
 }

@@ -103,8 +103,7 @@ export function beginsAgainAfter(error: unknown): number | undefined {
   if (!(error instanceof LedgerError)) return undefined;
   const { reason, sequence } = error.facts;
   if (reason === "HISTORY_REPLACED") return sequence ?? 0;
-  // Nodes of version 0.1.0 name their newest entry, which belongs to the other history.
-  return reason === "SEQUENCE_ABOVE_HEAD" && sequence !== undefined ? 0 : undefined;
+  return reason === "SEQUENCE_ABOVE_HEAD" ? sequence : undefined;
 }
 
 /** Tells if a context may be readable soon: its home changes, or the copy that answered lacks the newest entries. */

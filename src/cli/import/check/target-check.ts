@@ -7,7 +7,7 @@
 import { readFailure } from "../../../client/failure.ts";
 import { quote } from "../../../core/errors.ts";
 import type { ImportOptions } from "../grammar.ts";
-import { isCallError, type Session } from "../../session.ts";
+import type { Session } from "../../session.ts";
 import { countText } from "../../text.ts";
 import type { ImportedEntry } from "../entry-maker.ts";
 import { Claims, type Input } from "./claims.ts";
@@ -72,7 +72,7 @@ export class TargetCheck {
     try {
       return await collisionWithStored(this.#session, target);
     } catch (error) {
-      if (!isCallError(error) || readFailure(error).code !== "PERMISSION_DENIED") throw error;
+      if (readFailure(error).code !== "PERMISSION_DENIED") throw error;
       this.#unread.add(contextId);
       return undefined;
     }

@@ -11,7 +11,8 @@ import { DecimalCheck, withDecimalPoint } from "./csv-numbers.ts";
 import { type CsvRow, readCsvRows } from "./csv-rows.ts";
 import { repeatedNameNotice, WidthCheck, widthOf } from "./csv-widths.ts";
 import { peek, type Peeked } from "./peek.ts";
-import { countLineBreaks, LineError, type Notice, type SourceRecord } from "./record.ts";
+import { countLineBreaks } from "../../../system/decode-text.ts";
+import { LineError, type Notice, type SourceRecord } from "./record.ts";
 
 /** Of two that fit equally well, the earlier is less likely to be part of a cell. */
 const delimiters = ["\t", ";", ",", "|"];

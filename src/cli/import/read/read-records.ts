@@ -8,7 +8,7 @@ import { limits } from "../../../core/limits.ts";
 import { quoteNonFinite } from "../../../core/python-json.ts";
 import { isJsonText } from "../../../core/readable-payload.ts";
 import { decodeText } from "../../../system/decode-text.ts";
-import type { ImportOptions } from "../../commands/import.ts";
+import type { ImportOptions } from "../grammar.ts";
 import { type OnIrregular, readCsvRecords } from "./csv-records.ts";
 import { readJsonRecords } from "./json-records.ts";
 import { peek } from "./peek.ts";

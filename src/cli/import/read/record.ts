@@ -38,5 +38,3 @@ export class LineError extends Error {
 export function recordTooLong(line: number, lengthMax: number): LineError {
   return new LineError(line, `the record is longer than ${lengthMax} characters; divide it into several`);
 }
-
-export { countLineBreaks } from "../../../system/decode-text.ts";

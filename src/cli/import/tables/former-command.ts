@@ -8,7 +8,7 @@
 import { covers, onContext, parseScopes, type Scopes } from "../../../record/access/scopes.ts";
 import { quote } from "../../../core/errors.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
-import type { ImportOptions } from "../../commands/import.ts";
+import type { ImportOptions } from "../grammar.ts";
 import type { Session } from "../../session.ts";
 import { contextIdOf } from "../entry-maker.ts";
 import type { SourceRecord } from "../read/record.ts";

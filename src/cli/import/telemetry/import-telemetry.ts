@@ -91,18 +91,13 @@ async function importRequest(
       ? { added: items.length, differing: 0, lost: problems.length, reason: "" }
       : await sendRequest({ session, prefix, onRateLimit }, signal, body);
   const refused = receipt.lost - problems.length;
-  const added = receipt.added ?? items.length - refused;
+  const { added } = receipt;
   totals.added += added;
   totals.present += items.length - refused - added;
   if (refused > 0)
     throw new Error(`the server has refused ${refused} of ${items.length} records: ${receipt.reason}`);
   if (receipt.differing > 0)
     await tell("differing", "spans that are already stored with other contents stay as they are");
-  if (receipt.added === undefined)
-    await tell(
-      "uncounted",
-      "the server is too old to tell which records it had; they count as added, but are stored once",
-    );
 }
 
 /** Reads a request as the server will. Throws LedgerError. */

@@ -458,8 +458,7 @@ export type AttributeProposal = Message<"converge.ledger.v1.AttributeProposal"> 
  */
 export declare const AttributeProposalSchema: GenMessage<AttributeProposal>;
 /**
- * Own names come before the built-in ones, and apply to stored spans too. Calls need the scope operate. Servers up to version 0.5.0
- * return UNIMPLEMENTED.
+ * Own names come before the built-in ones, and apply to stored spans too. Calls need the scope operate.
  *
  * @generated from service converge.ledger.v1.AttributeService
  */

@@ -78,7 +78,7 @@ export type WalkCausesResponse = Message<"converge.ledger.v1.WalkCausesResponse"
      */
     gaps: string[];
     /**
-     * True if inferred links were followed. Servers before 0.4.0 ignore the request for them.
+     * True if inferred links were followed.
      *
      * @generated from field: bool inferred = 5;
      */

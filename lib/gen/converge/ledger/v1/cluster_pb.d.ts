@@ -504,7 +504,7 @@ export type GetReplicationStatusResponse = Message<"converge.ledger.v1.GetReplic
      */
     replicas: number;
     /**
-     * The names of nodes that gave no count: dead or silent ones, and those of version 0.6.0 or earlier.
+     * The names of nodes that gave no count: dead or silent ones.
      *
      * @generated from field: repeated string unanswered = 4;
      */

@@ -143,14 +143,14 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
     prefixes: string[];
     /**
      * For polls: do not wait for running chats to be read, but accept rows that are a few seconds old. The response then has behind.
-     * Erased text is never returned. Servers up to version 0.5.0 ignore it, and answer exactly.
+     * Erased text is never returned.
      *
      * @generated from field: bool allow_stale = 23;
      */
     allowStale: boolean;
     /**
      * Only those with a turn that has all these labels, each as NAME=VALUE; NAME= means a turn without that label. failed, thumbs,
-     * notes, tool, model, error and finish then apply to these turns. Servers up to version 0.5.0 ignore it, and finish.
+     * notes, tool, model, error and finish then apply to these turns.
      *
      * @generated from field: repeated string labels = 24;
      */
@@ -163,7 +163,7 @@ export type ListConversationsRequest = Message<"converge.ledger.v1.ListConversat
     finish: string;
     /**
      * For a search box: the words of text may be unfinished, and spread over the title and the messages. The conversations are read one
-     * by one, so give a prefix or a user. Servers up to version 0.6.0 ignore it, and match whole words in one message.
+     * by one, so give a prefix or a user.
      *
      * @generated from field: bool as_typed = 26;
      */
@@ -389,7 +389,7 @@ export type ListConversationsResponse = Message<"converge.ledger.v1.ListConversa
      */
     examined: number;
     /**
-     * 2. Servers of version 0.5.0 send 1, and ignore the fields from allow_stale on. Earlier ones send 0, and ignore those from during on.
+     * 2. Clients of version 0.7.0 tell by it that the server applies all fields of the request.
      *
      * @generated from field: uint32 revision = 5;
      */
@@ -595,7 +595,7 @@ export type ReadConversationRequest = Message<"converge.ledger.v1.ReadConversati
      */
     contextId: string;
     /**
-     * For the console only: asks for `view` in place of members, messages and feedback. Servers up to version 0.5.0 ignore it.
+     * For the console only: asks for `view` in place of members, messages and feedback.
      *
      * @generated from field: converge.ledger.v1.ViewRequest view = 2;
      */
@@ -967,6 +967,12 @@ export type SealExtractRequest = Message<"converge.ledger.v1.SealExtractRequest"
      * @generated from field: bool with_earlier_wordings = 4;
      */
     withEarlierWordings: boolean;
+    /**
+     * Seal the reading of a complete file, which withholds no entry. Servers of version 0.7.0 ignore it, and seal an extract.
+     *
+     * @generated from field: bool complete = 5;
+     */
+    complete: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.SealExtractRequest.
@@ -1604,7 +1610,7 @@ export type ViewPiece = Message<"converge.ledger.v1.ViewPiece"> & {
  */
 export declare const ViewPieceSchema: GenMessage<ViewPiece>;
 /**
- * All calls read only contexts that the caller may read. Servers up to version 0.3.0 return UNIMPLEMENTED.
+ * All calls read only contexts that the caller may read.
  *
  * @generated from service converge.ledger.v1.ConversationService
  */
@@ -1620,7 +1626,7 @@ export declare const ConversationService: GenService<{
         output: typeof ListConversationsResponseSchema;
     };
     /**
-     * Counts the conversations of a list, with bounded work. Servers up to version 0.4.0 return UNIMPLEMENTED.
+     * Counts the conversations of a list, with bounded work.
      *
      * @generated from rpc converge.ledger.v1.ConversationService.CountConversations
      */
@@ -1641,7 +1647,7 @@ export declare const ConversationService: GenService<{
     };
     /**
      * Streams what the model was given for one answer, or for each flagged answer of a conversation. Each input is read from the
-     * record of its own call. Servers up to version 0.5.0 return UNIMPLEMENTED.
+     * record of its own call.
      *
      * @generated from rpc converge.ledger.v1.ConversationService.ReadInputs
      */
@@ -1651,8 +1657,7 @@ export declare const ConversationService: GenService<{
         output: typeof ReadInputsResponseSchema;
     };
     /**
-     * Names a conversation. The newest title wins. NOT_FOUND if the context belongs to no conversation. Servers up to version 0.5.0
-     * return UNIMPLEMENTED.
+     * Names a conversation. The newest title wins. NOT_FOUND if the context belongs to no conversation.
      *
      * @generated from rpc converge.ledger.v1.ConversationService.SetTitle
      */
@@ -1662,8 +1667,7 @@ export declare const ConversationService: GenService<{
         output: typeof SetTitleResponseSchema;
     };
     /**
-     * Returns the ids of a stored chat and of its traces. NOT_FOUND if the context belongs to no conversation. Servers up to
-     * version 0.4.0 return UNIMPLEMENTED.
+     * Returns the ids of a stored chat and of its traces. NOT_FOUND if the context belongs to no conversation.
      *
      * @generated from rpc converge.ledger.v1.ConversationService.ListHalves
      */
@@ -1674,7 +1678,7 @@ export declare const ConversationService: GenService<{
     };
     /**
      * Selects the entries that the evidence of a conversation needs for its page, and signs that the others hold no further
-     * message. Streams the reading, and then the seal. Servers up to version 0.4.0 return UNIMPLEMENTED.
+     * message; or seals the reading of a complete file. Streams the reading, and then the seal.
      *
      * @generated from rpc converge.ledger.v1.ConversationService.SealExtract
      */
@@ -1685,7 +1689,6 @@ export declare const ConversationService: GenService<{
     };
     /**
      * Lists the sources of data, with what their conversations lack. Its work is bounded, so it reads a sample of a large ledger.
-     * Servers up to version 0.4.0 return UNIMPLEMENTED.
      *
      * @generated from rpc converge.ledger.v1.ConversationService.ListSenders
      */

@@ -26,7 +26,7 @@ export type MessagePlace = Message<"converge.ledger.v1.MessagePlace"> & {
     index?: number | undefined;
     /**
      * In place of the other fields: message_id of a ConversationMessage. Of several messages with that id it means the last one that is
-     * not dropped. Servers up to version 0.5.0 find no message for it.
+     * not dropped.
      *
      * @generated from field: optional string message_id = 4;
      */
@@ -272,7 +272,7 @@ export type ScoreRange = Message<"converge.ledger.v1.ScoreRange"> & {
  */
 export declare const ScoreRangeSchema: GenMessage<ScoreRange>;
 /**
- * Servers up to version 0.4.0 return UNIMPLEMENTED.
+ * Thumbs, scores and notes on the messages of conversations.
  *
  * @generated from service converge.ledger.v1.FeedbackService
  */

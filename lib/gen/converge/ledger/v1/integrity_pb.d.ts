@@ -313,7 +313,7 @@ export type ProveCosignedRequest = Message<"converge.ledger.v1.ProveCosignedRequ
     unwitnessed: boolean;
     /**
      * Have the witnesses cosign the context's own checkpoint now, and prove the entry below that in one step. Not with unwitnessed.
-     * RESOURCE_EXHAUSTED with COSIGNINGS_TOO_MANY if too many such calls wait. Older servers ignore the field.
+     * RESOURCE_EXHAUSTED with COSIGNINGS_TOO_MANY if too many such calls wait.
      *
      * @generated from field: bool cosign_context = 4;
      */

@@ -966,7 +966,7 @@ export type FollowEvent = Message<"converge.ledger.v1.FollowEvent"> & {
      */
     cursor: string;
     /**
-     * Only with a heartbeat, in a call with a key. Servers up to version 0.3.0 never set it.
+     * Only with a heartbeat, in a call with a key.
      *
      * @generated from field: converge.ledger.v1.ErasedEntries erased = 8;
      */
@@ -1057,7 +1057,7 @@ export declare const LedgerService: GenService<{
     /**
      * Several calls of converge.context.v1.ContextService/Append in one request of at most 64 KiB, to any
      * contexts. They begin in order. Each succeeds or fails by itself, and is answered once, as soon as it
-     * has ended. Servers of versions 0.1.0 and 0.2.0 return UNIMPLEMENTED.
+     * has ended.
      *
      * @generated from rpc converge.ledger.v1.LedgerService.AppendMany
      */
@@ -1121,7 +1121,7 @@ export declare const LedgerService: GenService<{
      * Follows every context whose id begins with a prefix, also those that begin later. Every entry comes once, and in order
      * within its context; those of different contexts come in any order. To continue on a new connection, send the position
      * of each context: that of its last entry, or of a later position or reset. Its cost grows with the number of contexts:
-     * prefer FollowContexts. Servers of version 0.1.0 return UNIMPLEMENTED.
+     * prefer FollowContexts.
      *
      * @generated from rpc converge.ledger.v1.LedgerService.WatchContexts
      */
@@ -1133,8 +1133,7 @@ export declare const LedgerService: GenService<{
     /**
      * Follows any number of contexts whose ids begin with a prefix, in the order of their commits. No entry is left out, and
      * the entries of one context come in order. Each comes once, unless a replay event says otherwise. To continue on a new
-     * connection, send the cursor of the last event. Servers of version 0.2.0 return UNIMPLEMENTED; so does a cluster that
-     * has such a node, to a call without a cursor.
+     * connection, send the cursor of the last event.
      *
      * @generated from rpc converge.ledger.v1.LedgerService.FollowContexts
      */
@@ -1145,7 +1144,7 @@ export declare const LedgerService: GenService<{
     };
     /**
      * Finds entries by words, fields and time, in the contexts that the caller may read. It finds every entry that was
-     * acknowledged before the call, or names a gap. Servers of version 0.2.0 return UNIMPLEMENTED.
+     * acknowledged before the call, or names a gap.
      *
      * @generated from rpc converge.ledger.v1.LedgerService.Search
      */
@@ -1156,7 +1155,7 @@ export declare const LedgerService: GenService<{
     };
     /**
      * Streams the selected entries that exist when it begins, in the order of their appends' times, then of their contexts' ids.
-     * It is whole if it ends with OK. Servers of version 0.2.0 return UNIMPLEMENTED.
+     * It is whole if it ends with OK.
      *
      * @generated from rpc converge.ledger.v1.LedgerService.ScanEntries
      */
@@ -1166,7 +1165,7 @@ export declare const LedgerService: GenService<{
         output: typeof ScanEntriesResponseSchema;
     };
     /**
-     * Counts the selected entries and adds up their fields, in groups. Servers of version 0.2.0 return UNIMPLEMENTED.
+     * Counts the selected entries and adds up their fields, in groups.
      *
      * @generated from rpc converge.ledger.v1.LedgerService.CountEntries
      */
@@ -1176,8 +1175,7 @@ export declare const LedgerService: GenService<{
         output: typeof CountEntriesResponseSchema;
     };
     /**
-     * Returns the newest entry of each key in each selected context. Erased entries do not count. Servers up to
-     * version 0.3.0 return UNIMPLEMENTED.
+     * Returns the newest entry of each key in each selected context. Erased entries do not count.
      *
      * @generated from rpc converge.ledger.v1.LedgerService.GetLatest
      */
@@ -1187,8 +1185,7 @@ export declare const LedgerService: GenService<{
         output: typeof GetLatestResponseSchema;
     };
     /**
-     * Returns the entries that led to an entry, or those that were built on it; NOT_FOUND if there is no such entry. Servers of
-     * version 0.2.0 return UNIMPLEMENTED.
+     * Returns the entries that led to an entry, or those that were built on it; NOT_FOUND if there is no such entry.
      *
      * @generated from rpc converge.ledger.v1.LedgerService.WalkCauses
      */

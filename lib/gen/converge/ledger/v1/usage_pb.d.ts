@@ -45,13 +45,13 @@ export type GetUsageReportRequest = Message<"converge.ledger.v1.GetUsageReportRe
      */
     allowStale: boolean;
     /**
-     * Only the turns with these labels, as in ListConversationsRequest. Servers up to version 0.5.0 ignore it.
+     * Only the turns with these labels, as in ListConversationsRequest.
      *
      * @generated from field: repeated string labels = 8;
      */
     labels: string[];
     /**
-     * The name of a label, such as release. Servers up to version 0.5.0 ignore it; their totals have no outcomes.
+     * The name of a label, such as release.
      *
      * @generated from field: string compare_by = 9;
      */
@@ -231,8 +231,6 @@ export type UsageTotals = Message<"converge.ledger.v1.UsageTotals"> & {
      */
     untilNs: bigint;
     /**
-     * Servers up to version 0.5.0 send none of the following.
-     *
      * @generated from field: converge.ledger.v1.Outcomes outcomes = 9;
      */
     outcomes?: Outcomes | undefined;
@@ -249,7 +247,7 @@ export type UsageTotals = Message<"converge.ledger.v1.UsageTotals"> & {
      */
     callsWithoutTokens: number;
     /**
-     * Missing if no call was stopped before it reported tokens, and from servers up to version 0.6.0.
+     * Missing if no call was stopped before it reported tokens.
      *
      * @generated from field: converge.ledger.v1.StopAllowance stop_allowance = 12;
      */
@@ -632,7 +630,7 @@ export type CallUsage = Message<"converge.ledger.v1.CallUsage"> & {
     neededRates: string[];
     /**
      * Set if a model's calls have failed under one name and were answered under others: the figures of each exact name, by which
-     * prices and the filter model go. They add up to this row. Servers up to version 0.6.0 give each name a row.
+     * prices and the filter model go. They add up to this row.
      *
      * @generated from field: repeated converge.ledger.v1.ModelNameUsage parts = 8;
      */
@@ -724,7 +722,7 @@ export type Spender = Message<"converge.ledger.v1.Spender"> & {
  */
 export declare const SpenderSchema: GenMessage<Spender>;
 /**
- * It reads only contexts that the caller may read. Servers up to version 0.4.0 return UNIMPLEMENTED.
+ * It reads only contexts that the caller may read.
  *
  * @generated from service converge.ledger.v1.UsageService
  */

@@ -15,13 +15,13 @@ import { namesRefusedCause } from "../../../../core/json-lines/line-causes.ts";
 import { readLines } from "../../../../system/lines.ts";
 import type { Receipt } from "../../../../record/ledger/append-unit.ts";
 import type { ByteAccount } from "../../byte-budget.ts";
-import { nextTurn } from "../../large/large-message.ts";
+import { nextTurn } from "../../../../system/tasks/next-turn.ts";
 import { allOf, announcedLength } from "../received-body.ts";
 import { readableLamport, timeText } from "../../../../core/json-lines/readable-line.ts";
 import { jsonAnswer, PartlyDone } from "./answers.ts";
 import { afterBoth, type AppendOrder, orderParameters, requestOrder } from "./append-order.ts";
 import { metadataPrefix, type QueryParameter, wrongParameter } from "./parameters.ts";
-import type { Asked } from "./routes.ts";
+import type { Asked } from "./route.ts";
 
 export const appendParameters: readonly QueryParameter[] = [
   {

@@ -5,7 +5,7 @@ import { hex } from "../../../../core/hex.ts";
 import { limits } from "../../../../core/limits.ts";
 import { contentType } from "../../../../core/readable-payload.ts";
 import { formatPageToken, parsePageToken } from "../../../../core/recent-position.ts";
-import { sequenceBefore } from "../../../../core/windows-from-end.ts";
+import { sequenceBefore } from "../../../../core/sequence-before.ts";
 import { decodeStored, decodeUnerased } from "../../../../record/ledger/data-loss.ts";
 import { type ContextInfo, getDefaults, type GetRequest } from "../../../../record/ledger/ledger-api.ts";
 import type { GetResult } from "../../../../record/ledger/reader.ts";

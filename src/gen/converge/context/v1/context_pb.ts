@@ -227,8 +227,7 @@ export type AppendRequest = Message<"converge.context.v1.AppendRequest"> & {
 
   /**
    * Up to 64 stored entries that led to this one, in contexts that the caller may read. They become the metadata
-   * "converge-ledger/causes", and the entry's Lamport time is above theirs. Servers of versions 0.1.0 and 0.2.0 ignore this
-   * field. To have them refuse the append, also send that metadata name with any value: later servers drop it.
+   * "converge-ledger/causes", and the entry's Lamport time is above theirs.
    *
    * @generated from field: repeated converge.context.v1.Cause causes = 10;
    */
@@ -490,7 +489,7 @@ export type GetResponse = Message<"converge.context.v1.GetResponse"> & {
   resumeToken: Uint8Array;
 
   /**
-   * True if entries are newest first. Servers of version 0.1.0 ignore newest_first, and return the oldest first.
+   * True if entries are newest first.
    *
    * @generated from field: bool newest_first = 5;
    */

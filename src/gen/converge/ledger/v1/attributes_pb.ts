@@ -558,8 +558,7 @@ export const AttributeProposalSchema: GenMessage<AttributeProposal> = /*@__PURE_
   messageDesc(file_converge_ledger_v1_attributes, 16);
 
 /**
- * Own names come before the built-in ones, and apply to stored spans too. Calls need the scope operate. Servers up to version 0.5.0
- * return UNIMPLEMENTED.
+ * Own names come before the built-in ones, and apply to stored spans too. Calls need the scope operate.
  *
  * @generated from service converge.ledger.v1.AttributeService
  */

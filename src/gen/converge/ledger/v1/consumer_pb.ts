@@ -267,7 +267,7 @@ export const DeleteConsumerResponseSchema: GenMessage<DeleteConsumerResponse> = 
 /**
  * A worker reads its cursor, calls LedgerService/FollowContexts with it, and saves a newer one from time to time. There are no leases:
  * the last save wins. Scopes cover the name of a consumer as they cover a context id. Errors are as described for
- * converge.context.v1.ContextService. Servers of versions 0.1.0 and 0.2.0 return UNIMPLEMENTED.
+ * converge.context.v1.ContextService.
  *
  * @generated from service converge.ledger.v1.ConsumerService
  */

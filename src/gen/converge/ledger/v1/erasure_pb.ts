@@ -61,7 +61,6 @@ export type EraseRequest = Message<"converge.ledger.v1.EraseRequest"> & {
   /**
    * The sequence of an entry whose attachments are erased first: the feedback on its messages, unless another entry repeats them, the
    * long outputs of a transcript's line, and the batches of a chat store's answer. The range must be that entry, or parts of it.
-   * Servers up to version 0.5.0 ignore it.
    *
    * @generated from field: optional uint64 attachments_of = 7;
    */
@@ -883,7 +882,6 @@ export const ErasureService: GenService<{
   /**
    * Erases one conversation, or those of a user, stored and traced, with their subagents. It streams the plan, checks the
    * scopes read and erase for all of it, and only then erases. It stops when the call ends, and the same request erases the rest.
-   * Servers up to version 0.4.0 return UNIMPLEMENTED.
    *
    * @generated from rpc converge.ledger.v1.ErasureService.EraseConversations
    */
@@ -894,7 +892,7 @@ export const ErasureService: GenService<{
   },
   /**
    * Streams the files of a person's copy: what an erasure of the user with related would take, decoded. It needs only the scope
-   * read. Fails with NOT_FOUND if there is no data. Servers up to version 0.5.0 return UNIMPLEMENTED.
+   * read. Fails with NOT_FOUND if there is no data.
    *
    * @generated from rpc converge.ledger.v1.ErasureService.ExportUser
    */

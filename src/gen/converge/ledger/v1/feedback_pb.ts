@@ -39,7 +39,7 @@ export type MessagePlace = Message<"converge.ledger.v1.MessagePlace"> & {
 
   /**
    * In place of the other fields: message_id of a ConversationMessage. Of several messages with that id it means the last one that is
-   * not dropped. Servers up to version 0.5.0 find no message for it.
+   * not dropped.
    *
    * @generated from field: optional string message_id = 4;
    */
@@ -334,7 +334,7 @@ export const ScoreRangeSchema: GenMessage<ScoreRange> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_feedback, 7);
 
 /**
- * Servers up to version 0.4.0 return UNIMPLEMENTED.
+ * Thumbs, scores and notes on the messages of conversations.
  *
  * @generated from service converge.ledger.v1.FeedbackService
  */

@@ -59,7 +59,7 @@ export type Price = Message<"converge.ledger.v1.Price"> & {
   cacheWrite?: number | undefined;
 
   /**
-   * Missing means the rate of cache_write, input or output. Servers up to version 0.5.0 ignore these and the fields below.
+   * Missing means the rate of cache_write, input or output.
    *
    * @generated from field: optional double cache_write_1h = 7;
    */
@@ -406,7 +406,7 @@ export type Spend = Message<"converge.ledger.v1.Spend"> & {
   missingRates: string[];
 
   /**
-   * Of unpriced_calls, those that were stopped before they reported tokens. Servers up to version 0.6.0 send 0.
+   * Of unpriced_calls, those that were stopped before they reported tokens.
    *
    * @generated from field: uint32 stopped_calls = 8;
    */
@@ -421,7 +421,7 @@ export const SpendSchema: GenMessage<Spend> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_prices, 12);
 
 /**
- * Own prices win over the price list, and apply to past calls too. Servers up to version 0.4.0 return UNIMPLEMENTED.
+ * Own prices win over the price list, and apply to past calls too.
  *
  * @generated from service converge.ledger.v1.PriceService
  */
@@ -458,7 +458,7 @@ export const PriceService: GenService<{
   },
   /**
    * Stores a data file of genai-prices in place of the one before. A faulty file is refused, and changes nothing. Needs the scope
-   * operate. Servers up to version 0.5.0 return UNIMPLEMENTED, also for the next call.
+   * operate.
    *
    * @generated from rpc converge.ledger.v1.PriceService.LoadPriceList
    */

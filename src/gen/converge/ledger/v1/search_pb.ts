@@ -101,7 +101,7 @@ export type FieldFilter = Message<"converge.ledger.v1.FieldFilter"> & {
   values: string[];
 
   /**
-   * In place of values. Version 0.3.0 refuses such a filter, because it has no value.
+   * In place of values.
    *
    * @generated from field: converge.ledger.v1.Comparison comparison = 3;
    */
@@ -243,7 +243,6 @@ export type SearchRequest = Message<"converge.ledger.v1.SearchRequest"> & {
 
   /**
    * With text: the messages in which a user or an assistant says one of the words come before all other hits, whatever their scores.
-   * Servers up to version 0.6.0 ignore it.
    *
    * @generated from field: bool messages_first = 15;
    */
@@ -283,14 +282,14 @@ export type SearchResponse = Message<"converge.ledger.v1.SearchResponse"> & {
   nextPageToken: string;
 
   /**
-   * Repeats the request's. An older server ignores that field, and leaves this one false.
+   * Repeats the request's.
    *
    * @generated from field: bool current = 4;
    */
   current: boolean;
 
   /**
-   * False from a server up to version 0.4.0, which ignores conversation, user, group_by and prefixes.
+   * Always true. Clients of 0.7.0 check it.
    *
    * @generated from field: bool names_conversations = 5;
    */
@@ -658,7 +657,6 @@ export type CountEntriesResponse = Message<"converge.ledger.v1.CountEntriesRespo
 
   /**
    * True for a request with medians, p95s, top or sort: the last answer has the whole result, and earlier ones have nothing.
-   * A server up to 0.4.0 ignores those fields, and does not set this one.
    *
    * @generated from field: bool added_up = 6;
    */

@@ -64,14 +64,14 @@ export type GetUsageReportRequest = Message<"converge.ledger.v1.GetUsageReportRe
   allowStale: boolean;
 
   /**
-   * Only the turns with these labels, as in ListConversationsRequest. Servers up to version 0.5.0 ignore it.
+   * Only the turns with these labels, as in ListConversationsRequest.
    *
    * @generated from field: repeated string labels = 8;
    */
   labels: string[];
 
   /**
-   * The name of a label, such as release. Servers up to version 0.5.0 ignore it; their totals have no outcomes.
+   * The name of a label, such as release.
    *
    * @generated from field: string compare_by = 9;
    */
@@ -285,8 +285,6 @@ export type UsageTotals = Message<"converge.ledger.v1.UsageTotals"> & {
   untilNs: bigint;
 
   /**
-   * Servers up to version 0.5.0 send none of the following.
-   *
    * @generated from field: converge.ledger.v1.Outcomes outcomes = 9;
    */
   outcomes?: Outcomes | undefined;
@@ -306,7 +304,7 @@ export type UsageTotals = Message<"converge.ledger.v1.UsageTotals"> & {
   callsWithoutTokens: number;
 
   /**
-   * Missing if no call was stopped before it reported tokens, and from servers up to version 0.6.0.
+   * Missing if no call was stopped before it reported tokens.
    *
    * @generated from field: converge.ledger.v1.StopAllowance stop_allowance = 12;
    */
@@ -764,7 +762,7 @@ export type CallUsage = Message<"converge.ledger.v1.CallUsage"> & {
 
   /**
    * Set if a model's calls have failed under one name and were answered under others: the figures of each exact name, by which
-   * prices and the filter model go. They add up to this row. Servers up to version 0.6.0 give each name a row.
+   * prices and the filter model go. They add up to this row.
    *
    * @generated from field: repeated converge.ledger.v1.ModelNameUsage parts = 8;
    */
@@ -876,7 +874,7 @@ export const SpenderSchema: GenMessage<Spender> = /*@__PURE__*/
   messageDesc(file_converge_ledger_v1_usage, 14);
 
 /**
- * It reads only contexts that the caller may read. Servers up to version 0.4.0 return UNIMPLEMENTED.
+ * It reads only contexts that the caller may read.
  *
  * @generated from service converge.ledger.v1.UsageService
  */

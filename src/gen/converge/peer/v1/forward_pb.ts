@@ -333,7 +333,7 @@ export type RecordErasure = Message<"converge.peer.v1.RecordErasure"> & {
   idempotencyKey: string;
 
   /**
-   * Refuse unless this is the newest sequence. Nodes up to version 0.4.0 ignore it.
+   * Refuse unless this is the newest sequence.
    *
    * @generated from field: optional uint64 if_latest = 7;
    */
@@ -687,7 +687,7 @@ export const ChangedContextsAnswerSchema: GenMessage<ChangedContextsAnswer> = /*
   messageDesc(file_converge_peer_v1_forward, 20);
 
 /**
- * A converge.ledger.v1.ListContextsResponse, which is all that nodes up to 0.6.0 send and read.
+ * A converge.ledger.v1.ListContextsResponse with a report.
  *
  * @generated from message converge.peer.v1.ListAnswer
  */
