@@ -10,13 +10,14 @@
  */
 
 import { createLedgerClient } from "../src/client/index.ts";
-import { contextsBelow, saveRecording } from "../test/recordings/recordings.ts";
+import { contextsBelow } from "../test/recordings/recordings.ts";
 import { startServerProcess } from "../test/support/server-process.ts";
 import { standIn } from "./trace-recorders/endings/stand-in.ts";
 import { installedApplication } from "./trace-recorders/refunds/applications.ts";
 import scenario from "./trace-recorders/refunds/scenario.json" with { type: "json" };
 import { setups as refunds } from "./trace-recorders/refunds/setups.ts";
 import { runTraced } from "./trace-recorders/run-traced.ts";
+import { saveIfChanged } from "./trace-recorders/save-if-changed.ts";
 
 const folder = `${import.meta.dir}/trace-recorders`;
 const hidden = { OPENINFERENCE_HIDE_INPUTS: "true", OPENINFERENCE_HIDE_OUTPUTS: "true" };
@@ -51,16 +52,15 @@ async function record(name: string): Promise<void> {
   const [library = "", ...options] = name.split("+");
   const [program = ""] = (await installedApplication(library)).command;
   const script = `${folder}/endings/endings.${program === process.execPath ? "mjs" : "py"}`;
-  const paths = { PYTHONPATH: `${folder}/refunds`, NODE_PATH: `${folder}/refunds/node_modules` };
 
   await using server = await startServerProcess({ executable: process.env["LEDGER"] });
-  const env = { ...paths, ...setups[name] };
+  const env = setups[name];
   await runTraced([program, script, library, ...options], { ledgerUrl: server.url, standIn, env });
 
   const contexts = await contextsBelow(createLedgerClient({ url: server.url }), "");
   const halves = [...contexts.keys()].filter((id) => id.endsWith(`/${scenario.chat}`));
   const context = halves.find((id) => !id.startsWith("otel/")) ?? halves[0];
   if (context === undefined) throw new Error(`${name} has not sent the chat`);
-  await saveRecording({ scenario: "endings", name }, { head: { context }, contexts });
+  await saveIfChanged({ scenario: "endings", name }, { head: { context }, contexts });
   console.log(`${name}: ${halves.join(", ")}`);
 }

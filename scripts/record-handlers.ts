@@ -10,12 +10,13 @@
  */
 
 import { createLedgerClient } from "../src/client/index.ts";
-import { contextsBelow, saveRecording } from "../test/recordings/recordings.ts";
+import { contextsBelow } from "../test/recordings/recordings.ts";
 import { startServerProcess } from "../test/support/server-process.ts";
-import { environmentWith } from "./steps/python-environment.ts";
 import turns from "./trace-recorders/handlers/turns.json" with { type: "json" };
 import { replyResponse } from "./trace-recorders/model-apis.ts";
+import { pythonWith } from "./trace-recorders/python-with.ts";
 import { runTraced } from "./trace-recorders/run-traced.ts";
+import { saveIfChanged } from "./trace-recorders/save-if-changed.ts";
 
 const folder = `${import.meta.dir}/trace-recorders/handlers`;
 const tracers: Readonly<Record<string, Record<string, string>>> = {
@@ -25,12 +26,12 @@ const tracers: Readonly<Record<string, Record<string, string>>> = {
 };
 
 let calls = 0;
-const python = await environmentWith("handlers", [`${folder}/requirements.txt`]);
+const python = await pythonWith("handlers", [`${folder}/requirements.txt`]);
 for (const [name, env] of Object.entries(tracers)) {
   await using server = await startServerProcess({ executable: process.env["LEDGER"] });
   await runTraced([python, `${folder}/handlers.py`, name], { ledgerUrl: server.url, standIn, env });
   const contexts = await contextsBelow(createLedgerClient({ url: server.url }), "otel/");
-  await saveRecording(
+  await saveIfChanged(
     { scenario: "handlers", name },
     { head: { context: "otel/shop/positional-3" }, contexts },
   );

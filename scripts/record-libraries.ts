@@ -10,7 +10,7 @@
  */
 
 import { createLedgerClient } from "../src/client/index.ts";
-import { contextsBelow, saveRecording } from "../test/recordings/recordings.ts";
+import { contextsBelow } from "../test/recordings/recordings.ts";
 import type { Truth } from "../test/recordings/truth.ts";
 import { startServerProcess } from "../test/support/server-process.ts";
 import { installedApplication } from "./trace-recorders/refunds/applications.ts";
@@ -18,6 +18,7 @@ import scenario from "./trace-recorders/refunds/scenario.json" with { type: "jso
 import { setups } from "./trace-recorders/refunds/setups.ts";
 import { StandIn } from "./trace-recorders/refunds/stand-in.ts";
 import { runTraced } from "./trace-recorders/run-traced.ts";
+import { saveIfChanged } from "./trace-recorders/save-if-changed.ts";
 
 const wanted = process.argv.slice(2);
 for (const name of wanted.length > 0 ? wanted : Object.keys(setups)) await record(name);
@@ -44,7 +45,7 @@ async function record(name: string): Promise<void> {
     ...model.log,
   };
   const contexts = await contextsBelow(createLedgerClient({ url: server.url }), "otel/");
-  await saveRecording(
+  await saveIfChanged(
     { scenario: "refunds", name },
     { head: { context: `otel/shop/${chat}`, truth }, contexts },
   );

@@ -10,13 +10,14 @@
  */
 
 import { createLedgerClient } from "../src/client/index.ts";
-import { contextsBelow, saveRecording } from "../test/recordings/recordings.ts";
+import { contextsBelow } from "../test/recordings/recordings.ts";
 import { startServerProcess } from "../test/support/server-process.ts";
 import { standIn } from "./trace-recorders/endings/stand-in.ts";
 import { installedApplication } from "./trace-recorders/refunds/applications.ts";
 import scenario from "./trace-recorders/refunds/scenario.json" with { type: "json" };
 import { setups } from "./trace-recorders/refunds/setups.ts";
 import { runTraced } from "./trace-recorders/run-traced.ts";
+import { saveIfChanged } from "./trace-recorders/save-if-changed.ts";
 
 const folder = `${import.meta.dir}/trace-recorders`;
 
@@ -35,13 +36,13 @@ async function record(tracer: string): Promise<void> {
   const name = `langchain+${tracer}`;
   await using server = await startServerProcess({ executable: process.env["LEDGER"] });
   for (const { release, prompt, limit, question } of turns) {
-    const env = { PYTHONPATH: `${folder}/refunds`, ...setups[name]?.env, ...variablesOf(tracer, release) };
+    const env = { ...setups[name]?.env, ...variablesOf(tracer, release) };
     const command = [python, `${folder}/releases/releases.py`, tracer, prompt, limit, question];
     await runTraced(command, { ledgerUrl: server.url, standIn, env });
   }
   const contexts = await contextsBelow(createLedgerClient({ url: server.url }), "");
   const head = { context: `langgraph/${scenario.chat}` };
-  await saveRecording({ scenario: "releases", name }, { head, contexts });
+  await saveIfChanged({ scenario: "releases", name }, { head, contexts });
   console.log(name);
 }
 

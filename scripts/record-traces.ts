@@ -2,10 +2,10 @@
  * Runs one chat through each instrumentation with a stand-in model, and writes the model's log and the stored traces to
  * test/recordings/otel.
  *
- *   bun scripts/record-traces.ts PYTHON NODE_MODULES [SETUP...]
+ *   bun scripts/record-traces.ts [SETUP...]
  *
- * PYTHON and NODE_MODULES have the packages that the files in scripts/trace-recorders name. A SETUP is an application, then its
- * instrumentations and options, joined by `+`. The setups of test/tracers install their own packages.
+ * A SETUP is an application, then its
+ * instrumentations and options, joined by `+`. It installs the pinned packages itself.
  * The variable LEDGER names another executable than the built one.
  *
  * @module
@@ -13,10 +13,13 @@
 
 import { createLedgerClient } from "../src/client/index.ts";
 import { type ModelLog, tracedConversation } from "../test/conversations/trace-recording.ts";
-import { contextsBelow, saveRecording } from "../test/recordings/recordings.ts";
+import { contextsBelow } from "../test/recordings/recordings.ts";
 import { startServerProcess } from "../test/support/server-process.ts";
 import { runChat, tracerSetups } from "../test/tracers/programs.ts";
+import { pythonWith } from "./trace-recorders/python-with.ts";
+import { installedApplication } from "./trace-recorders/refunds/applications.ts";
 import { runTraced } from "./trace-recorders/run-traced.ts";
+import { saveIfChanged } from "./trace-recorders/save-if-changed.ts";
 import { standInModel } from "./trace-recorders/stand-in-model.ts";
 
 const setups = [
@@ -49,7 +52,7 @@ const setups = [
   ...tracerSetups,
 ];
 
-const [python, nodeModules, ...wanted] = process.argv.slice(2);
+const wanted = process.argv.slice(2);
 
 for (const setup of wanted.length > 0 ? wanted : setups) {
   await using server = await startServerProcess({ executable: process.env["LEDGER"] });
@@ -57,7 +60,7 @@ for (const setup of wanted.length > 0 ? wanted : setups) {
     ? (await runChat(setup, server)).log
     : await instrumented(setup, server.url);
   const contexts = await contextsBelow(createLedgerClient({ url: server.url }), "otel/");
-  await saveRecording(
+  await saveIfChanged(
     { scenario: "orders", name: setup },
     { head: { context: tracedConversation, log }, contexts },
   );
@@ -65,16 +68,15 @@ for (const setup of wanted.length > 0 ? wanted : setups) {
 }
 
 async function instrumented(setup: string, url: string): Promise<ModelLog> {
-  if (python === undefined || nodeModules === undefined) throw new Error("give PYTHON and NODE_MODULES");
   const log: ModelLog = [];
   const folder = `${import.meta.dir}/trace-recorders`;
+  const [runtime = ""] = (await installedApplication("ai-sdk")).command;
   const program = setup.startsWith("ai-sdk")
-    ? [process.execPath, "--no-install", `${folder}/ai-sdk.mjs`]
-    : [python, `${folder}/chat.py`];
+    ? [runtime, "--no-install", `${folder}/orders/ai-sdk.mjs`]
+    : [await pythonWith("orders", [`${folder}/orders/requirements.txt`]), `${folder}/orders/chat.py`];
   await runTraced([...program, ...setup.split("+")], {
     ledgerUrl: url,
     standIn: standInModel(log, setup.includes("+retry")),
-    env: { NODE_PATH: nodeModules },
   });
   return log;
 }

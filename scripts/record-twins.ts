@@ -10,12 +10,13 @@
  */
 
 import { createLedgerClient } from "../src/client/index.ts";
-import { contextsBelow, saveRecording } from "../test/recordings/recordings.ts";
+import { contextsBelow } from "../test/recordings/recordings.ts";
 import { startServerProcess } from "../test/support/server-process.ts";
 import { installedApplication } from "./trace-recorders/refunds/applications.ts";
 import scenario from "./trace-recorders/refunds/scenario.json" with { type: "json" };
 import { StandIn } from "./trace-recorders/refunds/stand-in.ts";
 import { runTraced } from "./trace-recorders/run-traced.ts";
+import { saveIfChanged } from "./trace-recorders/save-if-changed.ts";
 
 const hidden = { OPENINFERENCE_HIDE_INPUTS: "true", OPENINFERENCE_HIDE_OUTPUTS: "true" };
 
@@ -50,6 +51,6 @@ async function record(name: string): Promise<void> {
   const contexts = await contextsBelow(createLedgerClient({ url: server.url }), "");
   const context = contexts.keys().find((id) => !id.startsWith("otel/") && id.endsWith(`/${scenario.chat}`));
   if (context === undefined) throw new Error(`${name} has not stored the chat`);
-  await saveRecording({ scenario: "twins", name }, { head: { context, log: model.log }, contexts });
+  await saveIfChanged({ scenario: "twins", name }, { head: { context, log: model.log }, contexts });
   console.log(`${name}: ${context}, ${contexts.size} contexts`);
 }

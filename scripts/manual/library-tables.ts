@@ -31,8 +31,9 @@ export function libraryTables(): Record<string, string> {
   const truths = recordings
     .map(({ truth, isTraced }) => (isTraced ? { ...truth, library: `${truth.library} (traces)` } : truth))
     .toSorted((one, other) => one.library.localeCompare(other.library, "en"));
-  const byLibrary = Map.groupBy(truths, ({ library }) => library);
-  const rows = Array.from(byLibrary, ([library, runs]) => [library, ...cellsOf(runs)]);
+  // Releases of one library differ in what they yield and lack.
+  const byRelease = Map.groupBy(truths, ({ library, versions }) => JSON.stringify([library, versions]));
+  const rows = Array.from(byRelease.values(), cellsOf);
   return {
     senders: sendersTable(recordings.flatMap(({ truth, isTraced }) => (isTraced ? truth.library : []))),
     libraries: table(["library", "versions", "recorded with", "yields", "lacks"], rows),
@@ -53,7 +54,14 @@ function cellsOf(truths: readonly Truth[]): string[] {
   const labels = Object.entries(factLabels)
     .filter(([name]) => runs.some((facts) => hasOccurred(facts[name as keyof Facts])))
     .map(([, label]) => label);
-  return [listOf(versions), listOf(shapes), listOf(labels), literal(listOf(truths.flatMap(gapsOf), " "))];
+  const names = truths.map(({ library }) => library);
+  return [
+    listOf(names),
+    listOf(versions),
+    listOf(shapes),
+    listOf(labels),
+    literal(listOf(truths.flatMap(gapsOf), " ")),
+  ];
 }
 
 function gapsOf({ untold = {}, modelCalls }: Truth): string[] {

@@ -5,6 +5,7 @@
  */
 
 import { temporaryDirectory } from "../../test/store/temporary-directory.ts";
+import { pythonFolder } from "../steps/python-project.ts";
 
 export interface TracedRun {
   readonly ledgerUrl: string;
@@ -22,6 +23,8 @@ export async function runTraced(
   const { origin } = model.url;
   const settings = {
     HOME: home.path,
+    PYTHONPATH: `${pythonFolder}/src:${import.meta.dir}/refunds`,
+    NODE_PATH: `${import.meta.dir}/refunds/node_modules`,
     RUN_LOG_URL: `${origin}/log`,
     CONVERGE_LEDGER_URL: ledgerUrl,
     OTEL_SERVICE_NAME: "shop",

@@ -6,9 +6,10 @@
  */
 
 import { mkdtemp, rm } from "node:fs/promises";
+import { saveIfChanged } from "../../scripts/trace-recorders/save-if-changed.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
 import type { Entry } from "../../src/gen/converge/context/v1/context_pb.ts";
-import { contextsBelow, saveRecording } from "../recordings/recordings.ts";
+import { contextsBelow } from "../recordings/recordings.ts";
 import type { Truth } from "../recordings/truth.ts";
 import { startServerProcess } from "../support/server-process.ts";
 import { leadFerry, type Log } from "./ferry.ts";
@@ -52,6 +53,7 @@ async function record(setup: string): Promise<void> {
   const stored = await contextsBelow(createLedgerClient({ url: server.url }), "otel/");
   const context = [...stored.keys()].find((id) => id.endsWith(session)) ?? "";
   const contexts = withoutIdleTraces(stored);
+  const sent = textOf([...contexts.values()].flat());
   const version = /"service\.version":"([^"]+)"/.exec(textOf(contexts.get(context) ?? []))?.[1] ?? "";
   const truth: Truth = {
     library:
@@ -65,7 +67,7 @@ async function record(setup: string): Promise<void> {
         ? ["failure"]
         : ["subagent", "side call", "parallel tools", "rejection", ...(name === "claude" ? ["failure"] : [])],
     user: person,
-    ...(option === "retry" ? log : name === "claude" ? sentByClaude(log) : sentByCodex(log)),
+    ...(option === "retry" ? log : name === "claude" ? sentByClaude(log) : sentByCodex(log, sent)),
     untold: {
       ...(!options.hasText && {
         questions: "Prompts are redacted by default.",
@@ -77,7 +79,7 @@ async function record(setup: string): Promise<void> {
   };
   // The transcripts are for the tests of a session that is also imported.
   const files = option === "retry" ? {} : await transcriptsIn(home);
-  await saveRecording(
+  await saveIfChanged(
     { scenario: "ferry", name: `${name}-otel${option ? `+${option}` : ""}` },
     { head: { context, truth, files }, contexts },
     home,
@@ -94,9 +96,11 @@ function sentByClaude(log: Log): Log {
   return { ...log, modelCalls: [...modelCalls, { input: 0, output: 0, failed: true }], failedRuns: 0 };
 }
 
-/** The subagent's call is in a conversation of its own. After a failure, `codex exec` exits without sending its last events. */
-function sentByCodex(log: Log): Log {
-  return { ...log, turns: log.turns.slice(0, -1), modelCalls: log.modelCalls.slice(1), failedRuns: 0 };
+/** The subagent's call is in a conversation of its own. After a failure, `codex exec` may exit without sending its last events. */
+function sentByCodex(log: Log, sent: string): Log {
+  const turns = log.turns.filter(({ question, answer }) => answer !== undefined || sent.includes(question));
+  const failed = sent.includes('"http 400"') ? [{ input: 0, output: 0, failed: true }] : [];
+  return { ...log, turns, modelCalls: [...log.modelCalls.slice(1), ...failed], failedRuns: 0 };
 }
 
 /** One turn of Codex whose first request fails. */

@@ -1,6 +1,7 @@
 /**
  * The recordings of real libraries and programs. `FORMAT/SCENARIO.NAME.jsonl.zst` has a line with the facts of the run, and then a
- * line for each entry. The output of `show` stands beside it in `SCENARIO.NAME.txt`.
+ * line for each entry. The output of `show` stands beside it in `SCENARIO.NAME.txt`. A NAME is that of the setup, with `.2`, `.3`
+ * and so on for later releases of a sender whose spans have changed.
  *
  * @module
  */
@@ -19,6 +20,8 @@ export interface RecordingName {
 }
 
 export interface RecordingFile extends RecordingName {
+  /** The name without its number. */
+  readonly setup: string;
   /** Without the extension. */
   readonly path: string;
 }
@@ -43,7 +46,7 @@ export const everyRecordingFile: readonly RecordingFile[] = [
   .map((file) => {
     const stem = file.slice(0, -extension.length);
     const [, scenario = "", name = ""] = /\/([^.]+)\.(.+)/.exec(stem) ?? [];
-    return { scenario, name, path: `${import.meta.dir}/${stem}` };
+    return { scenario, name, setup: name.replace(/\.\d+$/, ""), path: `${import.meta.dir}/${stem}` };
   })
   .toSorted((one, other) => (`${one.scenario} ${one.name}` < `${other.scenario} ${other.name}` ? -1 : 1));
 

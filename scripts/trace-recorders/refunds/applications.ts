@@ -7,8 +7,8 @@
 
 import { temporaryDirectory } from "../../../test/store/temporary-directory.ts";
 import { bun } from "../../steps/project.ts";
-import { environmentWith } from "../../steps/python-environment.ts";
 import { outputOf } from "../../steps/run.ts";
+import { pythonWith } from "../python-with.ts";
 import manifest from "./package.json" with { type: "json" };
 
 export interface Application {
@@ -32,7 +32,7 @@ export async function installedApplication(name: string): Promise<Application> {
   const pins = (await Bun.file(lockFile).text()).matchAll(/^(\S+)==(\S+)/gm);
   return {
     command: [
-      await environmentWith(`refunds-${name}`, [lockFile, `${folder}/requirements/ledger-client.txt`]),
+      await pythonWith(`refunds-${name}`, [lockFile, `${folder}/requirements/ledger-client.txt`]),
       `${folder}/with_${name.replaceAll("-", "_")}.py`,
     ],
     versions: new Map(pins.map(([, pinned = "", version = ""]) => [pinned, version])),
@@ -41,7 +41,7 @@ export async function installedApplication(name: string): Promise<Application> {
 
 async function javaApplication(project: string): Promise<Application> {
   const java = Bun.which("java");
-  if (java === null) throw new Error(`${project} needs a JDK 17 or later, and Maven`);
+  if (java === null) throw new Error(`${project} needs Java 25 and Maven`);
   using scratch = temporaryDirectory();
   const list = `${scratch.path}/class-path.txt`;
   await outputOf(["mvn", "--batch-mode", "dependency:build-classpath", `-Dmdep.outputFile=${list}`], {

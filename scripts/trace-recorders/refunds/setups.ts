@@ -328,7 +328,7 @@ export const setups: Readonly<Record<string, Setup>> = {
   },
   openlit: {
     library: "Anthropic's SDK with OpenLIT",
-    untold: { toolFailures: untracedTools, modelCalls: "The span of a failed call has no attributes." },
+    untold: { toolFailures: untracedTools },
     packages: ["anthropic", "openlit"],
     shapes: sdkShapes,
   },
@@ -458,9 +458,6 @@ export const setups: Readonly<Record<string, Setup>> = {
   },
   mirascope: {
     library: "Mirascope",
-    untold: {
-      cacheWritten: "The spans of model calls give 0 for the tokens written to the cache of OpenAI.",
-    },
     packages: ["mirascope"],
     shapes: [...usualShapes, "Responses API"],
   },

@@ -1,10 +1,4 @@
-"""The chat of scripts/record-traces.ts in Python: `chat.py APPLICATION [INSTRUMENTATION or OPTION...]`.
-
-Packages: opentelemetry-exporter-otlp-proto-http, opentelemetry-instrumentation-openai-v2 (with
-opentelemetry-util-genai 0.4b0), traceloop-sdk,
-openinference-instrumentation-{openai,langchain,openai-agents,google-adk}, langgraph, langchain-openai,
-openai-agents, pydantic-ai-slim[openai], google-adk.
-"""
+"""The chat of scripts/record-traces.ts in Python: `chat.py APPLICATION [INSTRUMENTATION or OPTION...]`."""
 
 import asyncio
 import importlib
