@@ -17,7 +17,9 @@ import {
 import type { Call } from "../../readers/formats/otel/calls.ts";
 import { namesOf } from "../../readers/formats/otel/dialects.ts";
 import { parsedRepr, printedValueOf } from "../../readers/formats/otel/python-repr.ts";
+import { listedMessagesOf } from "../../readers/formats/otel/recorded-messages.ts";
 import { argumentsIn } from "../../readers/formats/otel/run-contents.ts";
+import type { Side } from "../../readers/formats/otel/span-contents.ts";
 import { eventsOf } from "../../readers/formats/otel/span-events.ts";
 import { recordIn, type TelemetryRecord } from "../../readers/formats/otel/telemetry-record.ts";
 import type { PlacedRecord, Span } from "../../readers/formats/otel/trace.ts";
@@ -64,8 +66,9 @@ export async function tracedRequestOf(port: ConversationPort, call: Call<Span>):
   const bodies = holders.map(bodyIn);
   const settings = [...bodies, ...holders.flatMap(parameterHoldersIn)];
   const echoes = holders.map((holder) => asObject(factValue(holder, "output"))).filter(isEcho);
-  const { input, caveats } = source.contents;
-  const { instructions, messages } = splitInstructions(source.agentEvent === undefined ? input.messages : []);
+  const { caveats } = source.contents;
+  const input = source.agentEvent === undefined ? source.contents.input : codingAgentInputIn(holders);
+  const { instructions, messages } = splitInstructions(input.messages);
   const hasDropped = Number(records[0]?.record["droppedAttributesCount"]) > 0;
   const isCut = input.isCut === true || Number(records[0]?.record["droppedEventsCount"]) > 0;
   const isHeld = continuesAtProvider([...settings, ...echoes]);
@@ -104,6 +107,13 @@ export async function tracedRequestOf(port: ConversationPort, call: Call<Span>):
     ],
   ];
   return { ...request, messages, unknownHistory: doubts.find(([holds]) => holds)?.[1], caveats: texts };
+}
+
+/** Claude Code's spans have no instructions, and marks such as `[prompt text not recorded]` in place of some texts. */
+function codingAgentInputIn(holders: readonly JsonObject[]): Pick<Side, "messages" | "isCut"> {
+  const lists = holders.map((holder) => listedMessagesOf(holder, [], "input").messages);
+  const messages = lists.find(({ length }) => length > 0) ?? [];
+  return { messages, isCut: messages.length > 0 };
 }
 
 /** Two instrumentations may record one call, and one of them only in part. */

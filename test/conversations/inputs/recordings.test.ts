@@ -86,6 +86,19 @@ test.each(namesOf("refunds").filter((name) => !withoutRequests.includes(name)))(
   },
 );
 
+test.each([
+  ["refunds", "claude-agent+traces.2", "Where are orders 7 and 8?"],
+  ["ferry", "claude-otel+traces.2", "When does the ferry leave?"],
+])("%s.%s: Claude Code's spans have a part of each request", async (scenario, name, question) => {
+  const inputs = await inputsOf(scenario, name);
+  expect(inputs[0]?.messages).toMatchObject([{ role: "user", parts: [{ text: question }] }]);
+  expect(inputs.slice(0, 2).map(({ messages }) => messages.length)).toEqual([1, 3]);
+  expect(inputs[1]?.history).toMatchObject({
+    unsentCount: 0,
+    unknown: expect.stringContaining("incomplete"),
+  });
+});
+
 test("a window over the history lacks the first turn, and then also the question of a crashed turn", async () => {
   const inputs = (await inputsOf("refunds", "anthropic-sdk+logfire")).filter(isOfChat);
   const first = [
