@@ -85,13 +85,10 @@ export const testsElsewhere: Readonly<Record<string, readonly string[]>> = {
   "scripts/{platform-trial,platform-trial.ts}": ["project/platform-trial"],
   "scripts/{postgres-trials,postgres-trials.ts}": ["postgres/trials*"],
   "scripts/{python-lock,python-trial,wheels}.ts": ["python/{environment,project,wheels}"],
-  "scripts/{record-conversations.ts,record_recalls.py,recorders}": ["conversations/recorded-chats"],
-  "scripts/record-releases.ts": ["conversations/recorded-releases"],
-  "scripts/record-endings.ts": ["conversations/recorded-endings"],
-  "scripts/record-twins.ts": ["conversations/twins"],
+  "scripts/{record_recalls.py,recorders}": ["conversations/recorded-chats"],
   "scripts/{record-release,record-release.ts}": ["released"],
-  "scripts/{record-libraries.ts,record-traces.ts,trace-recorders}": [
-    "conversations/recorded-traces",
+  "scripts/{record.ts,trace-recorders}": [
+    "conversations/{recorded-traces,recorded-releases,recorded-endings,twins}",
     "tracers",
   ],
   "scripts/{release,release.ts}": ["release"],

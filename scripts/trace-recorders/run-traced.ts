@@ -7,10 +7,12 @@
 import { temporaryDirectory } from "../../test/store/temporary-directory.ts";
 import { pythonFolder } from "../steps/python-project.ts";
 
+export type Variables = Readonly<Record<string, string>>;
+
 export interface TracedRun {
   readonly ledgerUrl: string;
   readonly standIn: (request: Request) => Promise<Response>;
-  readonly env?: Readonly<Record<string, string>> | undefined;
+  readonly env?: Variables;
 }
 
 /** The program inherits no variable and has an empty home, so it finds no key of a real service. */

@@ -1,4 +1,4 @@
-// The chat of scripts/record-traces.ts with the AI SDK.
+// The chat of the scenario `orders` with the AI SDK.
 
 import { createOpenAI } from "@ai-sdk/openai";
 import { LegacyOpenTelemetry, OpenTelemetry } from "@ai-sdk/otel";

@@ -1,4 +1,4 @@
-"""The chat of scripts/record-traces.ts in Python: `chat.py APPLICATION [INSTRUMENTATION or OPTION...]`."""
+"""The chat of the scenario `orders` in Python: `chat.py APPLICATION [INSTRUMENTATION or OPTION...]`."""
 
 import asyncio
 import importlib

@@ -2,7 +2,7 @@ import type { Report } from "../../console/recording.ts";
 
 export const url = process.env["CONVERGE_LEDGER_URL"] ?? "";
 
-/** Gives a recording to scripts/record-conversations.ts. */
+/** Gives a recording to scripts/recorders/run-recorders.ts. */
 export function report(name: string, context: string, reported: readonly string[]): void {
   console.log(JSON.stringify({ name, context, reported } satisfies Report));
 }
