@@ -14,7 +14,7 @@ import {
 import { spanChanges } from "./span-changes.ts";
 
 /** Saves a run beside the setup's recordings, unless its spans are like those of the newest one. */
-export async function saveIfChanged<Extra>(
+export async function saveIfChanged<Extra extends object>(
   { scenario, name }: RecordingName,
   recording: StoredRecording<Extra>,
   home?: string,
