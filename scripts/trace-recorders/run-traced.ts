@@ -5,11 +5,14 @@
  */
 
 import { temporaryDirectory } from "../../test/store/temporary-directory.ts";
+import { pythonFolder } from "../steps/python-project.ts";
+
+export type Variables = Readonly<Record<string, string>>;
 
 export interface TracedRun {
   readonly ledgerUrl: string;
   readonly standIn: (request: Request) => Promise<Response>;
-  readonly env?: Readonly<Record<string, string>> | undefined;
+  readonly env?: Variables;
 }
 
 /** The program inherits no variable and has an empty home, so it finds no key of a real service. */
@@ -22,6 +25,8 @@ export async function runTraced(
   const { origin } = model.url;
   const settings = {
     HOME: home.path,
+    PYTHONPATH: `${pythonFolder}/src:${import.meta.dir}/refunds`,
+    NODE_PATH: `${import.meta.dir}/refunds/node_modules`,
     RUN_LOG_URL: `${origin}/log`,
     CONVERGE_LEDGER_URL: ledgerUrl,
     OTEL_SERVICE_NAME: "shop",
