@@ -8,7 +8,7 @@ import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
 import { isIntact, withChecksum, withoutChecksum } from "./checksum.ts";
 
 /** Raise it when the reading of any conversation changes, or rows get a new field. Earlier rows answer until they are replaced. */
-export const catalogRevision: number = 7;
+export const catalogRevision: number = 8;
 
 /**
  * The rows, keys and columns of this revision and all later ones can be decoded. Set it to `catalogRevision` if a change of the

@@ -42,17 +42,24 @@ import { type WholeUsage, wholeUsageOf } from "./whole-usage.ts";
 /** The usage on such a span is the sum of its children's. */
 export const enclosingKinds: ReadonlySet<string> = new Set(["agent", "chain", "tool"]);
 
-/** These pass on Bedrock's or Anthropic's count of the input, and no total shows that. */
+/** These pass on Bedrock's count of the input, and no total shows that. */
 const scopesWithCacheApart: ReadonlySet<unknown> = new Set([
   "opentelemetry.instrumentation.bedrock",
   "opentelemetry.instrumentation.botocore.bedrock-runtime",
-  "openlit.instrumentation.anthropic",
   "openlit.instrumentation.bedrock",
 ]);
 
+function hasCacheApart({ record, attributes }: TelemetryRecord): boolean {
+  const scope = objectAt(record, "scope")["name"];
+  // Up to 1.45.0, OpenLIT passes on Anthropic's count too. Its spans name no version, but later ones have a currency.
+  return scope === "openlit.instrumentation.anthropic"
+    ? "gen_ai.usage.cost" in attributes && !("gen_ai.usage.cost.currency" in attributes)
+    : scopesWithCacheApart.has(scope);
+}
+
 /** Some senders leave the cache out of the input, or reasoning out of the output. The result includes them. */
 export const usageOf: (span: TelemetryRecord) => WholeUsage = lastResult((span: TelemetryRecord) => {
-  const { record, attributes } = span;
+  const { attributes } = span;
   const kind = spanKindOf(span);
   const told = responseOf(span).tokens;
   const main = [knownCountsIn(attributes), langfuseCountsOf(attributes), countsOfTokens(told)];
@@ -60,7 +67,7 @@ export const usageOf: (span: TelemetryRecord) => WholeUsage = lastResult((span: 
   const isCall = kind === "llm" || kind === "embedding" || isUnknownModelCall(span);
   const further = isCall ? furtherCountsOf(span) : [];
   if (kind === "llm" && told === undefined) further.push(countsInResponse(factValue(attributes, "output")));
-  const usage = wholeUsageOf(main, further, scopesWithCacheApart.has(objectAt(record, "scope")["name"]));
+  const usage = wholeUsageOf(main, further, hasCacheApart(span));
   const hasOnlyTotal = kind === "embedding" && usage.input === undefined && usage.total !== undefined;
   return hasOnlyTotal ? { ...usage, input: usage.total } : usage;
 });
