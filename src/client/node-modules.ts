@@ -46,7 +46,7 @@ interface NodeModules {
 
 export type LoadModule = <Name extends keyof NodeModules>(name: Name) => NodeModules[Name];
 
-/** Returns undefined in browsers, and in Node before 20.16. */
+/** Returns undefined in browsers. */
 export function moduleLoader(): LoadModule | undefined {
   return (globalThis as { readonly process?: { readonly getBuiltinModule?: LoadModule } }).process
     ?.getBuiltinModule;

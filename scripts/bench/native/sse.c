@@ -112,16 +112,9 @@ static void turn(watcher *w) {
   memcpy(w->link.in, shared + at, w->link.in_length);
 }
 
-static void listen_to_all(watcher *each, uint32_t events) {
-  for (int i = 0; i < all.count; i++) {
-    struct epoll_event event = {.events = events, .data.ptr = &each[i]};
-    if (epoll_ctl(all.epoll, EPOLL_CTL_MOD, each[i].link.fd, &event) != 0) fail("epoll_ctl");
-  }
-}
-
 int sse_main(void) {
   blob request = option_file("request", 0);
-  watchers_open(&all, (int)option_number("connections", 1), option_number("paused", 0) != 0);
+  watchers_open(&all, (int)option_number("connections", 1));
   watcher *each = calloc((size_t)all.count, sizeof *each);
   for (int i = 0; i < all.count; i++) {
     each[i].index = i;
@@ -129,8 +122,6 @@ int sse_main(void) {
     link_write(&each[i].link, request.bytes, request.length);
     link_flush(&each[i].link, all.epoll, &each[i]);
   }
-  bool paused = all.paused;
-  if (paused) listen_to_all(each, 0);
   struct epoll_event ready[256];
   for (;;) {
     int count = epoll_wait(all.epoll, ready, 256, -1);
@@ -138,7 +129,5 @@ int sse_main(void) {
       if (ready[i].data.ptr == &all) watchers_command(&all);
       else turn(ready[i].data.ptr);
     }
-    if (paused && !all.paused) listen_to_all(each, EPOLLIN);
-    paused = all.paused;
   }
 }

@@ -19,8 +19,6 @@ typedef struct {
 
 static h2_head head;
 static size_t skip;
-/* A body may be so many of one length, of which each call sends any. */
-static size_t choices;
 static uint64_t measure_from, measure_until, last_answer;
 static unsigned long done, failed;
 
@@ -29,8 +27,7 @@ static void begin(h2_stream *s) {
   c->answered = 0;
   c->good = false;
   c->began_ns = now_ns();
-  size_t length = c->body.length / choices;
-  h2_request(s, &head, c->body.bytes + length * ((size_t)random() % choices), length, true);
+  h2_request(s, &head, c->body.bytes, c->body.length, true);
 }
 
 /* An answer is good if its message begins with field 1, which errors of no protocol do. */
@@ -70,8 +67,6 @@ int unary_main(void) {
   blob first = option_file("first", 0), again = option_file("again", 0);
   head = (h2_head){first.bytes, again.bytes, first.length, again.length};
   skip = (size_t)option_number("skip", 0);
-  choices = (size_t)option_number("choices", 1);
-  srandom((unsigned)now_ns());
   int bodies = 0;
   while (option("body", bodies)) bodies++;
 

@@ -71,7 +71,7 @@ int watch_main(void) {
   int connections = (int)option_number("connections", 1), streams = (int)option_number("streams", 1);
   blob first = option_file("first", 0), again = option_file("again", 0), body = option_file("body", 0);
   h2_head head = {first.bytes, again.bytes, first.length, again.length};
-  watchers_open(&all, connections * streams, false);
+  watchers_open(&all, connections * streams);
   h2_connection *links = calloc((size_t)connections, sizeof *links);
   watcher *each = calloc((size_t)all.count, sizeof *each);
   for (int i = 0; i < all.count; i++) {

@@ -8,8 +8,8 @@
 
 #include "options.h"
 
-void watchers_open(watchers *w, int count, bool paused) {
-  *w = (watchers){.count = count, .paused = paused, .epoll = epoll_create1(0)};
+void watchers_open(watchers *w, int count) {
+  *w = (watchers){.count = count, .epoll = epoll_create1(0)};
   w->sequences = calloc((size_t)count, sizeof *w->sequences);
   struct epoll_event event = {.events = EPOLLIN, .data.ptr = w};
   if (!w->sequences || epoll_ctl(w->epoll, EPOLL_CTL_ADD, STDIN_FILENO, &event) != 0) fail("watchers");
@@ -36,6 +36,5 @@ void watchers_command(watchers *w) {
   ssize_t length = read(STDIN_FILENO, line, sizeof line - 1);
   if (length <= 0) exit(0);
   line[length] = 0;
-  if (strstr(line, "read")) w->paused = false;
   if (strstr(line, "count")) print_state(w);
 }

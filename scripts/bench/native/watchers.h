@@ -1,5 +1,5 @@
 /* What a set of watchers has seen, and the questions about it that come on standard input, one a line:
-   "count" prints the state; "read" ends a pause; the end of input ends the process. */
+   "count" prints the state; the end of input ends the process. */
 #ifndef WATCHERS_H
 #define WATCHERS_H
 
@@ -11,11 +11,10 @@ typedef struct {
   int begun;
   uint64_t deliveries;
   uint64_t disorder;
-  bool paused;
   int epoll;
 } watchers;
 
-void watchers_open(watchers *w, int count, bool paused);
+void watchers_open(watchers *w, int count);
 
 /* Counts one entry; it is out of order unless it follows the watcher's last one. */
 void watchers_saw(watchers *w, int watcher, uint64_t sequence);
