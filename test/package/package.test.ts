@@ -364,7 +364,6 @@ import "@converge-ledger/client/ai-sdk/page";
 import "@converge-ledger/client/claude-agent";
 import "@converge-ledger/client/langgraph";
 import "@converge-ledger/client/openai-agents";
-import "@converge-ledger/client/src/client/backoff.ts";
 
 const ledger = createLedgerClient({ url: "${url}" });
 await ledger.append("small", "facts", "second");
