@@ -129,6 +129,26 @@ test("text that is not in the named encoding is refused", async () => {
   expect(said).toContain("line 3: the text is not SHIFT_JIS");
 });
 
+test("--encoding does not garble a file that reads well without it", async () => {
+  const importer = new Importer();
+  const text = "name,city\nZoë,Köln\n";
+  const garbles = (encoding: string): [number, string] => [
+    1,
+    expect.stringMatching(`the text is ${encoding}, .* without --encoding`),
+  ];
+  const western = ["--encoding", "windows-1252"];
+  expect(await importer.files({ "a.csv": latin1(text), "b.csv": text }, ...western)).toEqual(
+    garbles("UTF-8"),
+  );
+  expect(await importer.files({ "b.csv": `\ufeff${text}` }, ...western)).toEqual(garbles("UTF-8"));
+  const bigEndian = Buffer.from(`\ufeff${text}`, "utf16le").swap16();
+  expect(await importer.files({ "b.csv": bigEndian }, "--encoding", "utf-16")).toEqual(garbles("UTF-16BE"));
+  expect(await importer.payloads()).toEqual([]);
+
+  await importer.files({ "a.csv": latin1(text), "b.csv": "name,city\nAda,Rome\n" }, ...western);
+  expect(await importer.payloads()).toEqual(['{"name":"Zoë","city":"Köln"}', '{"name":"Ada","city":"Rome"}']);
+});
+
 test.each(["", "\xef\xbb\xbf"])(
   "--encoding windows-1252 finds the rows that 0.7.0 read so after %j",
   async (mark) => {
