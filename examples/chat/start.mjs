@@ -16,14 +16,14 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
 const packages = {
-  "@ai-sdk/react": "4.0.192",
-  "@hono/node-server": "2.1.13",
-  ai: "7.1.5",
-  hono: "4.13.28",
+  "@ai-sdk/react": "4.0.217",
+  "@hono/node-server": "2.2.0",
+  ai: "7.1.27",
+  hono: "5.0.9",
   react: "19.3.1",
   "react-dom": "19.3.1",
-  rolldown: "1.5.1",
-  zod: "4.6.7",
+  rolldown: "1.6.0",
+  zod: "4.7.4",
 };
 const here = dirname(fileURLToPath(import.meta.url));
 const require = createRequire(import.meta.url);

@@ -92,6 +92,7 @@ test("only these examples are not run", () => {
     "docs/guide/runtimes.md: test/runtimes runs it in workerd",
     "docs/guide/runtimes.md: test/runtimes runs it in Deno",
     "docs/internals/benchmarking.md: installs programs, and takes many minutes",
+    "docs/internals/benchmarking.md: needs an earlier release",
     "docs/internals/benchmarking.md: takes hours",
     "docs/internals/contributing.md: these are the project's own builds, tests and benchmarks",
     "docs/internals/releasing.md: takes minutes",

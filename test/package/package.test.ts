@@ -29,7 +29,7 @@ const hasNpm = ["node", "npm", "npx", "git"].every((name) => Bun.which(name) !==
 /** What else the package is used with in the release tier. Not a part of the project: they are large, and only these tests need them. */
 const tools =
   hasNpm && isReleaseTier
-    ? await install("deno@2.9.6", "esbuild@0.28.2", "typescript@5.9.3", "@types/node@20.19.43").catch(
+    ? await install("deno@2.9.10", "esbuild@0.28.2", "typescript@5.9.3", "@types/node@26.6.13").catch(
         () => undefined,
       )
     : undefined;
