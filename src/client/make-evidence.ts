@@ -51,9 +51,10 @@ export async function cosignedEvidence(
   const proven = await verifyEvidence(text, { policy, hasher, acceptGeneration: "any" });
   checkSubject(proven, { contextId, ...proof });
   if (proof.cosignContext === true && parseHashedOrigin(proven.checkpoint.origin) === undefined)
-    throw refused("CONTEXT_NOT_COSIGNED", "the server is of a version that cannot have a context cosigned", {
-      remedy: "upgrade every server first",
-    });
+    throw refused(
+      "CONTEXT_NOT_COSIGNED",
+      "the server has answered with a checkpoint that is not the context's own",
+    );
   const keys = proven.signers.map(({ name, publicKey }) => formatVerifierKey(name, publicKey, hasher));
   return { text, proven, keys, policy };
 }

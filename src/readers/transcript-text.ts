@@ -63,7 +63,6 @@ function summaryLine(summary: Transcript, { isPlain, isForTerminal = false }: Te
   return joined([id, source, ...facts, problem && `incomplete: ${problem}`]);
 }
 
-/** Servers up to version 0.4.0 send no `spend`. */
 function costText({ cost, spend }: Transcript, isForTerminal: boolean): string {
   const total = spend?.total ?? cost;
   if (total === undefined) return "";

@@ -132,7 +132,7 @@ export class Admission {
     if (this.#cancelSave !== undefined) await this.#save();
   }
 
-  /** Tells if a process of another node is the one that counts. Older versions do not say which they are. */
+  /** Tells if a process of another node is the one that counts. One that names no run does. */
   counts(nodeId: string, run: string | undefined): boolean {
     return run === undefined || this.#parts.runs.register.known.get(nodeId)?.run === run;
   }
@@ -253,7 +253,7 @@ export class Admission {
     const willing = others.filter((_, index) => answers[index] === "yes");
     const isOutranked = this.#givesWayTo !== undefined && willing.length < this.#parts.othersKnown();
     const isOpposed = answers.includes("no") || isOutranked || this.#refusal !== undefined;
-    if (!isOpposed && isEnough && (willing.length > 0 || answers.includes("older"))) {
+    if (!isOpposed && isEnough && willing.length > 0) {
       const settled = await this.#askAll(willing, "settle");
       if (settled.every((answer) => answer === "yes")) {
         for (const nodeId of willing) this.#settled.add(nodeId);
@@ -310,7 +310,7 @@ export class Admission {
     const answer = (await this.#save()) ? await this.#tell(nodeId) : "no";
     this.#settling.delete(nodeId);
     if (typeof answer === "object") await this.#contest(answer);
-    if (answer === "yes" || answer === "older") this.#settled.add(nodeId);
+    if (answer === "yes") this.#settled.add(nodeId);
     else
       this.#parts.clock.after(retryMs, () => {
         const isThere =
@@ -393,11 +393,10 @@ export class Admission {
   }
 }
 
-/** `gone` if nobody is there any more, `older` if it is a version that knows nothing of runs; or the run that it has let in beside this one. */
-type Answer = "yes" | "no" | "silent" | "gone" | "older" | RunRefusal;
+/** `gone` if nobody is there any more; or the run that it has let in beside this one. */
+type Answer = "yes" | "no" | "silent" | "gone" | RunRefusal;
 
-function answerOf(error: unknown): "silent" | "gone" | "older" {
+function answerOf(error: unknown): "silent" | "gone" {
   if (!(error instanceof LedgerError)) throw error;
-  if (error.facts.reason === "PEER_CALL_UNKNOWN") return "older";
   return isNobodyThere(error) ? "gone" : "silent";
 }

@@ -258,7 +258,7 @@ export class ClusterIndex implements EntryIndex {
     if (canDoWithout(missing, this.#parts)) return [];
     return missing.map((nodeId) => {
       const why = hasReason(failed.get(nodeId), "FORWARD_UNKNOWN")
-        ? "is of an older version"
+        ? "has no search index that answers this"
         : "does not answer";
       return `node ${view.nameOf(nodeId)} ${why}, and may have entries that were not ${verb}`;
     });

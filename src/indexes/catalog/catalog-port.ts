@@ -134,7 +134,7 @@ export interface CatalogView {
   tally(query: TallyQuery): Promise<RowGroup[]>;
 }
 
-/** Undefined means that the call must read the conversations itself, as on a full disk or beside a server of 0.4.0. */
+/** Undefined means that the call must read the conversations itself, as on a full disk. */
 export interface CallerCatalog {
   /** Questions use `openRows`, which decides what follows a backlog. */
   view(call: ReadingCall, request: ViewRequest): Promise<CatalogView | Backlog | undefined>;

@@ -180,7 +180,7 @@ test("a node of an older version is named, unless other replicas have all its en
     using world = new SearchedWorld(writeCopies);
     const [leader, second] = await world.begin();
     world.older.add(leader.nodeId);
-    const gap = `node ${leader.view.nameOf(leader.nodeId)} is of an older version, and may have entries that were not searched`;
+    const gap = `node ${leader.view.nameOf(leader.nodeId)} has no search index that answers this, and may have entries that were not searched`;
     for (const contexts of [everything.contexts, [{ id: "c", isPrefix: false }]])
       expect(await world.found(second, { ...everything, contexts })).toEqual([1, gap].slice(0, 1 + gaps));
   }
@@ -228,7 +228,9 @@ test("a histogram counts an entry once, and names the older nodes that it cannot
   world.older.add(leader.nodeId);
   expect(await world.at(third).histogram(query, signal)).toEqual({ counts: [1], gaps: [] });
   world.older.add(second.nodeId);
-  const gap = expect.stringContaining("is of an older version, and may have entries that were not counted");
+  const gap = expect.stringContaining(
+    "has no search index that answers this, and may have entries that were not counted",
+  );
   expect(await world.at(third).histogram(query, signal)).toEqual({ counts: [1], gaps: [gap, gap] });
 });
 

@@ -8,7 +8,7 @@ from .cause import Cause, parse_reference, stored_size
 from .entry import Entry, Receipt, Stamp
 from .search import FoundEntry, SearchResult
 
-type EntryLike = Entry | Receipt | FoundEntry | Cause | str
+EntryLike = Entry | Receipt | FoundEntry | Cause | str
 """An entry, a receipt, a hit or its neighbour, an element of `Entry.causes` or of `why`, or `"context@sequence"`."""
 
 type Causes = EntryLike | Collection[EntryLike] | SearchResult

@@ -21,7 +21,6 @@ _SERVICE = "/converge.ledger.v1.IntegrityService/"
 # Two rounds of the witnesses at their usual interval.
 WITNESS_WAIT_SECONDS = 130.0
 _WITNESS_POLL_SECONDS = 0.5
-# The node has no witnesses, or is of a version without them.
 
 
 async def prove(
