@@ -62,6 +62,8 @@ export function createLedgerClient(options) {
     return clientWithRotation(options, new AddressRotation(readAddresses(options.url)));
 }
 export function clientWithRotation(options, rotation) {
+    if (typeof Uint8Array.fromBase64 !== "function")
+        throw new Error("converge-ledger needs Node 26 or later, or another runtime that has Uint8Array.fromBase64");
     const { addresses } = rotation;
     const transport = ledgerTransport(options, rotation);
     const contexts = createClient(ContextService, transport);

@@ -257,6 +257,10 @@ export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
 
 /** Returns a client that shares its current node with the others of the same rotation. */
 export function clientWithRotation(options: LedgerClientOptions, rotation: AddressRotation): LedgerClient {
+  if (typeof Uint8Array.fromBase64 !== "function")
+    throw new Error(
+      "converge-ledger needs Node 26 or later, or another runtime that has Uint8Array.fromBase64",
+    );
   const { addresses } = rotation;
   const transport = ledgerTransport(options, rotation);
   const contexts = createClient(ContextService, transport);

@@ -76,3 +76,11 @@ test("a broken connection is retried through an interceptor, and so is the inter
     expect(retries).toEqual(["UNREACHABLE", "UNREACHABLE"]);
   }
 });
+
+test("a runtime that is too old is refused at once, with the version that is needed", () => {
+  const { fromBase64 } = Uint8Array;
+  using restore = new DisposableStack();
+  restore.defer(() => void Object.assign(Uint8Array, { fromBase64 }));
+  Object.assign(Uint8Array, { fromBase64: undefined });
+  expect(() => createLedgerClient({ url: "http://127.0.0.1:1" })).toThrow("needs Node 26 or later");
+});

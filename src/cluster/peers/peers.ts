@@ -95,7 +95,7 @@ export function busy(nodeId: string, what: string): LedgerError {
 }
 
 export function deadlineExceeded(timeoutMs: number): LedgerError {
-  return refused("PEER_TIMEOUT", `the other node did not answer within ${timeoutMs} ms`, {
+  return refused("PEER_TIMEOUT", `the other node did not answer within ${Math.round(timeoutMs)} ms`, {
     limit: timeoutMs,
   });
 }
