@@ -18,8 +18,12 @@ import { type Release, stop } from "./release.ts";
 /** The server seals one extract at a time, which can take seconds, and each command has 30. */
 const parallelProofs = 2;
 
-/** With `pattern`, only the conversations whose ids contain it. */
-export async function recordConversationFiles(release: Release, path: string, pattern = ""): Promise<void> {
+/** With `patterns`, only the conversations whose ids contain one of them. */
+export async function recordConversationFiles(
+  release: Release,
+  path: string,
+  patterns: readonly string[] = [],
+): Promise<void> {
   using data = temporaryDirectory();
   await using server = await release.serve(data.path, []);
   const samples = allSamples();
@@ -35,7 +39,7 @@ export async function recordConversationFiles(release: Release, path: string, pa
       await fillLabelledChat(release, server),
     );
   if (release.isAtLeast("0.7.0")) all.push(await playMovedChat(server));
-  const ids = all.filter((id) => id.includes(pattern));
+  const ids = all.filter((id) => patterns.length === 0 || patterns.some((each) => id.includes(each)));
   const proveAll = async (...flags: string[]): Promise<Record<string, string>> => {
     const files = Object.fromEntries(ids.map((id) => [id, ""]));
     const waiting = ids.values();
@@ -81,7 +85,16 @@ async function storeUnusualChats(url: string): Promise<string[]> {
     `{"role":"tool","tool_call_id":"a","content":${JSON.stringify(value)}}`,
   ])
     await client.append("unusual/values", "message", new TextEncoder().encode(message));
-  return [...Object.keys(chats), "unusual/values"];
+  // Strings that look like numbers or JSON.
+  const call = { id: "a", type: "function", function: { name: "release", arguments: '{"since": 3.0}' } };
+  for (const message of [
+    { role: "user", content: "Which release is safe?" },
+    { role: "assistant", tool_calls: [call] },
+    { role: "tool", tool_call_id: "a", content: "3.10" },
+    { role: "assistant", content: '{"pay": 940, "pay": 240, "python": 3.10}' },
+  ])
+    await client.append("unusual/strings", "message", message);
+  return [...Object.keys(chats), "unusual/values", "unusual/strings"];
 }
 
 /** Traces with cut, refused and empty answers, and a chat that is stored and traced. */

@@ -30,6 +30,7 @@ export async function printConversation(
   const extract = { extract: reading.extract !== undefined, withheld: entryCountsOf(verified).withheld };
   const findings = {
     page,
+    sealed: verified.sealers.length > 0,
     missing,
     differences,
     ...extract,

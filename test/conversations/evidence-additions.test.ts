@@ -43,16 +43,27 @@ test.each<[string, Partial<Reading>, boolean]>([
   ["a model", withQuestion({ model: "small-1" }), true],
   ["the mark of a history", withQuestion({ marks: ["history"] }), true],
   ["the mark of a cut answer", withQuestion({ marks: ["length"] }), true],
-  ["a further message", { messages: [question, answer, call, answer] }, true],
+  ["a further notice", { messages: [question, answer, call, answer] }, true],
+  ["a further message", { messages: [question, call, question, answer] }, false],
+  [
+    "a further call",
+    { messages: [question, call, message("assistant", { ...refund, text: "{}" }), answer] },
+    false,
+  ],
+  [
+    "a further gap",
+    { messages: [question, message("system", part("", { kind: "gap" })), call, answer] },
+    false,
+  ],
   [
     "a result",
     { messages: [question, message("assistant", { ...refund, result: { ...place, text: "done" } }), answer] },
-    true,
+    false,
   ],
   [
     "an answer that was not recorded",
     { messages: [question, call, message("assistant", part("Done."))] },
-    true,
+    false,
   ],
   ["another author", withQuestion({ role: "prompt" }), false],
   ["another agent", withQuestion({ agent: "judge" }), false],
@@ -109,8 +120,12 @@ test("another user or result contradicts a reading", () => {
   expect(isExtendedBy(withResult("done"), withResult("refused"))).toBe(false);
 });
 
-test("an extract is extended by further texts, and by no others", () => {
-  const more = message("assistant", part("Done."));
+test("an extract is extended by further notices, and by nothing else", () => {
+  const more = message("assistant", part("Stopped.", { kind: "notice" }));
   expect(isExtractExtendedBy(listed, { ...listed, messages: [question, call, more] })).toBe(true);
-  expect(isExtractExtendedBy(listed, { ...listed, messages: [call, more] })).toBe(false);
+  for (const messages of [
+    [call, more],
+    [question, call, message("assistant", part("Done."))],
+  ])
+    expect(isExtractExtendedBy(listed, { ...listed, messages })).toBe(false);
 });

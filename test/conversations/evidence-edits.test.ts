@@ -6,7 +6,7 @@ import { verdictOf } from "../../console/verify/verdict.ts";
 import type { Citation } from "../../src/answers/evidence/citation.ts";
 import { formatConversationFile, parseConversationFile } from "../../src/answers/evidence/file.ts";
 import { formatReading, parseReading } from "../../src/answers/evidence/reading-lines.ts";
-import type { Reading } from "../../src/answers/evidence/reading.ts";
+import { type Reading, textsOf, withTexts } from "../../src/answers/evidence/reading.ts";
 import { loadHasher } from "../../src/hash/load-hasher.ts";
 import { leafHash } from "../../src/core/tlog/evidence.ts";
 import { anyCodePoint } from "../support/any-code-point.ts";
@@ -134,7 +134,9 @@ function claiming(file: string, version: number): string {
   return file.replace(/^page \d$/m, `page ${version}`);
 }
 
-const sealedFiles = ["unusual/refund", "unusual/values"].map((id) => sealed.complete[id] ?? "");
+const sealedFiles = ["unusual/refund", "unusual/values", "traced/openai.openllmetry/shop/chat-7"].map(
+  (id) => sealed.complete[id] ?? "",
+);
 const stripped = await Promise.all(sealedFiles.map((file) => withoutSeal(file, sealed.key)));
 
 describe.each([
@@ -187,6 +189,29 @@ describe("a sealed complete file", () => {
       });
   });
 
+  test.each<[string, string, (message: CitedMessage) => CitedMessage[]]>([
+    ["a message", "unusual/refund", (each) => (each.role === "user" ? [each] : [])],
+    ["a call", "unusual/strings", (each) => (each.parts[0]?.kind === "call" ? [] : [each])],
+    [
+      "a result",
+      "unusual/strings",
+      (each) => [{ ...each, parts: each.parts.map(({ result: _result, ...part }) => part) }],
+    ],
+  ])("that an operator has sealed without %s is read differently", async (_, id, edit) => {
+    const forged = await withMessages(sealed.complete[id] ?? "", sealed.key, (all) => all.flatMap(edit));
+    const [again, sealKey] = await resealed(forged);
+    expect((await verify(again, "--key", sealed.key, "--key", sealKey)).code).toBe(3);
+  });
+
+  test("with the operator's attribute names does not pass once it has lost them", async () => {
+    const named = sealed.complete["otel/desk/north:chat-of-customer-3"] ?? "";
+    const bare = await withoutSeal(named, sealed.key);
+    const nameless = await withReading(bare, sealed.key, ({ attributeNames: _names, ...reading }) => reading);
+    const codes: number[] = [];
+    for (const each of [named, bare, nameless]) codes.push((await verify(each, "--key", sealed.key)).code);
+    expect(codes).toEqual([0, 1, 3]);
+  });
+
   test("that an operator has sealed with another author is read differently", async () => {
     const forged = await withMessages(text, sealed.key, (all) => changed(all, 1, () => ({ role: "user" })));
     const [again, sealKey] = await resealed(forged);
@@ -194,6 +219,40 @@ describe("a sealed complete file", () => {
       code: 3,
       out: expect.stringContaining("author “user” on the page, “assistant” in this version"),
     });
+  });
+});
+
+describe("a file whose seal was removed", () => {
+  test("is said to have none, in the report, in JSON and in the console", async () => {
+    for (const [[evidence = ""], isSealed] of [
+      [sealedFiles, true],
+      [stripped, false],
+    ] as const) {
+      const { code, out } = await verify(evidence, "--key", sealed.key, "--json");
+      const facts = JSON.parse(out) as { sealed: boolean; text: string };
+      const verdict = JSON.stringify(await verdictOf({ evidence, key: sealed.key }));
+      const warnings = [facts.text, verdict].map((each) => each.includes("The file has no seal."));
+      expect([code, facts.sealed, warnings]).toEqual([0, isSealed, [!isSealed, !isSealed]]);
+    }
+  });
+
+  test.each([
+    [3, "3.1"],
+    [4, '{"pay":240,"python":3.1}'],
+  ])("does not pass with the string of entry %d as the value %s", async (sequence, words) => {
+    const file = await withoutSeal(sealed.complete["unusual/strings"] ?? "", sealed.key);
+    const parsed = { contextId: "unusual/strings", sequence, path: ["content", null] };
+    for (const citation of [{ words }, { quotes: [parsed], between: "" }]) {
+      const forged = await withReading(file, sealed.key, (reading) =>
+        withTexts(
+          reading,
+          Array.from(textsOf(reading.messages), (each) =>
+            each.sequence === sequence ? citation : each.text,
+          ),
+        ),
+      );
+      expect((await verify(forged, "--key", sealed.key)).code).toBe(3);
+    }
   });
 });
 
@@ -321,7 +380,7 @@ describe("an extract", () => {
     [
       "without a disclosed message",
       (all) => all.slice(0, 1),
-      0,
+      3,
       "Not on the page, in unusual/refund@2: assistant text",
     ],
   ])("that an operator has sealed %s is compared with its entries", async (_, edit, code, sentence) => {

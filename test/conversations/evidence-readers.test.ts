@@ -29,10 +29,12 @@ function withEachText(change: (text: string) => string): (reading: Reading) => R
     );
 }
 
-function withFurtherMessage(reading: Reading): Reading {
-  const parts = [{ kind: "text", name: "", failed: false, text: "Overlooked until now." }];
-  const further = reading.messages.slice(-1).map((last) => ({ ...last, parts }));
-  return { ...reading, messages: [...reading.messages, ...further] };
+function withFurther(kind: string): (reading: Reading) => Reading {
+  const parts = [{ kind, name: "", failed: false, text: "Overlooked until now." }];
+  return (reading) => {
+    const further = reading.messages.slice(-1).map((last) => ({ ...last, parts }));
+    return { ...reading, messages: [...reading.messages, ...further] };
+  };
 }
 
 function failing(): never {
@@ -58,6 +60,8 @@ describe.each([
       (each) => ({ ...each, messages: each.messages.map((message) => ({ ...message, role: "prompt" })) }),
       "prompt",
     ],
+    ["find a message more", withFurther("text"), "Overlooked"],
+    ["find a call more", withFurther("call"), "Overlooked"],
     ["find no conversation", () => undefined, "finds no conversation"],
     ["fail", failing, "cannot read the records: unknown shape"],
   ])("exits with 3 once the readers %s, and names it", async (_name, change, words) => {
@@ -72,8 +76,8 @@ describe.each([
     expect((await verify(file.replace("<h1>", "<h1>Paid. "), "--key", key)).code).toBe(1);
   });
 
-  test("is verified once the readers find more only if it is sealed", async () => {
-    changeReaders(withFurtherMessage);
+  test("is verified once the readers find a notice more only if it is sealed", async () => {
+    changeReaders(withFurther("notice"));
     expect(await verify(file, "--key", key)).toMatchObject({
       code: isSealed ? 0 : 3,
       out: expect.stringMatching(/^- Not on the page, .*Overlooked/m),
@@ -127,7 +131,7 @@ test("a file of 0.4.0 is verified even if the readers fail", async () => {
 test("each kind of file is verified once the readers spell its values differently", async () => {
   const [file = "", extract = ""] = [sealed.complete["unusual/values"], sealed.extracts?.["unusual/values"]];
   const files = [file, extract, await withoutSeal(file, sealed.key)];
-  changeReaders(withEachText((text) => text.replace(/"price": ?19\.90?/, '\n"price" : 19.900')));
+  changeReaders(withEachText((text) => text.replace('"price":19.9', '\n"price" : 19.900')));
   for (const each of files)
     expect(await verify(each, "--key", sealed.key)).toMatchObject({
       code: 0,
@@ -135,4 +139,20 @@ test("each kind of file is verified once the readers spell its values differentl
     });
   changeReaders(withEachText((text) => text.replace("19.9", "19.91")));
   for (const each of files) expect((await verify(each, "--key", sealed.key)).code).toBe(3);
+});
+
+test("a file of 0.7.0 is verified once the readers keep the arguments of a call as they were sent", async () => {
+  const file = released.complete["openai-agents/garden"] ?? "";
+  changeReaders((reading) =>
+    withTexts(
+      reading,
+      Array.from(textsOf(reading.messages), ({ kind, text }) =>
+        kind === "call" ? text.replaceAll('":', '": ') : text,
+      ),
+    ),
+  );
+  expect(await verify(file, "--key", released.key)).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('": '),
+  });
 });

@@ -1,9 +1,12 @@
 /** Which texts of a file are another spelling of what today's readers give. */
 
+import { create } from "@bufbuild/protobuf";
 import { expect, test } from "bun:test";
 import type { Citation } from "../../src/answers/evidence/citation.ts";
 import { compare } from "../../src/answers/evidence/compare.ts";
 import { type Reading, type ReadingMessage, withTexts } from "../../src/answers/evidence/reading.ts";
+import type { Step } from "../../src/answers/evidence/values.ts";
+import { EntrySchema } from "../../src/gen/converge/context/v1/context_pb.ts";
 
 const place = { contextId: "chat", sequence: 1 };
 
@@ -17,14 +20,21 @@ function readingOf(...messages: ReadingMessage[]): Reading {
   return { ...head, members: [], missing: [], messages };
 }
 
+function quoteOf(sequence: number, ...path: Step[]): Citation {
+  return { quotes: [{ ...place, sequence, path }], between: "" };
+}
+
+/** `stored` is the JSON of a value in the text's entry. */
 function isSame(
   kind: string,
   listed: string,
   today: string,
-  citation: Citation = { words: listed },
+  citation = quoteOf(1),
+  stored = "null",
 ): boolean {
   const reading = readingOf(messageOf(kind, listed));
-  const found = { reading: readingOf(messageOf(kind, today)) };
+  const entry = create(EntrySchema, { sequence: 1n, payload: Buffer.from(`{"value":${stored}}`) });
+  const found = { reading: readingOf(messageOf(kind, today)), disclosed: new Map([["chat", [entry]]]) };
   return compare(reading, withTexts(reading, [citation]), found).differences.length === 0;
 }
 
@@ -37,7 +47,7 @@ test.each([
   ['{"id":12345678901234567890}', '{"id": 12345678901234567890.0}'],
   ['{"at":"2027-01-08T10:00:00.000Z"}', '{"at":"2027-01-08 10:00:00+00:00"}'],
 ])("the result %s is the same as %s", (listed, today) => {
-  expect(isSame("result", listed, today)).toBe(true);
+  expect(isSame("result", listed, today, quoteOf(1), today)).toBe(true);
 });
 
 test.each([
@@ -49,24 +59,39 @@ test.each([
   ['{"id":12345678901234567000}', '{"id":12345678901234567890}'],
   ["0.1", "0.10000000000000000555"],
   ['{"at":"2027-01-07T23:00:00-01:00"}', '{"at":"2027-01-08T00:00:00Z"}'],
-  ["24000e-2", "240"],
+  ['{"amount":240}', '{"amount":940,"amount":240}'],
   ['{"amount":940,"amount":240}', '{"amount":240}'],
 ])("the result %s is not the same as %s", (listed, today) => {
   expect(isSame("result", listed, today)).toBe(false);
 });
 
-test("a text may have any spelling that its own entry has", () => {
-  const quoteOf = (sequence: number): Citation => ({
-    quotes: [{ ...place, sequence, path: [] }],
-    between: "",
-  });
-  expect(isSame("result", "19.90", "19.9", quoteOf(1))).toBe(true);
-  expect(isSame("result", "2027-01-08T10:00:00+00:00", "2027-01-08T10:00:00Z", quoteOf(1))).toBe(true);
-  expect(isSame("result", "19.90", "19.9", quoteOf(2))).toBe(false);
+test("a text may have any spelling that its own entry has, and no other", () => {
+  expect(isSame("result", "19.90", "19.9")).toBe(true);
+  expect(isSame("result", "2027-01-08T10:00:00+00:00", "2027-01-08T10:00:00Z")).toBe(true);
+  for (const citation of [quoteOf(2), quoteOf(1, "value", null), { words: "19.9" }])
+    expect(isSame("result", "19.9", "19.90", citation)).toBe(false);
 });
 
-test("in a message, JSON is a value, and a number is a wording", () => {
-  expect(isSame("text", '{"price":19.9}', '{"price": 19.90}')).toBe(true);
+test.each([
+  ["result", "3.1", "3.10"],
+  ["result", "123400000", "1234e05"],
+  ["data", '{"python":3.1}', '{"python": 3.10}'],
+  ["call", "3.1", "3.10"],
+])("a %s is not %s if its entry has the string %s", (kind, listed, today) => {
+  expect(isSame(kind, listed, today, quoteOf(1), JSON.stringify(today))).toBe(false);
+});
+
+test("the arguments of a call are JSON, also within a string or where they are repeated", () => {
+  const [listed, today] = ['{"price":19.9}', '{"price": 19.90}'];
+  const isSameWith = (citation: Citation, text = listed): boolean =>
+    isSame("call", text, today, citation, JSON.stringify(today));
+  expect([quoteOf(1, "value", null), quoteOf(2)].map((each) => isSameWith(each))).toEqual([true, true]);
+  expect(isSameWith({ words: listed })).toBe(false);
+  expect(isSameWith(quoteOf(2), '{"price":1990e-2}')).toBe(false);
+});
+
+test("in a message, JSON and numbers are wordings", () => {
+  expect(isSame("text", '{"price":19.9}', '{"price": 19.90}')).toBe(false);
   expect(isSame("text", "1.1", "1.10")).toBe(false);
 });
 
@@ -74,7 +99,7 @@ test("an answer is the same as its steps, unless one of them has facts of its ow
   const whole = readingOf(messageOf("text", "Let me see.", "Done."));
   const differencesWith = (change: Partial<ReadingMessage>): readonly string[] => {
     const steps = [messageOf("text", "Let me see."), { ...messageOf("text", "Done."), ...change }];
-    return compare(whole, undefined, { reading: readingOf(...steps) }).differences;
+    return compare(whole, undefined, { reading: readingOf(...steps), disclosed: new Map() }).differences;
   };
   expect(differencesWith({})).toEqual([]);
   for (const change of [{ role: "user" }, { timeS: 10 }, { sequence: 2 }, { marks: ["removed"] }])

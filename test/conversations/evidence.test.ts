@@ -154,19 +154,29 @@ describe("verify notices", () => {
     expect((await check(file)).err).toContain("lacks entry 2");
   });
 
+  test("erased contents that are put back, with or without the seal", async () => {
+    await say("restored", "one");
+    await say("restored", "two");
+    const [before] = parseConversationFile((await prove("restored")).out).contexts;
+    await client.erase("restored", 2);
+    const withGap = (await prove("restored")).out;
+    for (const file of [withGap, await withoutSeal(withGap, key)])
+      expect(await check(withEntries(file, (all) => all.with(1, before?.entries[1] as EntryLine)))).toEqual({
+        code: 1,
+        out: "",
+        err: expect.stringContaining("has the contents of entry 2, which is erased"),
+      });
+  });
+
   test("contexts that are not those of the seal", async () => {
     await say("grows", "one");
     await say("grows", "two");
     const file = (await prove("grows")).out;
     await say("grows", "three");
-    await client.erase("grows", 2);
-    const withGap = (await prove("grows")).out;
-    const [before, after] = [file, withGap].map((each) => parseConversationFile(each).contexts);
-    const longer = edited(file, () => after ?? []);
-    const restored = withEntries(withGap, (all) => all.with(1, before?.[0]?.entries[1] as EntryLine));
+    const { contexts } = parseConversationFile((await prove("grows")).out);
+    const longer = edited(file, () => contexts);
     for (const forged of [
       await withReading(longer, key, (reading) => reading),
-      restored,
       edited(traces, (all) => all.slice(0, -1)),
       chat.replace(/^page \d+$/m, "page 999"),
     ])

@@ -1,5 +1,6 @@
 /**
- * Tells whether a later reading only adds to an earlier one, or contradicts it.
+ * Tells whether a later reading only adds facts and notices to an earlier one. A further message is no such addition: the operator
+ * may have left it out.
  *
  * @module
  */
@@ -18,8 +19,8 @@ import {
 const addedMarks: ReadonlySet<string> = new Set(["history", "rewritten", ...endingMarks]);
 
 /**
- * True if all that `listed` says still holds, in its order. `later` may have further messages, parts and results, a value where
- * `listed` has none, and other notices.
+ * True if all that `listed` says still holds, in its order. `later` may have a user, a model or a time where `listed` has none,
+ * and other notices, but no further text, call, result or gap.
  */
 export function isExtendedBy(listed: Reading, later: Reading): boolean {
   const partsOf = ({ members }: Reading): string =>
@@ -28,17 +29,34 @@ export function isExtendedBy(listed: Reading, later: Reading): boolean {
     isKept(listed.user, later.user) &&
     listed.lacksBeginning === later.lacksBeginning &&
     partsOf(listed) === partsOf(later) &&
+    contentsCountOf(listed) === contentsCountOf(later) &&
     later.missing.every((contextId) => listed.missing.includes(contextId)) &&
     isSubsequence(withAnswersInParts(withStopsOf(later, listed)), withAnswersInParts(later), isMessageKept)
   );
 }
 
-/** For an extract: true if the only differences are further texts in `later`. */
+/** For an extract: true if the only differences are further notices in `later`. */
 export function isExtractExtendedBy(original: Reading, later: Reading): boolean {
   const listed = withStopsOf(later, original);
   const keys = new Set(statementsOf(listed).map(({ key }) => key));
-  const further = statementsOf(later).filter(({ key, isStock }) => !isStock && !keys.has(key));
+  const messages = later.messages.map((each) => ({
+    ...each,
+    parts: each.parts.filter(({ kind }) => kind === "notice"),
+  }));
+  const further = statementsOf({ ...later, messages }).filter(
+    ({ key, isStock }) => !isStock && !keys.has(key),
+  );
   return extractDifferencesOf(listed, later).length === further.length;
+}
+
+/** Counts the parts that are no notices, the results of calls, and the texts of both that are no stand-ins. */
+function contentsCountOf({ messages }: Reading): number {
+  return messages
+    .flatMap(({ parts }) => parts.filter((part) => part.kind !== "notice" && saysSomething(part)))
+    .flatMap(({ kind, text, result }) =>
+      kind === "call" && typeof result === "object" ? [text, result.text] : text,
+    )
+    .reduce((count, text) => count + (isStockPhrase(text) ? 1 : 2), 0);
 }
 
 /** Earlier readers call a stop by the user a failure. That it was a stop adds to the error that they quote. */

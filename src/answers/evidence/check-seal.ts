@@ -42,16 +42,10 @@ export async function checkReadingSeal(
   const trees = contexts.map(({ entries, root, withheld }) => sealedTreeOf(entries.length, root, withheld));
   if (
     sealed.version !== version ||
-    JSON.stringify(isExtract ? head.extract?.trees : head.trees) !== JSON.stringify(trees) ||
-    contexts.some(disclosesErased)
+    JSON.stringify(isExtract ? head.extract?.trees : head.trees) !== JSON.stringify(trees)
   )
     throw unsealed("is of other contexts, other withheld entries or another version", subject);
   return { head, sealers };
-}
-
-/** Whoever has the contents of an erased entry could put them back, under the same root. */
-function disclosesErased({ entries, erasures, withheld }: ProvenContext): boolean {
-  return entries.some(({ erased }, at) => !erased && erasures[at] !== undefined && !withheld.has(at + 1));
 }
 
 /** For a file without a seal on its reading. With other names, anybody could turn an answer into a question, or change the user. */

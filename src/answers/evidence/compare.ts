@@ -12,19 +12,20 @@ import { isExtendedBy, isExtractExtendedBy } from "./additions.ts";
 import type { Citation } from "./citation.ts";
 import { uncitedTextsOf } from "./cite.ts";
 import { differencesOf, extractDifferencesOf } from "./differences.ts";
-import { disclosedOf, type ProvenContext } from "./open.ts";
+import { type Disclosed, disclosedOf, type ProvenContext } from "./open.ts";
 import { readDisclosed } from "./read-disclosed.ts";
 import { type Reading, textsOf } from "./reading.ts";
 import { withSameSpellings, withWholeAnswers } from "./spellings.ts";
 
-/** Today's reading, or a sentence that says why there is none. */
+/** Today's reading with its entries, or a sentence that says why there is none. */
 export type Today =
-  { readonly reading: Reading } | { readonly reading?: undefined; readonly failure: string };
+  | { readonly reading: Reading; readonly disclosed: Disclosed }
+  | { readonly reading?: undefined; readonly failure: string };
 
 export interface Comparison {
   /** A sentence for each way in which today's readers disagree with the file. */
   readonly differences: readonly string[];
-  /** True if all that the file says still holds. That also goes for a file from which somebody has taken messages. */
+  /** True if all that the file says still holds, and it lacks at most facts and notices. Somebody may have taken those out. */
   readonly onlyAdds: boolean;
 }
 
@@ -35,13 +36,16 @@ export async function readToday(
   contexts: readonly ProvenContext[],
   { withEarlierWordings, attributeNames = [], extract }: Partial<Reading<unknown>>,
 ): Promise<Today> {
+  const disclosed = disclosedOf(contexts);
   try {
-    const read = await readDisclosed(disclosedOf(contexts), {
+    const read = await readDisclosed(disclosed, {
       withEarlierWordings,
       attributeNames: nameTableOf(attributeNames),
       isExtract: extract !== undefined,
     });
-    return read ?? { failure: "This version finds no conversation in the records." };
+    return read === undefined
+      ? { failure: "This version finds no conversation in the records." }
+      : { reading: read.reading, disclosed };
   } catch (error) {
     return { failure: `This version cannot read the records: ${asError(error).message}.` };
   }
@@ -55,7 +59,7 @@ export function compare(reading: Reading, cited: Reading<Citation> | undefined, 
       ? [differencesOf, isExtendedBy]
       : [extractDifferencesOf, isExtractExtendedBy];
   if (differ(reading, today.reading).length === 0) return agreement;
-  const [listed, found] = withSameSpellings(reading, cited, today.reading);
+  const [listed, found] = withSameSpellings(reading, cited, today);
   const differences = differ(listed, found);
   if (differences.length === 0 || differ(listed, withWholeAnswers(found)).length === 0) return agreement;
   if (isExtended(listed, found)) return { differences, onlyAdds: true };

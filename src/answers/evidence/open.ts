@@ -83,17 +83,20 @@ function openContext({ evidence, entries: lines, proven }: SignedContext, hasher
   if (!sameBytes(frontierRoot(hasher.extend(emptyFrontier, leaves, "rfc6962"), "rfc6962", hasher), root))
     throw mismatch("entries", contextId, "was signed with other entries, or with another order");
   const erasures = erasuresOf(entries);
+  const withheld = new Set(lines.flatMap((line, index) => ("withheld" in line ? index + 1 : [])));
   for (const [index, entry] of entries.entries()) {
+    const erasure = erasures[index];
+    // Whoever has the contents of an erased entry could put them back, under the same root.
+    if (erasure !== undefined && entry.erased === undefined && !withheld.has(index + 1))
+      throw mismatch("erasure", contextId, `has the contents of entry ${index + 1}, which is erased`);
     if (entry.erased === undefined) continue;
     // Anybody can replace an entry with its hash.
-    const erasure = erasures[index];
     if (erasure === undefined)
       throw mismatch("erasure", contextId, `lacks entry ${index + 1}, and has no record of its erasure`);
     // The only proven time for a gap, which places it among the messages of other contexts.
     entry.appendedAtNs = erasure.lastAtNs;
   }
   const signatures = parseNote(parseEvidence(evidence).checkpoint).signatures.map(signerName);
-  const withheld = new Set(lines.flatMap((line, index) => ("withheld" in line ? index + 1 : [])));
   return { contextId, proven, root, signatures, entries, withheld, erasures };
 }
 

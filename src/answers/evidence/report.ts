@@ -19,15 +19,14 @@ export interface Report {
 
 const pageWords = {
   same: ["", "The page that the file shows in a browser says the same."],
-  differs: [
-    "The file's page differs. ",
-    "It was edited or saved again by a program, or it has a text that is not in the records.",
-  ],
+  differs: ["The file's page differs. ", "It was edited or saved again by a program."],
   later: [
     "The file's page is not checked. ",
     "A later version has sealed and drawn it, so check it with a newer version.",
   ],
 } as const;
+const unsealedWords =
+  "Versions up to 0.7.0 made such files, and anybody can remove the seal of a later one. So nothing confirms that the file still has the parts which no record names, or the operator's attribute names, which decide how traces are read. If that matters, ask for a new file.";
 const differencesShownMax = 50;
 
 /** `trustsStamps` if the authority of each timestamp was checked. Of witnesses and stamps only what holds for every context counts. */
@@ -56,6 +55,7 @@ export function reportOf(
       `Each record below was signed with your key (${[...signers].join(", ")}).`,
     ),
     comparisonOf(verified),
+    sealers.length === 0 && element("p", element("b", "The file has no seal. "), unsealedWords),
     caveatsOf(verified, extractWords),
     words.shown.map((sentence) => element("p", `Also checked: ${sentence}.`)),
   );
@@ -95,5 +95,5 @@ function disagreementOf({ version, sealers, isDisputed, reading }: VerifiedConve
     return "The page is the one that the operator has sealed, and it is shown below. But this version reads its records differently, so ask for a new file. Only the seal vouches for:";
   if (sealers.length > 0)
     return "The page is the one that the operator has sealed. But this version reads its records differently, so rely on the conversation below, or ask for a new file. Only the seal vouches for:";
-  return "The page has no seal, and this version reads the records differently. So nothing confirms the page's texts, authors, order, cuts, events or names. Either the version that made the file read the records in another way, or somebody has edited the page. Rely only on the conversation below. The differences:";
+  return "This version reads the records differently, and without a seal nothing confirms the page's texts, authors, order, cuts, events or names. Either the version that made the file read the records in another way, or somebody has edited the page. Rely only on the conversation below. The differences:";
 }

@@ -1,12 +1,14 @@
 /**
  * Readers may spell one value in several ways: `19.9` or `19.90`, JSON with or without blanks, a time with `Z` or `+00:00`, an
- * answer as a whole or in its steps.
+ * answer as a whole or in its steps. A stored string is text, and has no other spelling: `"3.10"` may be a version.
  *
  * @module
  */
 
 import { digitsOf, parseWrittenNumbers } from "../../core/exact-json.ts";
+import { scanJson } from "../../core/json-scan.ts";
 import type { Citation } from "./citation.ts";
+import type { Disclosed } from "./open.ts";
 import {
   type PlacedText,
   placeText,
@@ -15,34 +17,40 @@ import {
   textsOf,
   withTexts,
 } from "./reading.ts";
-import { isContainer, parsedJson } from "./values.ts";
+import { ContextValues, isContainer, parsedJson, walk } from "./values.ts";
 
-/** In other kinds of parts, `1.10` or a time is a person's wording. */
+/** In other kinds of parts, `1.10`, a time or JSON is somebody's wording. */
 const valueKinds: ReadonlySet<string> = new Set(["call", "result", "data"]);
 const time = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)?$/;
 
 /**
- * Returns both readings with one spelling for each value. A text of `listed` stays as it is if anybody could have chosen its spelling,
- * because `24000e-2` or a member that stands twice would mislead.
+ * Returns both readings with one spelling for each value of an entry. A text of `listed` stays as it is if a forger could have chosen
+ * its spelling, because `24000e-2` would mislead. Without `cited`, a released reader has just given `listed`.
  */
 export function withSameSpellings(
   listed: Reading,
   cited: Reading<Citation> | undefined,
-  today: Reading,
+  today: { readonly reading: Reading; readonly disclosed: Disclosed },
 ): [listed: Reading, today: Reading] {
-  const spellings = new Map<string, string>();
-  const respelled = (placed: PlacedText): string => {
-    const key = valueKeyOf(placed);
-    return key === undefined ? placed.text : spellings.getOrInsert(key, placed.text);
-  };
-  const found = [...textsOf(today.messages)];
-  const derived = new Set(found.map(({ text }) => text));
-  const isWholeValue = Array.from(textsOf(cited?.messages ?? []), quotesOwnEntry);
-  const todays = found.map(respelled);
-  const own = Array.from(textsOf(listed.messages), (each, at) =>
-    derived.has(each.text) || isWholeValue[at] === true || isCompact(each.text) ? respelled(each) : each.text,
+  const found = [...textsOf(today.reading.messages)];
+  const strings = storedStringsAmong(
+    found.filter((each) => valueKeyOf(each) !== undefined && !isArguments(each)),
+    today.disclosed,
   );
-  return [withTexts(listed, own), withTexts(today, todays)];
+  const spellings = new Map<string, string>();
+  const todays = found.map((each) => {
+    const key = strings.has(each) ? undefined : valueKeyOf(each);
+    return key === undefined ? each.text : spellings.getOrInsert(key, each.text);
+  });
+  const exactKeyOf = (each: PlacedText): string => `${placeText(each)} ${each.kind} ${each.text}`;
+  const derived = new Map(found.map((each, at) => [exactKeyOf(each), todays[at]]));
+  const citations = Array.from(textsOf(cited?.messages ?? []), ({ text }) => text);
+  const own = Array.from(textsOf(listed.messages), (each, at) => {
+    const citation = citations[at];
+    const key = citation === undefined || quotesValue(each, citation) ? valueKeyOf(each) : undefined;
+    return derived.get(exactKeyOf(each)) ?? (key && spellings.get(key)) ?? each.text;
+  });
+  return [withTexts(listed, own), withTexts(today.reading, todays)];
 }
 
 /** Joins the steps of an answer that differ in nothing but their parts. */
@@ -61,21 +69,39 @@ export function withWholeAnswers(reading: Reading): Reading {
   return { ...reading, messages };
 }
 
-function quotesOwnEntry({ text, ...place }: PlacedText<Citation>): boolean {
-  const [quote, ...others] = "quotes" in text ? text.quotes : [];
-  return quote !== undefined && others.length === 0 && placeText(quote) === placeText(place);
+/** Returns the texts that their own entries have as strings. */
+function storedStringsAmong(texts: readonly PlacedText[], disclosed: Disclosed): Set<PlacedText> {
+  const contexts = new Map(Array.from(disclosed, ([id, entries]) => [id, new ContextValues(entries)]));
+  const stored = Array.from(Map.groupBy(texts, placeText).values(), (own) => {
+    const [{ contextId, sequence }] = own as [PlacedText];
+    const values = new Set<unknown>();
+    walk(contexts.get(contextId)?.valueAt(sequence), (value) => values.add(value));
+    return own.filter(({ text }) => values.has(text));
+  });
+  return new Set(stored.flat());
 }
 
-function isCompact(text: string): boolean {
-  return JSON.stringify(parsedJson(text)) === text;
+/** Providers send the JSON of a call's arguments within a string. */
+function isArguments({ kind, text }: PlacedText): boolean {
+  return kind === "call" && isContainer(parsedJson(text));
 }
 
-/** Equal for all spellings of a value; undefined for a text that is no value. */
-function valueKeyOf({ kind, text }: PlacedText): string | undefined {
-  const parsed = parsedJson(text);
-  if (!valueKinds.has(kind) && !isContainer(parsed)) return undefined;
-  if (parsed !== undefined) return JSON.stringify(parseWrittenNumbers(text), (_, value) => plainOf(value));
-  return time.test(text) ? timeKeyOf(text) : undefined;
+/** Tells if a text is a whole value of its own entry, and no string that was parsed. Arguments may be cited where they are repeated. */
+function quotesValue(placed: PlacedText, citation: Citation): boolean {
+  const [quote, ...others] = "quotes" in citation ? citation.quotes : [];
+  if (quote === undefined || others.length > 0) return false;
+  if (isArguments(placed) && JSON.stringify(parsedJson(placed.text)) === placed.text) return true;
+  return placeText(quote) === placeText(placed) && quote.path.at(-1) !== null;
+}
+
+/** Equal for all spellings of a value in one entry; undefined for a text that is no value, such as JSON with a member twice. */
+function valueKeyOf(placed: PlacedText): string | undefined {
+  const { kind, text } = placed;
+  if (!valueKinds.has(kind)) return undefined;
+  const head = `${placeText(placed)} ${kind}`;
+  if (parsedJson(text) === undefined) return time.test(text) ? `${head} ${timeKeyOf(text)}` : undefined;
+  const json = JSON.stringify(parseWrittenNumbers(text), (_, value) => plainOf(value));
+  return scanJson(json, Infinity).values === scanJson(text, Infinity).values ? `${head} ${json}` : undefined;
 }
 
 function plainOf(value: unknown): unknown {
