@@ -65,11 +65,13 @@ export class HiddenTraces {
 
   #piecesOfDeletedBlocks(): Buffer[] {
     const kept = new Set(queryOnce(this.#db, "SELECT position FROM heap").flat().map(Number));
-    return [...this.#blocks].flatMap(([position, wires]) =>
+    const pieces = [...this.#blocks].flatMap(([position, wires]) =>
       Array.from({ length: kept.has(position) ? 0 : wires.length / pieceBytes }, (_, index) =>
         wires.subarray(pieceBytes * index, pieceBytes * (index + 1)),
       ),
     );
+    // A short block may keep its spaces as they are, and the schema's text has such runs too.
+    return pieces.filter((piece) => piece.some((byte) => byte !== 0x20));
   }
 
   /** One hash alone would be found by chance, so entries without an id are left to `#indexRows`. */

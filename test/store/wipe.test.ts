@@ -20,7 +20,9 @@ import { temporaryDirectory } from "./temporary-directory.ts";
 import { canMount, mountTmpfs } from "./tmpfs.ts";
 
 const isLong = process.env["CONVERGE_LEDGER_TEST_LONG"] === "1";
-const seeds = Array.from({ length: isLong ? 8 : 1 }, (_, index) => index + 1);
+/** In a new file, only some seeds leave plain text behind. Which ones depends on the sizes of compressed blocks. */
+const plainTextSeed = 4;
+const seeds = Array.from({ length: isLong ? 8 : 1 }, (_, index) => plainTextSeed + index);
 const timeoutMs = sizedLimitMs(300_000);
 
 async function openStore(directory: string) {
@@ -75,8 +77,8 @@ describe("a wipe", () => {
         open.writer.erase(ledger.erase(share));
         if (share === 0.4) {
           open.wal.drain("TRUNCATE");
-          // In a new file, only some seeds leave plain text behind.
-          if (kind === "released" || seed === 1) expect(ledger.traces(directory.path)).not.toEqual([]);
+          if (kind === "released" || seed === plainTextSeed)
+            expect(ledger.traces(directory.path)).not.toEqual([]);
           expect(hidden.count(directory.path).pointers).toBeGreaterThan(0);
         }
         // As another program might, so that the wipe does not learn which pages were written.
