@@ -31,6 +31,8 @@ const settings = {
   "grpc.max_send_message_length": -1,
   // A second by default, for which tests of restarts would wait under full load.
   "grpc.initial_reconnect_backoff_ms": 100,
+  // grpc-js gives an IP address to Node as the name of the server, which Node refuses.
+  ...(ca !== undefined && { "grpc.ssl_target_name_override": "localhost" }),
 };
 const plain = new grpc.Client(address, credentials, settings);
 const gzipping = new grpc.Client(address, credentials, {

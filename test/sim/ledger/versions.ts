@@ -28,6 +28,7 @@ const modules: readonly string[] = [
   "src/cluster/peers/codec.ts",
   "src/cluster/peers/hello.ts",
   "src/cluster/peers/peers.ts",
+  "src/cluster/peers/silence-detector.ts",
   "src/cluster/replication/gossip-view.ts",
   "src/cluster/replication/placed-copies.ts",
   "src/cluster/replication/replication.ts",

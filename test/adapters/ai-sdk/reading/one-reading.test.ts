@@ -11,7 +11,7 @@ import { sized } from "../../../support/sized.ts";
 import { type ChatRequest, chatPlans, requestsOf } from "./random-chats.ts";
 
 const numRuns = sized(30, 1500);
-const draws = fc.iterator(fc.nat(1000));
+const draws = fc.iterator(fc.nat(1000), { minLength: Infinity });
 
 /** Returns a whole number below its argument. */
 type Draw = (below: number) => number;
