@@ -117,5 +117,8 @@ test("a user's erasure is incomplete while a node is down, also if no list has t
     await client.eraseUser("7", { prefix: "chats/" }).catch(String);
     return (await client.describe("chats/7")).latestSequence > 1n;
   });
-  expect(await client.eraseUser("7", { prefix: "chats/" }).catch(String)).toContain("node c did not answer");
+  // An attempt that began before the node was found dead adds a gap of its own.
+  const gaps = expect.arrayContaining([expect.stringContaining("node c did not answer")]);
+  const failure: unknown = await client.eraseUser("7", { prefix: "chats/" }).catch((error: unknown) => error);
+  expect(failure).toMatchObject({ report: { complete: false, gaps } });
 });
