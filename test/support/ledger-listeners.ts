@@ -22,6 +22,10 @@ import { ConnectionBound } from "../../src/api/rpc/http/connection-bound.ts";
 import { startHttpListener } from "../../src/api/rpc/http/listener.ts";
 import type { Tls } from "../../src/api/rpc/listeners.ts";
 import type { CompressAnswers } from "../../src/api/rpc/compression.ts";
+import type { HandlerContext } from "@connectrpc/connect";
+import { passOf } from "../../src/api/rpc/guard.ts";
+import { AccessService } from "../../src/gen/converge/ledger/v1/access_pb.ts";
+import { scopeText } from "../../src/record/access/scopes.ts";
 import type { Check } from "../../src/api/rpc/health-service.ts";
 import { answerBudget, type ByteBudget, requestBudget } from "../../src/api/rpc/byte-budget.ts";
 import { createRpcHandlers, type MethodHandler, type Served } from "../../src/api/rpc/router.ts";
@@ -58,6 +62,16 @@ export interface Listening extends LedgerWorld, AsyncDisposable {
   /** Calls back those who wait for a change of readiness. */
   changed(): void;
 }
+
+/** The part of AccessService that commands ask before they write. */
+const ownRights = {
+  service: AccessService,
+  implementation: {
+    whoAmI: (_: unknown, context: HandlerContext) => ({
+      scopes: passOf(context).caller.scopes.map(scopeText),
+    }),
+  },
+} as unknown as Served;
 
 /** Starts both listeners over a new ledger; the same seed gives the same ids. */
 export async function startListeners(
@@ -136,7 +150,7 @@ export async function startListeners(
     attributes,
     searcher,
     walker,
-    services: [...services(world.ledger, draining), discoveryOf(discovery)],
+    services: [...services(world.ledger, draining), discoveryOf(discovery), ownRights],
     metrics,
     readiness,
     shutdown,

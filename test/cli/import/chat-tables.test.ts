@@ -6,14 +6,14 @@ import { rowTimeOf } from "../../../src/cli/import/tables/row-time.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { plainFactsOf, messagesIn } from "../../../src/readers/formats/plain/reader.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
-import { startListenersWithRights } from "./listeners.ts";
+import { startListeners } from "../../support/ledger-listeners.ts";
 import { memoryIo } from "../../support/memory-io.ts";
 import { clientTools } from "../client-tools.ts";
 import { exchanges } from "./scripts.ts";
 
 const held = new AsyncDisposableStack();
 const folder = held.use(temporaryDirectory()).path;
-const url = `http://127.0.0.1:${held.use(await startListenersWithRights()).httpPort}`;
+const url = `http://127.0.0.1:${held.use(await startListeners()).httpPort}`;
 const client = createLedgerClient({ url });
 afterAll(() => held.disposeAsync());
 

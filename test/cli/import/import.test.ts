@@ -6,8 +6,7 @@ import { LedgerSessionStore } from "../../../src/adapters/claude-agent/index.ts"
 import { runCli } from "../../../src/cli/cli.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
 import { limits } from "../../../src/core/limits.ts";
-import type { Listening } from "../../support/ledger-listeners.ts";
-import { startListenersWithRights } from "./listeners.ts";
+import { type Listening, startListeners } from "../../support/ledger-listeners.ts";
 import { memoryIo } from "../../support/memory-io.ts";
 import { clientTools } from "../client-tools.ts";
 
@@ -17,7 +16,7 @@ let client: LedgerClient;
 let folder: string;
 
 beforeEach(async () => {
-  server = await startListenersWithRights();
+  server = await startListeners();
   url = `http://127.0.0.1:${server.httpPort}`;
   client = createLedgerClient({ url });
   folder = await mkdtemp(`${tmpdir()}/converge-ledger-import-`);
