@@ -461,6 +461,7 @@ describe.each([
       list?.case === "listServicesResponse" && list.value.service.map(({ name }) => name).sort(),
     ).toEqual([
       "converge.context.v1.ContextService",
+      "converge.ledger.v1.AccessService",
       "converge.ledger.v1.AttributeService",
       "converge.ledger.v1.ConversationService",
       "converge.ledger.v1.DiscoveryService",
