@@ -34,7 +34,7 @@ export function verdictOf(results: readonly TestResult[], differences: readonly 
   const { passed = [], skipped = [], failed = [] } = Object.groupBy(results, ({ outcome }) => outcome);
   const unused = [...differences];
   const use = (test: TestName): boolean => {
-    const index = unused.findIndex((difference) => labelOf(difference) === labelOf(test));
+    const index = unused.findIndex((difference) => names(difference, test));
     if (index >= 0) unused.splice(index, 1);
     return index >= 0;
   };
@@ -44,6 +44,12 @@ export function verdictOf(results: readonly TestResult[], differences: readonly 
   // A skipped test does not tell whether its difference remains.
   for (const test of skipped) use(test);
   return { passed, skipped, allowed, unlisted, outdated: unused };
+}
+
+/** The name of a failed test in Python ends with its cause in brackets, which can have random ids. A difference leaves it out. */
+function names(difference: Difference, test: TestName): boolean {
+  const [listed, label] = [labelOf(difference), labelOf(test)];
+  return label === listed || (test.file.startsWith("test/python/") && label.startsWith(`${listed} (`));
 }
 
 export function isAccepted(verdict: Verdict): boolean {

@@ -15,6 +15,7 @@ import {
 import { temporaryDirectory } from "../store/temporary-directory.ts";
 
 const file = "test/a.test.ts";
+const python = "test/python/a.test.ts";
 const result = (name: string, outcome: TestResult["outcome"]): TestResult => ({ file, name, outcome });
 const listed = (name: string): Difference => ({ file, name, reason: "corrected" });
 const [passes, fails, skips] = [result("p", "passed"), result("f", "failed"), result("s", "skipped")];
@@ -30,6 +31,12 @@ describe("the verdict", () => {
       false,
       [fails],
       [{ ...listed("f"), file: "test/b.test.ts" }],
+    ],
+    [
+      "a failure in Python that is listed without its cause",
+      true,
+      [{ ...result("f (E id 7)", "failed"), file: python }],
+      [{ ...listed("f"), file: python }],
     ],
     ["two failures of one name that is listed once", false, [fails, fails], [listed("f")]],
     ["a listed test that passes", false, [passes], [listed("p")]],
