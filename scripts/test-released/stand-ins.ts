@@ -14,10 +14,14 @@ import { outputOf } from "../steps/run.ts";
  */
 const patchedModules = [
   "src/answers/erasure/conversation-erasures.ts",
-  "src/answers/erasure/late/mark-expiry.ts",
-  "src/answers/erasure/late/mark-follower.ts",
   "src/answers/erasure/server-port.ts",
   "src/core/memory-shares.ts",
+];
+
+/** Like `patchedModules`, for those that have other names in this checkout. */
+const renamedModules = [
+  ["mark-expiry.ts", "marker-expiry.ts", "startMarkerExpiry as startMarkExpiry"],
+  ["mark-follower.ts", "marker-follower.ts", "MarkerFollower as MarkFollower"],
 ];
 
 /** Returns the text of each stand-in by its path in a tree that is still as released. */
@@ -32,6 +36,10 @@ export async function standInsFor(tree: string): Promise<Map<string, string>> {
     ...["src/cli/cli.ts", "src/cli/cli-io.ts", "test/support/ledger-listeners.ts", ...patchedModules].map(
       (path) => [path, `export * from ${own(path)};`] as const,
     ),
+    ...renamedModules.map(([released, current, names]) => {
+      const folder = "src/answers/erasure/late/";
+      return [folder + released, `export { ${names} } from ${own(folder + current)};`] as const;
+    }),
     ["test/support/in-process-server.ts", inProcessServer(tree)],
     ...(await savedTokenHelper(tree)),
     ["scripts/build.ts", `throw new Error("A test tried to build the executable of the release.");`],

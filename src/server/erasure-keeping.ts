@@ -1,4 +1,4 @@
-import { MarkFollower } from "../answers/erasure/late/mark-follower.ts";
+import { MarkerFollower } from "../answers/erasure/late/marker-follower.ts";
 import { ErasureKeeper } from "../record/erasure/erasure-keeper.ts";
 import { startUpkeepJob } from "../record/erasure/upkeep.ts";
 import type { Postgres } from "../record/store/postgres/postgres-store.ts";
@@ -13,7 +13,7 @@ export function keepErasures(server: Foundation, postgres: Postgres): () => Back
   const { local, ledger, clock, notices } = server;
   const { erasures } = local;
   const keeper = new ErasureKeeper({ ...server.ledgerParts, erasures, log: server.log });
-  const marks = MarkFollower.of({ ledger, erasures, attributeNames: server.attributeNames });
+  const marks = MarkerFollower.of({ ledger, erasures, attributeNames: server.attributeNames });
   // An erasure of this server is answered only when the keeper has it.
   erasures.addDerived({ forget: (erased) => keeper.learn(erased().map(({ contextId }) => contextId)) });
   postgres.onErased((contextId) => {

@@ -2,7 +2,7 @@ import type { RecordCharges } from "../record/access/record-charges.ts";
 import { withAttachments } from "../answers/erasure/attachments/eraser.ts";
 import { ConversationErasures } from "../answers/erasure/conversation-erasures.ts";
 import { linkingEraser } from "../answers/erasure/links/linking-eraser.ts";
-import { startMarkExpiry } from "../answers/erasure/late/mark-expiry.ts";
+import { startMarkerExpiry } from "../answers/erasure/late/marker-expiry.ts";
 import type { ServerPortParts } from "../answers/erasure/server-port.ts";
 import { parseIdleRetention, parseRetention, type RetentionRules } from "../core/retention.ts";
 import type { RetentionPeers } from "../record/erasure/retention.ts";
@@ -74,7 +74,7 @@ export function erasureFeature(
             startUpkeep({ local, peers: { ...peers, guard }, rules, clock, notices, overdue, log, shareOf }),
             ...(startKeeping === undefined ? [] : [startKeeping()]),
             startRelisting({ local, peers, clock }),
-            startMarkExpiry({ ledger, erasures, clock, notices }),
+            startMarkerExpiry({ ledger, erasures, clock, notices }),
             warnings.startCheckingEntries(ledger, clock),
             ...startConversationRetention(server, allRules, portParts),
           ]),

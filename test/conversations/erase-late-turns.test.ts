@@ -1,8 +1,8 @@
 /** A trace that began before the erasure of its chat or user does not stay, and nobody else's is lost. */
 
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
-import { MarkStore } from "../../src/answers/erasure/late/mark-store.ts";
-import { RecentMarks } from "../../src/answers/erasure/late/recent-marks.ts";
+import { MarkerStore } from "../../src/answers/erasure/late/marker-store.ts";
+import { RecentMarkers } from "../../src/answers/erasure/late/recent-markers.ts";
 import { attributes } from "../adapters/otel/requests.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
@@ -98,8 +98,8 @@ test("a first turn that arrives between the plan and the marks is erased", async
   const shop = newShop();
   await shop.store("7", "mine", "u1");
   const turn = spanOf("mine", { chat: "7" });
-  using add = spyOn(MarkStore.prototype, "add");
-  add.mockImplementationOnce(async function (this: MarkStore, ...call) {
+  using add = spyOn(MarkerStore.prototype, "add");
+  add.mockImplementationOnce(async function (this: MarkerStore, ...call) {
     await shop.export(turn);
     await this.add(...call);
   });
@@ -110,8 +110,8 @@ test("a first turn that arrives between the plan and the marks is erased", async
 test("so is the first trace of a user who had no chat", async () => {
   const shop = newShop();
   const turns = [spanOf("inchat", { chat: "7", user: "u1" }), spanOf("alone", { user: "u1" })];
-  using add = spyOn(MarkStore.prototype, "add");
-  add.mockImplementationOnce(async function (this: MarkStore, ...call) {
+  using add = spyOn(MarkerStore.prototype, "add");
+  add.mockImplementationOnce(async function (this: MarkerStore, ...call) {
     await shop.export(...turns);
     await this.add(...call);
   });
@@ -337,7 +337,7 @@ test("a later turn stays in a batch that is late for another user", async () => 
 test("a later turn costs no pass over the erased chats of its id", async () => {
   const shop = await shopWithChat();
   await shop.forget("u1");
-  using chatsOf = spyOn(RecentMarks.prototype, "chatsOf");
+  using chatsOf = spyOn(RecentMarkers.prototype, "chatsOf");
   await shop.export(spanOf("later", { chat: "7" }));
   expect(chatsOf).not.toHaveBeenCalled();
 });
@@ -345,8 +345,8 @@ test("a later turn costs no pass over the erased chats of its id", async () => {
 test("a turn that begins while its chat is being erased is kept out", async () => {
   const shop = await shopWithChat();
   const turns: TestSpan[] = [];
-  using add = spyOn(MarkStore.prototype, "add");
-  add.mockImplementationOnce(async function (this: MarkStore, ...call) {
+  using add = spyOn(MarkerStore.prototype, "add");
+  add.mockImplementationOnce(async function (this: MarkerStore, ...call) {
     turns.push(spanOf("meanwhile", { chat: "7" }));
     await nextMillisecond();
     await this.add(...call);

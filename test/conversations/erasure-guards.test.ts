@@ -8,8 +8,8 @@ import { ChatUsers } from "../../src/answers/erasure/copies/chat-users.ts";
 import type { Chat } from "../../src/answers/erasure/model/chat.ts";
 import { reportHiddenRecords } from "../../src/answers/erasure/subject/hidden-records.ts";
 import { mentionInKey, mentionInNamespace } from "../../src/answers/erasure/stores/item-owner.ts";
-import { claimOf } from "../../src/answers/erasure/late/claims.ts";
-import type { ErasedChat } from "../../src/answers/erasure/late/recent-marks.ts";
+import { matchOf } from "../../src/answers/erasure/late/matching.ts";
+import type { ErasedChat } from "../../src/answers/erasure/late/recent-markers.ts";
 import type { Erasure, ErasurePort } from "../../src/answers/erasure/model/port.ts";
 import type { ErasureRequest } from "../../src/answers/erasure/model/request.ts";
 import { Stays } from "../../src/answers/erasure/copies/stays.ts";
@@ -141,5 +141,5 @@ test.each([
     partTraces: [],
     cause: { kind: "erasure", id: "1", atMs: 20, by: "", reason: "", scopes, prefix: "", folders: [] },
   };
-  expect(claimOf(chat, id, { contextId: trace, beganMs: 5, users: new Set(), marks: new Set() })).toBe(claim);
+  expect(matchOf(chat, id, { contextId: trace, beganMs: 5, users: new Set(), marks: new Set() })).toBe(claim);
 });

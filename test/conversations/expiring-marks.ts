@@ -5,27 +5,27 @@
  */
 
 import { spyOn } from "bun:test";
-import { startMarkExpiry } from "../../src/answers/erasure/late/mark-expiry.ts";
-import { MarkFollower } from "../../src/answers/erasure/late/mark-follower.ts";
-import type { MarkParts } from "../../src/answers/erasure/late/mark-store.ts";
+import { startMarkerExpiry } from "../../src/answers/erasure/late/marker-expiry.ts";
+import { MarkerFollower } from "../../src/answers/erasure/late/marker-follower.ts";
+import type { MarkerParts } from "../../src/answers/erasure/late/marker-store.ts";
 import { dayMs } from "../../src/core/time-text.ts";
 import type { Shop } from "./late-turns.ts";
 
-export async function markPartsOf(shop: Shop): Promise<MarkParts> {
-  using of = spyOn(MarkFollower, "of");
+export async function markPartsOf(shop: Shop): Promise<MarkerParts> {
+  using of = spyOn(MarkerFollower, "of");
   await shop.forget("nobody");
-  return of.mock.calls[0]?.[0] as MarkParts;
+  return of.mock.calls[0]?.[0] as MarkerParts;
 }
 
 /** Lets the job run once, so many days from now. */
-export async function expireMarks(parts: MarkParts, days: number): Promise<void> {
+export async function expireMarks(parts: MarkerParts, days: number): Promise<void> {
   const { promise: hasRun, resolve } = Promise.withResolvers<void>();
   const callbacks: (() => void)[] = [];
   const clock = {
     nowNs: () => BigInt(Date.now() + days * dayMs) * 1_000_000n,
     after: (_: number, callback: () => void) => (callbacks.push(callback) > 1 && resolve(), () => {}),
   };
-  const job = startMarkExpiry({ ...parts, clock, notices: { raise() {}, clear() {} } });
+  const job = startMarkerExpiry({ ...parts, clock, notices: { raise() {}, clear() {} } });
   callbacks[0]?.();
   await hasRun;
   await job.stop();

@@ -2,8 +2,8 @@
 
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { digestOf } from "../../src/answers/erasure/model/chat-link.ts";
-import { MarkFollower } from "../../src/answers/erasure/late/mark-follower.ts";
-import { type MarkParts, MarkStore } from "../../src/answers/erasure/late/mark-store.ts";
+import { MarkerFollower } from "../../src/answers/erasure/late/marker-follower.ts";
+import { type MarkerParts, MarkerStore } from "../../src/answers/erasure/late/marker-store.ts";
 import { lateContextId, secretContextId } from "../../src/core/own-contexts.ts";
 import { entryDamaged } from "../../src/record/ledger/data-loss.ts";
 import { Seal } from "../../src/record/own-contexts/seal.ts";
@@ -42,20 +42,20 @@ test("a doubt outlasts the marks, unless the trace has turned out to be another 
   await shop.forget("u3", `otel/${shop.name}/`);
   await shop.export(...children, settled);
   await expireMarks(parts, 9);
-  const leads = await new MarkStore(parts).leadsOf(digestOf("u3"));
+  const leads = await new MarkerStore(parts).leadsOf(digestOf("u3"));
   expect(leads).toMatchObject([{ role: "trace", contextId: `otel/traces/${open.traceId}` }]);
 });
 
 test("a damaged secret does not make each export read the marks again", async () => {
   await new Shop(server.url).forget("u5");
   const reads: string[] = [];
-  const get: MarkParts["ledger"]["get"] = (request) => {
+  const get: MarkerParts["ledger"]["get"] = (request) => {
     reads.push(request.contextId);
     return request.contextId === secretContextId
       ? Promise.reject(entryDamaged(1))
       : parts.ledger.get(request);
   };
-  const follower = MarkFollower.of({ ...parts, ledger: { ...parts.ledger, get } });
+  const follower = MarkerFollower.of({ ...parts, ledger: { ...parts.ledger, get } });
   using _ = spyOn(performance, "now").mockReturnValue(performance.now());
   for (let request = 0; request < 3; request += 1) await follower.refresh();
   expect(reads).toEqual([lateContextId, secretContextId]);

@@ -26,8 +26,8 @@ import {
   sessionFeedbackContext,
 } from "../../readers/feedback/contexts.ts";
 import { type LangfuseScore, langfuseScoreOf } from "../../readers/feedback/langfuse-score.ts";
-import { MarkFollower } from "../../answers/erasure/late/mark-follower.ts";
-import type { RecentMarks } from "../../answers/erasure/late/recent-marks.ts";
+import { MarkerFollower } from "../../answers/erasure/late/marker-follower.ts";
+import type { RecentMarkers } from "../../answers/erasure/late/recent-markers.ts";
 import { FeedbackWriter, type SubjectErasure } from "../../answers/feedback/writer.ts";
 
 export interface ScoreCall {
@@ -160,10 +160,10 @@ class ScoreStore {
     return mark === undefined ? erasure : { ...mark, isWhole: false };
   }
 
-  async #marks(): Promise<RecentMarks> {
-    const follower = MarkFollower.of(this.#call.unguarded);
+  async #marks(): Promise<RecentMarkers> {
+    const follower = MarkerFollower.of(this.#call.unguarded);
     await follower.refresh();
-    return follower.marks;
+    return follower.markers;
   }
 }
 

@@ -6,7 +6,7 @@ import type { RunnableConfig } from "@langchain/core/runnables";
 import { MessagesAnnotation, START, StateGraph } from "@langchain/langgraph";
 import { LedgerSaver } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
-import { markLifetimeMs } from "../../../src/answers/erasure/late/mark.ts";
+import { markerLifetimeMs } from "../../../src/answers/erasure/late/marker.ts";
 import { lateContextId } from "../../../src/core/own-contexts.ts";
 import { dayMs } from "../../../src/core/time-text.ts";
 import { startInProcessServer } from "../../support/in-process-server.ts";
@@ -84,7 +84,7 @@ test("marks expire and are erased, but not the lead to a thread that was stored 
   await turn(shop, "firstword", "u9");
   const old = spanOf("oldword", { user: "u9" });
   await turn(shop, "secondword", undefined, () => shop.forget("u9"));
-  setSystemTime(Date.now() + markLifetimeMs + 2 * dayMs);
+  setSystemTime(Date.now() + markerLifetimeMs + 2 * dayMs);
   await shop.export(old);
   expect(await shop.having("oldword")).toEqual(["oldword"]);
   setSystemTime();

@@ -8,9 +8,9 @@
 import { chatNameOf } from "../../../readers/twins/chat-name.ts";
 import { looksRandom } from "../../../readers/twins/step-marks.ts";
 import { digestOf } from "../model/chat-link.ts";
-import { claimOf, coversUser, type TraceSigns } from "./claims.ts";
-import type { Cause, RecordLinks } from "./mark.ts";
-import type { ErasedChat, RecentMarks } from "./recent-marks.ts";
+import { matchOf, coversUser, type TraceSigns } from "./matching.ts";
+import type { Cause, RecordLinks } from "./marker.ts";
+import type { ErasedChat, RecentMarkers } from "./recent-markers.ts";
 import { namedBy, type Node, treeOf, usersMax } from "./record-tree.ts";
 
 export interface KnownTrace {
@@ -57,7 +57,7 @@ export class TraceJudge {
   readonly #usersByConversation = new Map<string | undefined, Set<string>>();
   readonly #onlyConversation: string | undefined;
 
-  constructor(trace: KnownTrace, marks: RecentMarks) {
+  constructor(trace: KnownTrace, marks: RecentMarkers) {
     const { contextId, beganMs, records } = trace;
     this.#trace = trace;
     this.#nodes = treeOf(records);
@@ -111,7 +111,7 @@ export class TraceJudge {
     return lists;
   }
 
-  #findClaims(marks: RecentMarks, signs: TraceSigns): void {
+  #findClaims(marks: RecentMarkers, signs: TraceSigns): void {
     const { records } = this.#trace;
     const senders = new Map(records.map((record) => [`${record.user} ${record.service}`, record]));
     for (const { user, service } of senders.values()) {
@@ -123,7 +123,7 @@ export class TraceJudge {
       const name = chatNameOf(list);
       for (const chat of marks.chatsOf(digestOf(name))) {
         const hasTrace = [...chat.wholeTraces, ...chat.partTraces].includes(signs.contextId);
-        const claim = hasTrace ? "certain" : claimOf(chat, list, signs);
+        const claim = hasTrace ? "certain" : matchOf(chat, list, signs);
         if (claim === undefined) continue;
         const claims = this.#claims.getOrInsert(namedBy(record), []);
         claims.push({ chat, isCertain: claim === "certain", isUnique: looksRandom(name) });

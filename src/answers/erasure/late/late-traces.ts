@@ -12,9 +12,9 @@ import { feedbackSequences } from "../../../readers/feedback/stored-entries.ts";
 import { pointedTrace } from "../../../readers/formats/otel/pointers.ts";
 import { type Range, rangesOf } from "../model/ranges.ts";
 import { type Judgement, TraceJudge } from "./judge.ts";
-import { MarkFollower } from "./mark-follower.ts";
-import type { MarkParts } from "./mark-store.ts";
-import type { Cause, RecordLinks, TraceMark, UsersLead } from "./mark.ts";
+import { MarkerFollower } from "./marker-follower.ts";
+import type { MarkerParts } from "./marker-store.ts";
+import type { Cause, RecordLinks, TraceMarker, UsersLead } from "./marker.ts";
 import {
   type ArrivingRecord,
   dropDerivedUsers,
@@ -43,12 +43,12 @@ const pointersPerPage = 200;
 
 /** Methods reject with LedgerError. */
 export class LateTraces {
-  readonly #parts: MarkParts;
-  readonly #follower: MarkFollower;
+  readonly #parts: MarkerParts;
+  readonly #follower: MarkerFollower;
 
-  constructor(parts: MarkParts) {
+  constructor(parts: MarkerParts) {
     this.#parts = parts;
-    this.#follower = MarkFollower.of(parts);
+    this.#follower = MarkerFollower.of(parts);
   }
 
   /**
@@ -60,7 +60,7 @@ export class LateTraces {
     const arriving = await readArriving(this.#parts, contextId, arrival.records);
     const positions = new Set<number>();
     for (let hasMarked = false; ; hasMarked = true) {
-      const { marks } = this.#follower;
+      const { markers: marks } = this.#follower;
       const stored = await readStored(this.#parts, contextId);
       const earlier = marks.trace(contextId);
       const { gone = [] } = earlier ?? {};
@@ -115,11 +115,11 @@ export class LateTraces {
 
   /** Returns false if the marks have it all. */
   async #remember(
-    mark: Omit<TraceMark, keyof Cause | "kind">,
+    mark: Omit<TraceMarker, keyof Cause | "kind">,
     service: string | undefined,
     { conversations }: Judgement,
     { by, reason }: Cause,
-    earlier: TraceMark | undefined,
+    earlier: TraceMarker | undefined,
   ): Promise<boolean> {
     const { contextId, doubtfulUsers } = mark;
     const gone = mark.gone.slice(0, Math.max(0, goneMax - (earlier?.gone.length ?? 0)));
@@ -134,7 +134,7 @@ export class LateTraces {
       for (const [user, lists] of conversations)
         for (const list of lists) leads.push({ user, atMs, contextId: list, role: "kept-out" });
     if (gone.length + leads.length === 0) return false;
-    const marks = Array.from({ length: Math.ceil(gone.length / gonePerMark) || 1 }, (_, at): TraceMark => {
+    const marks = Array.from({ length: Math.ceil(gone.length / gonePerMark) || 1 }, (_, at): TraceMarker => {
       const part = gone.slice(at * gonePerMark, (at + 1) * gonePerMark);
       return { ...mark, kind: "trace", atMs, by, reason, gone: part };
     });

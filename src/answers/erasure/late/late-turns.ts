@@ -8,9 +8,9 @@
 import { digestOf } from "../model/chat-link.ts";
 import { TraceJudge } from "./judge.ts";
 import { LateTraces } from "./late-traces.ts";
-import { MarkFollower } from "./mark-follower.ts";
-import type { MarkParts } from "./mark-store.ts";
-import type { Cause, RecordLinks } from "./mark.ts";
+import { MarkerFollower } from "./marker-follower.ts";
+import type { MarkerParts } from "./marker-store.ts";
+import type { Cause, RecordLinks } from "./marker.ts";
 import { readStored } from "./trace-records.ts";
 import { chatNameOf } from "../../../readers/twins/chat-name.ts";
 import type { Destination, Item } from "../../../core/telemetry-destination.ts";
@@ -30,24 +30,24 @@ const nothing: Summary = { beganMs: Infinity, erasedMs: 0 };
 
 /** Methods reject with LedgerError. */
 export class LateTurns {
-  readonly #parts: MarkParts;
-  readonly #follower: MarkFollower;
+  readonly #parts: MarkerParts;
+  readonly #follower: MarkerFollower;
   readonly #traces: LateTraces;
   /** Of the first `size` entries of recent traces. */
   readonly #summaries = new Map<string, Summary & { readonly size: number }>();
   /** By the records of a request. */
   readonly #ofItems = new WeakMap<readonly Item[], Summary & { readonly version: number }>();
 
-  constructor(parts: MarkParts) {
+  constructor(parts: MarkerParts) {
     this.#parts = parts;
-    this.#follower = MarkFollower.of(parts);
+    this.#follower = MarkerFollower.of(parts);
     this.#traces = new LateTraces(parts);
   }
 
   /** Reads the new marks. Returns a number that changes with each erasure. */
   async refresh(): Promise<number> {
     await this.#follower.refresh();
-    return this.#follower.marks.version;
+    return this.#follower.markers.version;
   }
 
   /** Drops what it has noted of the entries of traces. */
@@ -57,8 +57,8 @@ export class LateTurns {
 
   /** True if the marks tell whose records of the trace were erased. */
   async knows(contextId: string): Promise<boolean> {
-    if (!this.#follower.marks.hasTrace(contextId)) await this.#follower.refresh();
-    return this.#follower.marks.hasTrace(contextId);
+    if (!this.#follower.markers.hasTrace(contextId)) await this.#follower.refresh();
+    return this.#follower.markers.hasTrace(contextId);
   }
 
   /** Returns the records that are not late, and erases the stored ones that they show to be. The trace has `size` entries. */
@@ -76,7 +76,7 @@ export class LateTurns {
 
   /** Takes the records that have made the trace grow from one size to another, with no other writer in between. */
   noteWritten(contextId: string, items: readonly Item[], from: number, to: number): void {
-    if (this.#follower.marks.isEmpty) return;
+    if (this.#follower.markers.isEmpty) return;
     const known = from === 0 ? { ...nothing, size: 0 } : this.#summaries.get(contextId);
     if (known?.size === from) this.#keep(contextId, joined(known, this.#summaryOf(items)), to);
   }
@@ -88,7 +88,7 @@ export class LateTurns {
     erased: ErasedSpans,
     signal: AbortSignal,
   ): Promise<void> {
-    const isMarked = this.#follower.marks.hasTrace(contextId);
+    const isMarked = this.#follower.markers.hasTrace(contextId);
     if (!isMarked && !(isOvertaken && (await this.#isSuspect(contextId, items, undefined)))) return;
     const lists = items.flatMap(({ place }) => place?.conversation ?? []);
     const arrival = { contextId, records: [], beganMs: beganMsOf(items), lists };
@@ -97,7 +97,7 @@ export class LateTurns {
 
   /** Takes log records without a trace, and returns the late ones, each with the erasure that covers it. */
   lateLogsOf({ contextId, items }: Destination): Map<Item, Cause> {
-    const { marks } = this.#follower;
+    const { markers: marks } = this.#follower;
     const late = new Map<Item, Cause>();
     for (const item of items) {
       const { place, startMs: beganMs = Infinity } = item;
@@ -114,7 +114,7 @@ export class LateTurns {
 
   /** Without `size`, the trace is read if it may matter. */
   async #isSuspect(contextId: string, items: readonly Item[], size: number | undefined): Promise<boolean> {
-    const { marks } = this.#follower;
+    const { markers: marks } = this.#follower;
     if (marks.isEmpty) return false;
     const own = this.#summaryOf(items);
     if (marks.hasTrace(contextId) || own.beganMs < own.erasedMs) return true;
@@ -131,7 +131,7 @@ export class LateTurns {
   }
 
   #summaryOf(items: readonly Item[]): Summary {
-    const { version } = this.#follower.marks;
+    const { version } = this.#follower.markers;
     const known = this.#ofItems.get(items);
     if (known?.version === version) return known;
     const users = new Set(items.map(({ place }) => place?.user));
@@ -146,7 +146,7 @@ export class LateTurns {
   }
 
   #erasedMsOf(records: readonly Pick<RecordLinks, "user" | "list">[]): number {
-    const { marks } = this.#follower;
+    const { markers: marks } = this.#follower;
     const users = new Set(records.flatMap(({ user }) => user ?? []));
     const lists = new Set(records.flatMap(({ list }) => list ?? []));
     const timesMs = [

@@ -5,7 +5,7 @@
  */
 
 import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
-import type { RecordLinks } from "./mark.ts";
+import type { RecordLinks } from "./marker.ts";
 
 export interface Node {
   readonly record: RecordLinks;

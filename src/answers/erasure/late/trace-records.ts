@@ -19,8 +19,8 @@ import { entryMessageOf } from "../../../readers/ledger-port.ts";
 import { outlinePort, readTrace } from "../../../readers/read-context.ts";
 import { idMarkOf } from "../../../readers/twins/step-marks.ts";
 import { digestOf } from "../model/chat-link.ts";
-import type { MarkParts } from "./mark-store.ts";
-import type { RecordLinks } from "./mark.ts";
+import type { MarkerParts } from "./marker-store.ts";
+import type { RecordLinks } from "./marker.ts";
 import { namedBy } from "./record-tree.ts";
 import { nextTurn } from "../../../system/tasks/next-turn.ts";
 
@@ -50,7 +50,7 @@ type Reading = Pick<LedgerApi, "get">;
 
 const recordsPerTurn = 64;
 
-export async function readStored(parts: MarkParts, contextId: string): Promise<StoredTrace> {
+export async function readStored(parts: MarkerParts, contextId: string): Promise<StoredTrace> {
   const port = {
     entries: (id: string, after: bigint) => entriesOf(parts.ledger, id, after),
     async *contexts() {},
@@ -76,7 +76,7 @@ export async function readStored(parts: MarkParts, contextId: string): Promise<S
 }
 
 export async function readArriving(
-  parts: MarkParts,
+  parts: MarkerParts,
   contextId: string,
   records: readonly ArrivingRecord[],
 ): Promise<TraceRecord[]> {
@@ -130,7 +130,7 @@ export async function* entriesOf(
   }
 }
 
-async function namesOf({ attributeNames }: MarkParts): Promise<NameTable> {
+async function namesOf({ attributeNames }: MarkerParts): Promise<NameTable> {
   return (await attributeNames?.load()) ?? noNames;
 }
 

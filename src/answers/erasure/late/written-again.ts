@@ -17,7 +17,7 @@ import { isResumedThread } from "../links/resumed-thread.ts";
 import type { Stay } from "../model/parts.ts";
 import { usersIn } from "../model/conversation-users.ts";
 import type { Erasure, ErasurePort } from "../model/port.ts";
-import type { Lead } from "./mark.ts";
+import type { Lead } from "./marker.ts";
 import { entriesOf } from "./trace-records.ts";
 
 export interface WrittenAgain {
@@ -42,7 +42,7 @@ export async function* writtenAgain(
   user: string,
 ): AsyncGenerator<WrittenAgain, void> {
   const application = new Application(prefix, []);
-  for (const lead of await port.links.marks.leadsOf(digestOf(user), port.gaps)) {
+  for (const lead of await port.links.markers.leadsOf(digestOf(user), port.gaps)) {
     const { contextId, role, service } = lead;
     const folder = service === undefined ? contextId.replace(/[^/]*$/, "") : `${service}/`;
     const isInPrefix = contextId.startsWith(prefix);

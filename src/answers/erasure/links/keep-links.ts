@@ -12,7 +12,7 @@ import { hasConversation, isStored, type ChatLink, type StoredLink } from "../mo
 /** Returns the added links. A link that fails, as on a full disk, does not stop the erasure. */
 export async function linkChats(erasure: Erasure, chats: readonly Chat[]): Promise<StoredLink[]> {
   const { port, notices } = erasure;
-  await unlessMarkFails(erasure, port.links.marks.begin(erasure, chats));
+  await unlessMarkFails(erasure, port.links.markers.begin(erasure, chats));
   const links: (StoredLink | undefined)[] = [];
   try {
     for (const chat of chats) {
@@ -78,7 +78,7 @@ export async function releaseLinks(
   added: readonly StoredLink[],
 ): Promise<void> {
   const { port } = erasure;
-  await unlessMarkFails(erasure, port.links.marks.end());
+  await unlessMarkFails(erasure, port.links.markers.end());
   const settled = port.gaps.size > 0 ? [] : chats.flatMap(settledIdsOf);
   const shared = chats.flatMap(({ plans }) => plans).filter(({ sparedTurns }) => sparedTurns !== undefined);
   try {

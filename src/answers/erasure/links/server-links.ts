@@ -12,7 +12,7 @@ import { openRows, type RowSource } from "../../../indexes/catalog/row-source.ts
 import type { Row } from "../../../readers/rows/row.ts";
 import { asError } from "../../../core/errors.ts";
 import { chatNameOf } from "../../../readers/twins/chat-name.ts";
-import { MarkTaker } from "../late/take-marks.ts";
+import { MarkerWriter } from "../late/marker-writer.ts";
 import { type LinkParts, LinkRecorder } from "./link-recorder.ts";
 import type { ChatLinks } from "../model/port.ts";
 import {
@@ -28,7 +28,7 @@ const catalogWaitMs = 5000;
 const pageRows = 200;
 
 export class ServerChatLinks implements ChatLinks {
-  readonly marks: MarkTaker;
+  readonly markers: MarkerWriter;
   readonly #parts: LinkParts;
   readonly #pass: Pass;
   readonly #signal: AbortSignal;
@@ -45,7 +45,7 @@ export class ServerChatLinks implements ChatLinks {
     this.#signal = signal;
     this.#gaps = gaps;
     this.#recorder = new LinkRecorder(parts, pass.caller, signal);
-    this.marks = new MarkTaker(parts, pass.caller, signal, (id, withOwn) =>
+    this.markers = new MarkerWriter(parts, pass.caller, signal, (id, withOwn) =>
       this.#recorder.rowsNamed(id, withOwn, () => this.namesakesOf(id)),
     );
   }

@@ -14,7 +14,7 @@ import { attributeNamesOf, type ConversationPort } from "../../../readers/conver
 import type { EntrySelection } from "../../../readers/formats/format.ts";
 import type { ChatCount } from "../../../indexes/catalog/catalog-port.ts";
 import type { Row } from "../../../readers/rows/row.ts";
-import type { ErasureMark, Lead } from "../late/mark.ts";
+import type { ErasureMarker, Lead } from "../late/marker.ts";
 import type { ChatLink, StoredLink } from "./chat-link.ts";
 import type { Chat, Plan } from "./chat.ts";
 import type { ContextState, KnownCopy } from "./parts.ts";
@@ -103,7 +103,7 @@ export interface UnrestrictedReads {
 }
 
 /** The marks by which one erasure keeps out what is still on its way. Methods reject with LedgerError. */
-export interface ErasureMarks {
+export interface ErasureMarkers {
   /** Before the erasure of the chats. */
   begin(erasure: Erasure, chats: readonly Chat[]): Promise<void>;
   /** After their erasure. */
@@ -111,12 +111,12 @@ export interface ErasureMarks {
   /** Takes the hash of a user. A failure becomes a gap. */
   leadsOf(user: string, gaps: Set<string>): Promise<Lead[]>;
   /** Takes the hash of a user. Returns the user's recent erasures. */
-  erasuresOf(user: string): Promise<ErasureMark[]>;
+  erasuresOf(user: string): Promise<ErasureMarker[]>;
 }
 
 /** The links between stored chats and their traces, as far as one caller may read them. */
 export interface ChatLinks {
-  readonly marks: ErasureMarks;
+  readonly markers: ErasureMarkers;
   /** Returns the conversations that have the name of `id`. Its own row may be lacking unless there are others. */
   namesakesOf(id: string): Promise<readonly Row[]>;
   /** Returns the links of all chats that have the name of `id`. */

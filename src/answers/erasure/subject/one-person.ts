@@ -79,7 +79,7 @@ async function doubtAbout(
   const [only, second] = applications;
   if (second !== undefined) return `may be another person in each of ${applications.length} applications`;
   if (only === undefined || request.prefix !== undefined) return undefined;
-  const recent = await port.links.marks.erasuresOf(digestOf(user));
+  const recent = await port.links.markers.erasuresOf(digestOf(user));
   const latest = recent.findLast(({ prefix }) => port.mayReadWithin(prefix));
   const isSame = (place: string): boolean => only.prefixes.some((prefix) => overlap(prefix, place));
   return latest === undefined || [latest.prefix, ...latest.folders].some(isSame)

@@ -11,7 +11,7 @@ import { dayMs } from "../../../core/time-text.ts";
 import type { ConversationSource } from "../../../readers/conversation.ts";
 
 /** It outlasts a collector's queue on disk over a long weekend. */
-export const markLifetimeMs = 7 * dayMs;
+export const markerLifetimeMs = 7 * dayMs;
 
 export interface Place {
   readonly id: string;
@@ -26,7 +26,7 @@ export interface Cause {
 }
 
 /** It is written before the erasure, and again with the time of its end: a turn that begins in between may have read the history. */
-export interface ErasureMark extends Cause {
+export interface ErasureMarker extends Cause {
   readonly kind: "erasure";
   readonly id: string;
   /** The caller's scopes to erase. Nothing outside them is kept out. */
@@ -37,9 +37,9 @@ export interface ErasureMark extends Cause {
   readonly folders: readonly string[];
 }
 
-export interface ChatMark {
+export interface ChatMarker {
   readonly kind: "chat";
-  /** The id of its `ErasureMark`. */
+  /** The id of its `ErasureMarker`. */
   readonly erasure: string;
   readonly name: string;
   /** Those whose turns were erased. Empty if the chat named none. */
@@ -88,7 +88,7 @@ export interface RecordLinks {
 }
 
 /** Adds to the earlier marks of its trace. */
-export interface TraceMark extends Cause {
+export interface TraceMarker extends Cause {
   readonly kind: "trace";
   readonly contextId: string;
   readonly beganMs: number;
@@ -98,7 +98,7 @@ export interface TraceMark extends Cause {
   readonly doubtfulUsers: readonly string[];
 }
 
-export type Mark = ErasureMark | ChatMark | TraceMark;
+export type Marker = ErasureMarker | ChatMarker | TraceMarker;
 
 /** Leads a later erasure of a user to a place that may have got the user's words since. Only the newest for a context counts. */
 export interface Lead {

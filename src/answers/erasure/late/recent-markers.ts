@@ -6,39 +6,39 @@
 
 import { feedbackContextsOf, isSessionFeedbackContext } from "../../../readers/feedback/contexts.ts";
 import {
-  type ChatMark,
-  type ErasureMark,
-  type Mark,
-  markLifetimeMs,
+  type ChatMarker,
+  type ErasureMarker,
+  type Marker,
+  markerLifetimeMs,
   type RecordLinks,
-  type TraceMark,
-} from "./mark.ts";
+  type TraceMarker,
+} from "./marker.ts";
 
-export interface ErasedChat extends ChatMark {
-  readonly cause: ErasureMark;
+export interface ErasedChat extends ChatMarker {
+  readonly cause: ErasureMarker;
 }
 
 /** Past these, the oldest go. Each has its own limit, so that a sender of late traces cannot push out the erasures. */
 const erasureMarksMax = 300_000;
 const goneRecordsMax = 200_000;
 
-export class RecentMarks {
+export class RecentMarkers {
   /** Grows with each mark of an erasure or a chat. */
   version = 0;
   /** The time of the latest erasure. */
   newestMs = 0;
   /** The oldest first. */
-  readonly #erasures = new Map<string, { mark: ErasureMark; readonly chats: ChatMark[] }>();
+  readonly #erasures = new Map<string, { mark: ErasureMarker; readonly chats: ChatMarker[] }>();
   readonly #erasuresByUser = new Map<string, Set<string>>();
   /** By name, and by the contexts of their traces. */
-  readonly #chats = new Map<string, Set<ChatMark>>();
+  readonly #chats = new Map<string, Set<ChatMarker>>();
   /** By the names of chats. Thousands of erased users may have shared one, and each of its traces asks. */
   readonly #erasedMs = new Map<string, number>();
   /** All marks of a trace as one, the least recently changed first. */
-  readonly #traces = new Map<string, TraceMark>();
+  readonly #traces = new Map<string, TraceMarker>();
   readonly #tracesByFeedback = new Map<string, string>();
   /** Those that were read from a history that is replaced. If the new one has them too, they are read again as new objects. */
-  readonly #replaced = new WeakSet<TraceMark | RecordLinks>();
+  readonly #replaced = new WeakSet<TraceMarker | RecordLinks>();
   /** Counts erasures, their chats, and the traces of these. */
   #erasureMarks = 0;
   #goneRecords = 0;
@@ -47,7 +47,7 @@ export class RecentMarks {
     return this.#erasures.size + this.#traces.size === 0;
   }
 
-  add(mark: Mark): void {
+  add(mark: Marker): void {
     if (mark.kind === "trace") return this.#addTrace(mark);
     this.version += 1;
     if (mark.kind === "erasure") return this.#addErasure(mark);
@@ -62,7 +62,7 @@ export class RecentMarks {
   dropOld(nowMs: number): void {
     for (const { mark, chats } of this.#erasures.values()) {
       const hasRoom = this.#erasureMarks <= erasureMarksMax || this.#erasures.size === 1;
-      if (mark.atMs > nowMs - markLifetimeMs && hasRoom) break;
+      if (mark.atMs > nowMs - markerLifetimeMs && hasRoom) break;
       this.#erasures.delete(mark.id);
       this.#erasureMarks -= 1 + chats.flatMap(keysOf).length;
       remove(this.#erasuresByUser, mark.user ?? "", mark.id);
@@ -72,24 +72,24 @@ export class RecentMarks {
       }
     }
     for (const { atMs, contextId } of this.#traces.values()) {
-      if (atMs > nowMs - markLifetimeMs && this.#goneRecords <= goneRecordsMax) break;
+      if (atMs > nowMs - markerLifetimeMs && this.#goneRecords <= goneRecordsMax) break;
       this.#takeTrace(contextId);
     }
   }
 
-  erasuresOf(user: string): ErasureMark[] {
+  erasuresOf(user: string): ErasureMarker[] {
     return [...(this.#erasuresByUser.get(user) ?? [])].flatMap((id) => this.#erasures.get(id)?.mark ?? []);
   }
 
   /** Returns the chosen erasures, each followed by its chats. */
-  erasureMarks(isChosen: (mark: ErasureMark) => boolean): Mark[] {
+  erasureMarks(isChosen: (mark: ErasureMarker) => boolean): Marker[] {
     return [...this.#erasures.values()].flatMap(({ mark, chats }) =>
       isChosen(mark) ? [mark, ...chats] : [],
     );
   }
 
   /** Returns a recent trace that was kept out, and had the conversation of a context of feedback. */
-  keptOutOf(feedbackContextId: string): TraceMark | undefined {
+  keptOutOf(feedbackContextId: string): TraceMarker | undefined {
     return this.#traces.get(this.#tracesByFeedback.get(feedbackContextId) ?? "");
   }
 
@@ -106,12 +106,12 @@ export class RecentMarks {
     return this.#erasedMs.get(name) ?? 0;
   }
 
-  trace(contextId: string): TraceMark | undefined {
+  trace(contextId: string): TraceMarker | undefined {
     return this.#traces.get(contextId);
   }
 
   /** Returns the part of `trace` that the ledger still has, and so other servers know too. */
-  storedTrace(contextId: string): TraceMark | undefined {
+  storedTrace(contextId: string): TraceMarker | undefined {
     const mark = this.#traces.get(contextId);
     if (mark === undefined || this.#replaced.has(mark)) return undefined;
     return { ...mark, gone: mark.gone.filter((record) => !this.#replaced.has(record)) };
@@ -126,7 +126,7 @@ export class RecentMarks {
     return this.#traces.has(contextId) || this.#chats.has(contextId);
   }
 
-  #addErasure(mark: ErasureMark): void {
+  #addErasure(mark: ErasureMarker): void {
     this.newestMs = Math.max(this.newestMs, mark.atMs);
     if (!this.#erasures.has(mark.id)) this.#erasureMarks += 1;
     const erasure = this.#erasures.getOrInsert(mark.id, { mark, chats: [] });
@@ -135,11 +135,11 @@ export class RecentMarks {
     if (mark.user !== undefined) this.#erasuresByUser.getOrInsert(mark.user, new Set()).add(mark.id);
   }
 
-  #noteErased({ name }: ChatMark, { atMs }: ErasureMark): void {
+  #noteErased({ name }: ChatMarker, { atMs }: ErasureMarker): void {
     this.#erasedMs.set(name, Math.max(this.erasedMsOf(name), atMs));
   }
 
-  #addTrace(mark: TraceMark): void {
+  #addTrace(mark: TraceMarker): void {
     const { gone = [], beganMs = Infinity } = this.#takeTrace(mark.contextId) ?? {};
     const all = { ...mark, beganMs: Math.min(beganMs, mark.beganMs), gone: [...gone, ...mark.gone] };
     this.#traces.set(mark.contextId, all);
@@ -147,7 +147,7 @@ export class RecentMarks {
     this.#goneRecords += 1 + all.gone.length;
   }
 
-  #takeTrace(contextId: string): TraceMark | undefined {
+  #takeTrace(contextId: string): TraceMarker | undefined {
     const mark = this.#traces.get(contextId);
     this.#traces.delete(contextId);
     for (const id of sessionFeedbackOf(mark?.gone ?? []))
@@ -162,7 +162,7 @@ function sessionFeedbackOf(records: readonly RecordLinks[]): string[] {
   return [...lists].flatMap((list) => feedbackContextsOf(list, true, []).filter(isSessionFeedbackContext));
 }
 
-function keysOf({ name, wholeTraces, partTraces }: ChatMark): string[] {
+function keysOf({ name, wholeTraces, partTraces }: ChatMarker): string[] {
   return [name, ...wholeTraces, ...partTraces];
 }
 

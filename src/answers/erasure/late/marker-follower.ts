@@ -8,8 +8,8 @@ import { LedgerError } from "../../../core/errors.ts";
 import type { LedgerApi } from "../../../record/ledger/ledger-api.ts";
 import { isReplacedHistory } from "../../../record/own-contexts/own-context.ts";
 import { SerialQueue } from "../../../system/tasks/serial.ts";
-import { type MarkParts, MarkStore, type Position } from "./mark-store.ts";
-import { RecentMarks } from "./recent-marks.ts";
+import { type MarkerParts, MarkerStore, type Position } from "./marker-store.ts";
+import { RecentMarkers } from "./recent-markers.ts";
 
 /** After this wait for the home of the marks in a cluster, copies answer for a while. */
 const homeWaitMs = 2000;
@@ -17,12 +17,12 @@ const homeRestMs = 10_000;
 /** While the secret is damaged, each read would fetch a page of marks in vain. */
 const damageRestMs = 10_000;
 
-const followers = new WeakMap<object, MarkFollower>();
+const followers = new WeakMap<object, MarkerFollower>();
 
-export class MarkFollower {
-  readonly store: MarkStore;
-  readonly marks = new RecentMarks();
-  readonly #parts: MarkParts;
+export class MarkerFollower {
+  readonly store: MarkerStore;
+  readonly markers = new RecentMarkers();
+  readonly #parts: MarkerParts;
   readonly #reads = new SerialQueue();
   #position: Position = {};
   /** The read that has not begun yet, and so serves everyone who asks. */
@@ -31,14 +31,14 @@ export class MarkFollower {
   #damageRestsUntilMs = 0;
 
   /** Returns the one for a ledger. */
-  static of(parts: MarkParts): MarkFollower {
-    return followers.getOrInsertComputed(parts.ledger, () => new MarkFollower(parts));
+  static of(parts: MarkerParts): MarkerFollower {
+    return followers.getOrInsertComputed(parts.ledger, () => new MarkerFollower(parts));
   }
 
-  private constructor(parts: MarkParts) {
+  private constructor(parts: MarkerParts) {
     const { ledger, erasures } = parts;
     this.#parts = parts;
-    this.store = new MarkStore({
+    this.store = new MarkerStore({
       erasures,
       ledger: {
         get: (request) => this.#get(request),
@@ -69,21 +69,21 @@ export class MarkFollower {
     const stored = new Map<string, number>();
     for await (const { marks } of this.store.marksAfter({}))
       for (const mark of marks) if (mark.kind === "erasure") stored.set(mark.id, mark.atMs);
-    await this.store.add(this.marks.erasureMarks((mark) => mark.atMs > (stored.get(mark.id) ?? 0)));
+    await this.store.add(this.markers.erasureMarks((mark) => mark.atMs > (stored.get(mark.id) ?? 0)));
   }
 
   async #readNew(): Promise<void> {
     try {
       for await (const { marks, next } of this.store.marksAfter(this.#position)) {
-        for (const mark of marks) this.marks.add(mark);
+        for (const mark of marks) this.markers.add(mark);
         this.#position = next;
-        this.marks.dropOld(Date.now());
+        this.markers.dropOld(Date.now());
       }
     } catch (error) {
       // A copy may only be behind.
       if (!isReplacedHistory(error) || performance.now() < this.#homeRestsUntilMs) throw error;
       // The erasures of the replaced history have been asked for all the same, so its marks stay.
-      this.marks.noteReplacedHistory();
+      this.markers.noteReplacedHistory();
       this.#position = {};
       await this.#readNew();
     }

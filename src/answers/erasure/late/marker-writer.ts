@@ -26,15 +26,15 @@ import {
 import { usersIn } from "../model/conversation-users.ts";
 import type { Erasure } from "../model/port.ts";
 import { LateTraces } from "./late-traces.ts";
-import { MarkFollower } from "./mark-follower.ts";
+import { MarkerFollower } from "./marker-follower.ts";
 import {
-  type ChatMark,
-  type ErasureMark,
+  type ChatMarker,
+  type ErasureMarker,
   type Lead,
-  markLifetimeMs,
+  markerLifetimeMs,
   type StoredHalf,
   type UsersLead,
-} from "./mark.ts";
+} from "./marker.ts";
 import { entriesOf } from "./trace-records.ts";
 
 /** Returns the conversations with the name of `id`, also such as the caller may not read, and its own row if asked to. */
@@ -47,15 +47,15 @@ const leadUsersMax = 16;
 const namesakesMax = 256;
 
 /** For one call of an erasure. Methods reject with LedgerError. */
-export class MarkTaker {
+export class MarkerWriter {
   readonly #parts: LinkParts;
   readonly #caller: Caller;
   readonly #namesakesOf: NamesakesOf;
-  readonly #follower: MarkFollower;
+  readonly #follower: MarkerFollower;
   readonly #signal: AbortSignal;
   readonly #beganMs: number;
   #begun:
-    | { readonly mark: ErasureMark; readonly chats: readonly ChatMark[]; readonly erasure: Erasure }
+    | { readonly mark: ErasureMarker; readonly chats: readonly ChatMarker[]; readonly erasure: Erasure }
     | undefined;
 
   constructor(parts: LinkParts, caller: Caller, signal: AbortSignal, namesakesOf: NamesakesOf) {
@@ -63,7 +63,7 @@ export class MarkTaker {
     this.#caller = caller;
     this.#signal = signal;
     this.#namesakesOf = namesakesOf;
-    this.#follower = MarkFollower.of(parts);
+    this.#follower = MarkerFollower.of(parts);
     this.#beganMs = this.#nowMs();
   }
 
@@ -80,7 +80,7 @@ export class MarkTaker {
     const plans = chats.flatMap((chat) => chat.plans);
     const application = new Application(prefix, plans);
     const folders = new Set(tracedIdsOf(plans).map((id) => id.replace(/[^/]*$/, "")));
-    const mark: ErasureMark = {
+    const mark: ErasureMarker = {
       kind: "erasure",
       id: crypto.randomUUID(),
       atMs: this.#nowMs(),
@@ -122,12 +122,12 @@ export class MarkTaker {
     }
   }
 
-  async erasuresOf(user: string): Promise<ErasureMark[]> {
+  async erasuresOf(user: string): Promise<ErasureMarker[]> {
     await this.#follower.refresh();
-    return this.#follower.marks.erasuresOf(user);
+    return this.#follower.markers.erasuresOf(user);
   }
 
-  async #markOf({ port, request }: Erasure, chat: Chat, erasure: string): Promise<ChatMark> {
+  async #markOf({ port, request }: Erasure, chat: Chat, erasure: string): Promise<ChatMarker> {
     const { plans, links: notes, otherLinks, currentId } = chat;
     const isShared = plans.some(({ keepsTraces }) => keepsTraces === true);
     // The traced half of a note also has the users whose turns are spared.
@@ -173,7 +173,7 @@ export class MarkTaker {
   ): Promise<StoredHalf | undefined> {
     const { ledger } = this.#parts;
     const [firstMs, lastMs] = [await edgeMsOf(ledger, id, false), await edgeMsOf(ledger, id, true)];
-    if (lastMs < this.#beganMs - markLifetimeMs) return undefined;
+    if (lastMs < this.#beganMs - markerLifetimeMs) return undefined;
     const rows = await this.#namesakesOf(id, true);
     const others = rows.filter((row) => row.id !== id && !traced.includes(row.id));
     const ofRow = rows.filter((row) => row.id === id).flatMap(randomIdMarksOf);
@@ -205,7 +205,7 @@ export class MarkTaker {
   /** Yields the traces that have named the user or one of the chats since the plan. */
   async *#newTraces(
     { port, request: { user } }: Erasure,
-    chats: readonly ChatMark[],
+    chats: readonly ChatMarker[],
   ): AsyncGenerator<string> {
     for await (const { contextId, entry } of user === undefined ? [] : port.recordsOf(user))
       if (Number(entry.appendedAtNs) / 1e6 >= this.#beganMs && tracePrefixOf(contextId) !== undefined)
@@ -246,7 +246,7 @@ function tracedIdsOf(plans: readonly Plan[]): string[] {
   return [...new Set(ids)].filter((id) => tracePrefixOf(id) === undefined);
 }
 
-function leadsOf(chat: Chat, mark: ChatMark | undefined, atMs: number): UsersLead[] {
+function leadsOf(chat: Chat, mark: ChatMarker | undefined, atMs: number): UsersLead[] {
   if (mark === undefined) return [];
   const { users, traced, stored, isShared } = mark;
   const plan = storedPlanOf(chat);

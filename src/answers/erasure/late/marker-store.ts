@@ -17,9 +17,9 @@ import { getDefaults, type GetRequest, type LedgerApi } from "../../../record/le
 import type { StoredEntry } from "../../../record/ledger/store-port.ts";
 import type { NameSource } from "../../../record/own-contexts/name-source.ts";
 import { Seal } from "../../../record/own-contexts/seal.ts";
-import { type Lead, type Mark, markLifetimeMs, type UsersLead } from "./mark.ts";
+import { type Lead, type Marker, markerLifetimeMs, type UsersLead } from "./marker.ts";
 
-export interface MarkParts {
+export interface MarkerParts {
   /** Unguarded. */
   readonly ledger: Pick<LedgerApi, "get" | "append" | "appendBatch" | "rollbacks">;
   readonly erasures: Pick<Erasures, "erase">;
@@ -39,16 +39,16 @@ const markKey = "mark";
 const appendTimeoutMs = 2000;
 
 /** Methods reject with LedgerError. */
-export class MarkStore {
-  readonly #parts: MarkParts;
+export class MarkerStore {
+  readonly #parts: MarkerParts;
   readonly #seal: Seal;
 
-  constructor(parts: MarkParts) {
+  constructor(parts: MarkerParts) {
     this.#parts = parts;
     this.#seal = new Seal(parts.ledger);
   }
 
-  async add(marks: readonly Mark[], leads: readonly UsersLead[] = []): Promise<void> {
+  async add(marks: readonly Marker[], leads: readonly UsersLead[] = []): Promise<void> {
     const batch: AppendInput[] = [];
     const flush = (): Promise<unknown> =>
       this.#parts.ledger.appendBatch(contextId, batch.splice(0), {
@@ -70,9 +70,9 @@ export class MarkStore {
   }
 
   /** Yields at least one page. */
-  async *marksAfter(position: Position): AsyncGenerator<{ marks: Mark[]; next: Position }, void> {
+  async *marksAfter(position: Position): AsyncGenerator<{ marks: Marker[]; next: Position }, void> {
     for await (const { entries, next } of this.#pages({ ...position, key: markKey }))
-      yield { marks: await this.#opened<Mark>(entries), next };
+      yield { marks: await this.#opened<Marker>(entries), next };
   }
 
   /** Returns the newest lead to each context. Takes the hash of a user. */
@@ -101,10 +101,11 @@ export class MarkStore {
     for await (const page of this.#pages({ afterSequence, limit: 16 })) {
       signal.throwIfAborted();
       const entries = page.entries.filter((row) => erasureIn(row) === undefined);
-      if (to === undefined && entries[0] !== undefined && ageOf(entries[0]) < markLifetimeMs + dayMs) return;
-      const end = entries.findIndex((row) => ageOf(row) < markLifetimeMs);
+      if (to === undefined && entries[0] !== undefined && ageOf(entries[0]) < markerLifetimeMs + dayMs)
+        return;
+      const end = entries.findIndex((row) => ageOf(row) < markerLifetimeMs);
       const expired = end === -1 ? entries : entries.slice(0, end);
-      for (const value of await this.#opened<Mark | UsersLead>(expired))
+      for (const value of await this.#opened<Marker | UsersLead>(expired))
         if (!("kind" in value) && (await isNeeded(value)) && (await this.#isNewest(value)))
           await this.add([], [value]);
       for (const { sequence } of expired) to = BigInt(sequence);

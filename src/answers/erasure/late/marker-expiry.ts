@@ -8,10 +8,10 @@ import type { Notices } from "../../../core/log.ts";
 import type { Clock } from "../../../core/ports.ts";
 import { causeOf } from "../../../record/erasure/erasures.ts";
 import { type BackgroundJob, startJob } from "../../../system/tasks/background-job.ts";
-import { type MarkParts, MarkStore } from "./mark-store.ts";
+import { type MarkerParts, MarkerStore } from "./marker-store.ts";
 import { isLeadNeeded } from "./written-again.ts";
 
-interface ExpiryParts extends MarkParts {
+interface ExpiryParts extends MarkerParts {
   readonly clock: Pick<Clock, "nowNs" | "after">;
   readonly notices: Notices;
 }
@@ -19,9 +19,9 @@ interface ExpiryParts extends MarkParts {
 const firstDelayMs = 60_000;
 const restMs = 3_600_000;
 
-export function startMarkExpiry(parts: ExpiryParts): BackgroundJob {
+export function startMarkerExpiry(parts: ExpiryParts): BackgroundJob {
   const { ledger, clock, notices } = parts;
-  const store = new MarkStore(parts);
+  const store = new MarkerStore(parts);
   const detail = (error: unknown): string => `the markers of old erasures are not erased: ${causeOf(error)}`;
   return startJob({
     clock,

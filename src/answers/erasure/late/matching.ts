@@ -11,8 +11,8 @@ import { Application } from "../subject/application.ts";
 import { turnMsMax } from "../links/late-joins.ts";
 import { haveOneTenant, withFolderUser } from "../links/namesakes.ts";
 import { nameIn } from "../model/names.ts";
-import type { ErasureMark, Place } from "./mark.ts";
-import type { ErasedChat } from "./recent-marks.ts";
+import type { ErasureMarker, Place } from "./marker.ts";
+import type { ErasedChat } from "./recent-markers.ts";
 
 export interface TraceSigns {
   readonly contextId: string;
@@ -24,7 +24,7 @@ export interface TraceSigns {
 
 /** `service` is the context of a service that has sent the record. */
 export function coversUser(
-  erasure: ErasureMark,
+  erasure: ErasureMarker,
   service: string,
   { contextId, beganMs }: TraceSigns,
 ): boolean {
@@ -41,7 +41,7 @@ export function coversUser(
  * Tells if the traced conversation `id` is a half of the chat. One that the erasure did not know is matched with the stored half as
  * the late half of a deleted thread is.
  */
-export function claimOf(chat: ErasedChat, id: string, trace: TraceSigns): "certain" | "doubtful" | undefined {
+export function matchOf(chat: ErasedChat, id: string, trace: TraceSigns): "certain" | "doubtful" | undefined {
   const { stored, traced, cause } = chat;
   if (trace.beganMs >= cause.atMs) return undefined;
   const isAllowed = mayErase(cause, id) && mayErase(cause, trace.contextId);
@@ -63,6 +63,6 @@ export function claimOf(chat: ErasedChat, id: string, trace: TraceSigns): "certa
   return fits && isAllowed ? "certain" : "doubtful";
 }
 
-function mayErase({ scopes }: ErasureMark, contextId: string): boolean {
+function mayErase({ scopes }: ErasureMarker, contextId: string): boolean {
   return covers(scopes, onContext("erase", contextId));
 }
