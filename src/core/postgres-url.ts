@@ -92,10 +92,19 @@ export function parsePostgresUrl(
   return ports === 1 || ports === hosts ? { value } : { remedy: "name one port, or one for each host" };
 }
 
-/** Returns the name of the database, which is the user's unless it is given. Empty if the address has neither, or is wrong. */
+/** Returns who connects to which database, with libpq's defaults. */
+export function loginOf(
+  given: PostgresParameters,
+  env: Readonly<Record<string, string | undefined>>,
+): { username: string; database: string } {
+  const { user: username = env["USER"] || "postgres", dbname: database = username } = given;
+  return { username, database };
+}
+
+/** Returns the name of the database. Empty if the address is wrong. */
 export function databaseOf(url: string, env: Readonly<Record<string, string | undefined>>): string {
   const reading = parsePostgresUrl(url, env);
-  return "value" in reading ? (reading.value.dbname ?? reading.value.user ?? "") : "";
+  return "value" in reading ? loginOf(reading.value, env).database : "";
 }
 
 /** Returns the address of another database of the same server. The last of two equal parameters counts. */

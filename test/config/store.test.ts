@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import * as fc from "fast-check";
 import { resolveConfig } from "../../src/system/config.ts";
-import { parsePostgresUrl, withoutPassword } from "../../src/core/postgres-url.ts";
+import { databaseOf, parsePostgresUrl, withoutPassword } from "../../src/core/postgres-url.ts";
 import { durabilityOf } from "../../src/record/store/postgres/primary.ts";
 
 const url = "postgres://ledger:secret@a,b:5433/db";
@@ -76,6 +76,15 @@ describe("parsePostgresUrl()", () => {
     expect(parsePostgresUrl("postgres://h", { PGPORT: "x" })).toEqual({
       remedy: "set PGPORT to a number from 1 to 65535",
     });
+  });
+
+  test.each([
+    ["postgres://owner@h/books", {}, "books"],
+    ["postgres://owner@h", { USER: "service" }, "owner"],
+    ["postgres://h", { USER: "service" }, "service"],
+    ["postgres://h", {}, "postgres"],
+  ])("%s with %j names the database %s", (address, env, database) => {
+    expect(databaseOf(address, env)).toBe(database);
   });
 
   test("reads back any name and password that are escaped", async () => {
