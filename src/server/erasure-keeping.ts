@@ -12,7 +12,9 @@ const restMs = 100;
 export function keepErasures(server: Foundation, postgres: Postgres): () => BackgroundJob {
   const { local, ledger, clock, notices } = server;
   const { erasures } = local;
-  const keeper = new ErasureKeeper({ ...server.ledgerParts, erasures, log: server.log });
+  const rollbacks = (): number => local.rollbacks();
+  const keeper = new ErasureKeeper({ ...server.ledgerParts, erasures, log: server.log, rollbacks });
+  local.guardContexts((contextId) => keeper.checkContext(contextId));
   const marks = MarkerFollower.of({ ledger, erasures, attributeNames: server.attributeNames });
   // An erasure of this server is answered only when the keeper has it.
   erasures.addDerived({ forget: (erased) => keeper.learn(erased().map(({ contextId }) => contextId)) });
@@ -27,11 +29,11 @@ export function keepErasures(server: Foundation, postgres: Postgres): () => Back
       "lost-erasures",
       "the erasures that a failover has lost are not repeated",
       async (signal) => {
-        const rollbacks = local.rollbacks();
-        if (rollbacks !== repeatedAt) {
+        const count = rollbacks();
+        if (count !== repeatedAt) {
           await keeper.repeatLost(signal);
           await marks.restoreLost();
-          repeatedAt = rollbacks;
+          repeatedAt = count;
         }
         return restMs;
       },

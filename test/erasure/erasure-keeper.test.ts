@@ -23,6 +23,7 @@ async function failOver(server: MemoryServer): Promise<{ keeper: ErasureKeeper; 
     erasures: ledger.erasures,
     clock,
     log: { warn() {} },
+    rollbacks: () => 1,
   };
   const keeper = new ErasureKeeper(parts);
   await keeper.learn(["c", "account", "team"]);
@@ -53,6 +54,21 @@ describe("after a failover, a server", () => {
     await keeper.repeatLost(never);
     expect([await shape(ledger, "c"), await shape(ledger, "team")]).toEqual(["- - - R", "- R"]);
     expect([await damageOf(ledger, "c"), await damageOf(ledger, "team")]).toEqual([[], []]);
+  });
+
+  test("refuses an erased context until it has repeated the erasure, and serves the others", async () => {
+    using server = await memoryServer();
+    for (const contextId of ["c", "team"]) await append(server.ledger, contextId);
+    await server.take();
+    await erase(server.ledger, "c");
+    const { keeper, ledger } = await failOver(server);
+    ledger.guardContexts((contextId) => keeper.checkContext(contextId));
+    for (const call of [append, shape])
+      await expect(call(ledger, "c")).rejects.toMatchObject({ code: "UNAVAILABLE" });
+    await append(ledger, "team");
+    await keeper.repeatLost(never);
+    await append(ledger, "c");
+    expect([await shape(ledger, "c"), await shape(ledger, "team")]).toEqual(["- - - R payload", "payload payload"]);
   });
 
   test("does not take a new entry for the lost checkpoint at its sequence", async () => {

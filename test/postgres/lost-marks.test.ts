@@ -151,18 +151,18 @@ test.skipIf(lacksPostgres)(
     const contextIds = [answer, ...runs].map(({ contextId }) => contextId);
     await say("replicated");
     for (const run of runs) if (run.contextId !== "new") await step(run);
-    await loseInFailover(pair, survivor, async () => {
-      await say("lost");
-      for (const run of runs) await step(run, run.contextId === "long" ? 3000 : 1);
-      for (const contextId of contextIds) await client.erase(contextId, "all");
-    });
-    await until("the erasures are repeated", async () => {
-      const newest = await Promise.all(contextIds.map((contextId) => client.last(contextId, { limit: 1 })));
-      return newest.every(([entry]) => entry?.key === "converge-ledger/erasure");
-    });
+    await untilReplicated(pair);
+    await pair.standby.stop();
+    await say("lost");
+    for (const run of runs) await step(run, run.contextId === "long" ? 3000 : 1);
+    for (const contextId of contextIds) await client.erase(contextId, "all");
+    await pair.primary.stop();
+    // These wait for the database, and so come before the server can repeat the erasures.
+    const late = Promise.all([say("late"), ...runs.map((run) => step(run))]);
+    await pair.standby.start();
+    await pair.standby.promote();
 
-    expect(await say("late")).toBe("deleted");
-    expect(await Promise.all(runs.map((run) => step(run)))).toEqual([false, false, false]);
+    expect(await late).toEqual(["deleted", false, false, false]);
     for (const contextId of contextIds) {
       const entries = await Array.fromAsync(client.get(contextId));
       expect(entries.filter(({ erased, key }) => !erased && key !== "converge-ledger/erasure")).toEqual([]);

@@ -11,6 +11,7 @@ import { LedgerError } from "../../core/errors.ts";
 import { hashBytes } from "../../core/hasher.ts";
 import type { Log } from "../../core/log.ts";
 import type { Clock } from "../../core/ports.ts";
+import { refused } from "../../core/reasons.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import { followsSuccessor, isTidying } from "../../core/tidying.ts";
 import { dayMs } from "../../core/time-text.ts";
@@ -28,6 +29,8 @@ export interface KeeperParts extends Pick<LedgerCore, "store" | "hasher"> {
   readonly erasures: Pick<LocalErasures, "erase" | "eraseLost">;
   readonly clock: Pick<Clock, "nowNs">;
   readonly log: Pick<Log, "warn">;
+  /** How often the database may have lost commits so far. */
+  readonly rollbacks: () => number;
 }
 
 interface Kept extends RecordedErasure, KnownRecord {
@@ -47,6 +50,10 @@ export class ErasureKeeper {
   readonly #kept = new Map<string, readonly Kept[]>();
   readonly #reads = new KeyedSerialQueue();
   #bytes = 0;
+  /** The number of rollbacks after which all contexts have been checked. */
+  #checkedAt = 0;
+  /** The same for single contexts, while others are still to be checked. */
+  readonly #checked = new Map<string, number>();
 
   constructor(parts: KeeperParts) {
     this.#parts = parts;
@@ -57,8 +64,16 @@ export class ErasureKeeper {
     await inLanes([...new Set(contextIds)], lanes, (id) => this.#reads.run(id, () => this.#learn(id)));
   }
 
+  /** Throws UNAVAILABLE while a context may have lost an erasure: a run would read its erased history, and store more. */
+  checkContext(contextId: string): void {
+    const rollbacks = this.#parts.rollbacks();
+    if (rollbacks === (this.#checked.get(contextId) ?? this.#checkedAt) || !this.#kept.has(contextId)) return;
+    throw refused("STORAGE_RESTARTING", "after a failover, the server repeats the erasures of this context");
+  }
+
   /** Erases what is left of the entries that the remembered erasures took. Rejects with LedgerError or StoreError. */
   async repeatLost(signal: AbortSignal): Promise<void> {
+    const rollbacks = this.#parts.rollbacks();
     const failures: unknown[] = [];
     const moves = new Moves(this.#parts.hasher);
     for (const [contextId, kept] of this.#kept) for (const erasure of kept) moves.note(contextId, erasure);
@@ -67,12 +82,15 @@ export class ErasureKeeper {
       try {
         for (const [erasure, cause] of await this.#toRepeat(contextId, kept, moves))
           if (await this.#repeat(contextId, erasure, cause, signal)) count += 1;
+        this.#checked.set(contextId, rollbacks);
       } catch (error) {
         failures.push(error);
       }
     });
     if (count > 0) this.#parts.log.warn("erasures that the database had lost are repeated", { count });
     if (failures.length > 0) throw failures[0];
+    this.#checkedAt = rollbacks;
+    this.#checked.clear();
   }
 
   async #learn(contextId: string): Promise<void> {

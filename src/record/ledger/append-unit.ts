@@ -2,6 +2,7 @@ import { refused } from "../../core/reasons.ts";
 import { assert } from "../../core/assert.ts";
 import { causesOf, referenceText } from "../../core/causes.ts";
 import { clientMetadata, type Entry } from "../../core/entry.ts";
+import { erasureKey } from "../../core/erasure.ts";
 import { type LedgerError, quote } from "../../core/errors.ts";
 import { sameBytes } from "../../core/same-bytes.ts";
 import type { CheckedInput } from "../../core/validate.ts";
@@ -84,6 +85,7 @@ export class AppendUnit implements Unit {
   }
 
   plan(): void {
+    if (this.#inputs[0]?.key !== erasureKey) this.#origin.checkContext?.(this.state.id);
     if (this.#slots !== undefined)
       for (const slot of this.#slots) if (slot.kind === "pending") checkPending(slot);
     this.#planned = planUnhashed(this.state, this.#inputs, this.#origin, this.#leaves);

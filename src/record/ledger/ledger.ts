@@ -123,11 +123,13 @@ export class Ledger implements LedgerApi {
   readonly #newScrubber: () => Scrubber;
   #scrubber: Scrubber;
   #rollbacks = 0;
+  #checkContext: ((contextId: string) => void) | undefined;
 
   constructor(parts: LedgerParts) {
     const { store, others, clock, hasher, zstd, inflate, observer, signer } = parts;
     const ids = new IdSource(parts.random);
-    const origin: Origin = { clock, hasher, others, ids, newLog: () => store.newLog() };
+    const checkContext = (contextId: string): void => this.#checkContext?.(contextId);
+    const origin: Origin = { clock, hasher, others, ids, checkContext, newLog: () => store.newLog() };
     this.turns = new Turns(clock);
     this.#ids = ids;
     this.#others = others;
@@ -221,6 +223,11 @@ export class Ledger implements LedgerApi {
     return this.#rollbacks;
   }
 
+  /** Lets `check` refuse reads of a context, and appends to it, also those that wait for their commit. */
+  guardContexts(check: (contextId: string) => void): void {
+    this.#checkContext = check;
+  }
+
   /** What can be proven. */
   get integrity(): Integrity {
     return this.inside.proofs.integrity;
@@ -302,7 +309,10 @@ export class Ledger implements LedgerApi {
       this.inside.contexts.refreshSoon(state);
       await this.#waits.until(state, request.minSequence, signal);
     }
-    return this.#reader.get(request);
+    const result = await this.#reader.get(request);
+    // The read may have waited for the store through a failover.
+    this.#checkContext?.(request.contextId);
+    return result;
   }
 
   /**

@@ -24,6 +24,8 @@ export interface Origin {
   readonly ids: IdSource;
   readonly hasher: Hasher;
   readonly others?: OtherWriters | undefined;
+  /** Throws LedgerError if the context takes nothing but the record of an erasure for now. */
+  checkContext?(contextId: string): void;
   newLog(): number;
 }
 

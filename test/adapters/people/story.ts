@@ -149,8 +149,9 @@ export class Story {
     this.#tell("the standby takes over");
     await standby?.promote("running");
     takeBack();
+    this.#tell("the runs go on, and send their traces");
+    await Promise.all(runs.map((run) => run.finish()));
     await this.#untilErased("the server repeats the erasure");
-    await this.#erased([person], runs);
   }
 
   async #loseNode(): Promise<void> {
