@@ -44,6 +44,8 @@ type Client = Omit<
   | "eraseValue"
   | "exportUser"
   | "watchAll"
+  | "latest"
+  | "scan"
   | "membership"
   | "prices"
 > & {

@@ -11,7 +11,10 @@ export interface LedgerEntry extends Entry {
     readonly time: Date;
     /** Returns the payload as text. Throws TypeError if it is not UTF-8. */
     text(): string;
-    /** Returns the payload as the JSON value it is. Throws TypeError if it is none. */
+    /**
+     * Returns the payload as the JSON value it is. Throws TypeError if it is none. A number that a double cannot hold is a `Number`
+     * object, of which `String` and `JSON.stringify` give all digits.
+     */
     json<T = unknown>(): T;
     /** What JSON.stringify writes: the entry as people read it, like `GET /v1/contexts/{context}/entries`. */
     toJSON(): ReadableEntry;

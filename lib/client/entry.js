@@ -1,10 +1,13 @@
 import { parseCauses, referenceText } from "../core/causes.js";
 import { causesMetadataName, sortMetadata, withoutSalt } from "../core/entry.js";
 import { readableMark } from "../core/erasure.js";
+import { parseWrittenNumbers } from "../core/exact-json.js";
 import { hex } from "../core/hex.js";
 import { readPayload, typeName } from "../core/readable-payload.js";
 import { base64 } from "../core/base64.js";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.js";
+import { jsonText } from "./json-text.js";
+import { parseUnrounded } from "./long-numbers.js";
 class EntryView {
     #context;
     constructor(entry, context) {
@@ -41,7 +44,7 @@ class EntryView {
         if (erased !== undefined)
             throw new TypeError(`entry ${sequence} was erased: skip entries whose field erased is set`);
         try {
-            return JSON.parse(this.text());
+            return parseUnrounded(this.text());
         }
         catch (cause) {
             throw new TypeError(`entry ${sequence} is not JSON: use text() or its payload`, {
@@ -61,7 +64,7 @@ class EntryView {
             ...(erased !== undefined
                 ? { erased: readableMark(erased) }
                 : readable.kind === "json"
-                    ? { json: JSON.parse(readable.text) }
+                    ? { json: parseWrittenNumbers(readable.text) }
                     : readable.kind === "text"
                         ? { text: readable.text }
                         : { payload: base64(payload) }),
@@ -125,17 +128,9 @@ export function payloadOf(value) {
         return { payload: new Uint8Array(value.buffer, value.byteOffset, value.byteLength), metadata: {} };
     if (typeof value === "string")
         return { payload: encodeUtf8(value), metadata: {} };
-    const text = JSON.stringify(value);
-    if (text === undefined)
-        throw new TypeError(`${typeof value} is no payload: give text, bytes, or a JSON value`);
-    if (text === "{}" && isOpaque(value))
-        throw new TypeError(`JSON keeps nothing of ${Object.prototype.toString.call(value)}: await a promise, and give text, bytes, or a JSON value`);
+    const text = jsonText(value, "payload");
     return {
         payload: encodeUtf8(text),
         metadata: /^[[{]/.test(text) ? {} : { [typeName]: "application/json" },
     };
-}
-function isOpaque(value) {
-    const prototype = Object.getPrototypeOf(value);
-    return prototype !== null && Object.getPrototypeOf(prototype) !== null;
 }

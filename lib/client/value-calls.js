@@ -10,6 +10,7 @@ import { refused } from "../core/reasons.js";
 import { decodeUtf8 } from "../core/utf8.js";
 import { readReference } from "./causes.js";
 import { readFailure } from "./failure.js";
+import { parseUnrounded } from "./long-numbers.js";
 import { entriesOfValue, joinBytes, partListType, partsKeyPrefix, } from "./split-value.js";
 export function valueCalls(ledger) {
     return {
@@ -175,7 +176,7 @@ function storedValue(open) {
         [Symbol.asyncIterator]: open,
         bytes,
         text,
-        json: async () => JSON.parse(await text()),
+        json: async () => parseUnrounded(await text()),
         stream() {
             const pieces = open();
             return new ReadableStream({

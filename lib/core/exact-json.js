@@ -10,7 +10,10 @@ export function mayHaveLongNumbers(text) {
     return /(?:^|[:[,\s])-?(?:\d{16}|(?:0\.0*)?[1-9](?:\.?\d){17}|\d[\d.]*[eE](?:\+?\d\d|-\d{3}))/.test(text);
 }
 export function parseWrittenNumbers(text) {
-    return json.parse(text, (_, value, { source = "" }) => typeof value === "number" && String(value) !== source ? json.rawJSON(source) : value);
+    return reviveNumbers(text, (value, source) => (String(value) === source ? value : json.rawJSON(source)));
+}
+export function reviveNumbers(text, revive) {
+    return json.parse(text, (_, value, { source = "" }) => typeof value === "number" ? revive(value, source) : value);
 }
 export function digitsOf(value) {
     // The look at the member is much faster than the test.

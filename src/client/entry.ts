@@ -2,10 +2,13 @@ import type { Entry } from "../gen/converge/context/v1/context_pb.ts";
 import { parseCauses, referenceText } from "../core/causes.ts";
 import { causesMetadataName, type Entry as StoredFields, sortMetadata, withoutSalt } from "../core/entry.ts";
 import { type ReadableMark, readableMark } from "../core/erasure.ts";
+import { parseWrittenNumbers } from "../core/exact-json.ts";
 import { hex } from "../core/hex.ts";
 import { readPayload, typeName } from "../core/readable-payload.ts";
 import { base64 } from "../core/base64.ts";
 import { decodeUtf8, encodeUtf8 } from "../core/utf8.ts";
+import { jsonText } from "./json-text.ts";
+import { parseUnrounded } from "./long-numbers.ts";
 
 /** An entry as the client gives it: the message, and what programs want of it. */
 export interface LedgerEntry extends Entry {
@@ -17,7 +20,10 @@ export interface LedgerEntry extends Entry {
   readonly time: Date;
   /** Returns the payload as text. Throws TypeError if it is not UTF-8. */
   text(): string;
-  /** Returns the payload as the JSON value it is. Throws TypeError if it is none. */
+  /**
+   * Returns the payload as the JSON value it is. Throws TypeError if it is none. A number that a double cannot hold is a `Number`
+   * object, of which `String` and `JSON.stringify` give all digits.
+   */
   // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- callers know what they have stored
   json<T = unknown>(): T;
   /** What JSON.stringify writes: the entry as people read it, like `GET /v1/contexts/{context}/entries`. */
@@ -93,7 +99,7 @@ class EntryView {
     if (erased !== undefined)
       throw new TypeError(`entry ${sequence} was erased: skip entries whose field erased is set`);
     try {
-      return JSON.parse(this.text()) as T;
+      return parseUnrounded(this.text()) as T;
     } catch (cause) {
       throw new TypeError(`entry ${sequence} is not JSON: use text() or its payload`, {
         cause,
@@ -113,7 +119,7 @@ class EntryView {
       ...(erased !== undefined
         ? { erased: readableMark(erased) }
         : readable.kind === "json"
-          ? { json: JSON.parse(readable.text) as unknown }
+          ? { json: parseWrittenNumbers(readable.text) }
           : readable.kind === "text"
             ? { text: readable.text }
             : { payload: base64(payload) }),
@@ -201,21 +207,9 @@ export function payloadOf(value: Payload): {
   if (ArrayBuffer.isView(value))
     return { payload: new Uint8Array(value.buffer, value.byteOffset, value.byteLength), metadata: {} };
   if (typeof value === "string") return { payload: encodeUtf8(value), metadata: {} };
-  const text: string | undefined = JSON.stringify(value);
-  if (text === undefined)
-    throw new TypeError(`${typeof value} is no payload: give text, bytes, or a JSON value`);
-  if (text === "{}" && isOpaque(value))
-    throw new TypeError(
-      `JSON keeps nothing of ${Object.prototype.toString.call(value)}: await a promise, and give text, bytes, or a JSON value`,
-    );
+  const text = jsonText(value, "payload");
   return {
     payload: encodeUtf8(text),
     metadata: /^[[{]/.test(text) ? {} : { [typeName]: "application/json" },
   };
-}
-
-/** Tells if an object has what it stands for elsewhere than in its fields, as errors, maps, files and promises do. */
-function isOpaque(value: Payload): boolean {
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype !== null && Object.getPrototypeOf(prototype) !== null;
 }

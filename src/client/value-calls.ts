@@ -21,6 +21,7 @@ import type { LedgerEntry } from "./entry.ts";
 import type { EraseOptions } from "./erasure-calls.ts";
 import { readFailure } from "./failure.ts";
 import type { AppendOptions, EntryOptions, LedgerClient } from "./ledger-client.ts";
+import { parseUnrounded } from "./long-numbers.ts";
 import type { CallOptions } from "./call.ts";
 import {
   entriesOfValue,
@@ -265,7 +266,7 @@ function storedValue(open: () => AsyncGenerator<Uint8Array, void>): StoredValue 
     [Symbol.asyncIterator]: open,
     bytes,
     text,
-    json: async <T>() => JSON.parse(await text()) as T,
+    json: async <T>() => parseUnrounded(await text()) as T,
     stream() {
       const pieces = open();
       return new ReadableStream<Uint8Array>({

@@ -33,8 +33,13 @@ export function mayHaveLongNumbers(text: string): boolean {
 
 /** As JSON.parse, but every number of which JavaScript would write other characters stays as it is written. */
 export function parseWrittenNumbers(text: string): unknown {
+  return reviveNumbers(text, (value, source) => (String(value) === source ? value : json.rawJSON(source)));
+}
+
+/** As JSON.parse, but each number is replaced by what `revive` makes of it and its characters. */
+export function reviveNumbers(text: string, revive: (value: number, source: string) => unknown): unknown {
   return json.parse(text, (_, value, { source = "" }) =>
-    typeof value === "number" && String(value) !== source ? json.rawJSON(source) : value,
+    typeof value === "number" ? revive(value, source) : value,
   );
 }
 

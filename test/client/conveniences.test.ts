@@ -28,16 +28,7 @@ describe("entries of the client", () => {
     expect(readable.map((entry, at) => ({ ...entry, lamport: at + 1 }))).toEqual(
       (shown as { entries: { lamport: number }[] }).entries,
     );
-    expect(() => ledger.append("c", "k", (() => 1) as never)).toThrow("function is no payload");
-  });
-
-  test.each([
-    ["a promise", Promise.resolve({ a: 1 })],
-    ["an error", new Error("lost")],
-    ["a map", new Map([["a", 1]])],
-    ["a file", new Blob(["text"])],
-  ])("are not made of %s, of which JSON keeps nothing", (_, value) => {
-    expect(() => payloadOf(value)).toThrow(/JSON keeps nothing of \[object \w+\]/);
+    expect(() => ledger.append("c", "k", (() => 1) as never)).toThrow("payload is a function");
   });
 
   test("are made of the bytes of any array", () => {

@@ -112,7 +112,7 @@ def test_a_slip_erases_nothing(ledger: Ledger, prefix: str, entries: object) -> 
 @pytest.mark.parametrize(
     ("arguments", "error", "text"),
     [
-        ({"value": {1, 2}}, TypeError, "set is not JSON.*model_dump"),
+        ({"value": {1, 2}}, TypeError, "value is of type set.*give a list"),
         ({"value": math.nan}, ValueError, "no NaN"),
         ({"value": "a\ud800"}, ValueError, "lone surrogate at index 1"),
         ({"context": 7}, TypeError, "context is of type int"),

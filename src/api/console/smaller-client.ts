@@ -11,14 +11,18 @@ import { FileDescriptorProtoSchema } from "@bufbuild/protobuf/wkt";
 const unused = [
   // The client speaks binary protobuf.
   /protobuf[\\/]dist[\\/]esm[\\/](?:from|to)-json\.js$/,
-  /src[\\/]client[\\/]node-transport\.ts$/,
-  /src[\\/]client[\\/](?:consume|group-calls|erasure-calls|export-user|watch-all|member-watch|price-calls|tell-waits|value-calls)\.ts$/,
+  // Only calls that send a stream use a WebSocket, and the client has none.
+  /connect-web[\\/]dist[\\/]esm[\\/]connect-websocket\.js$/,
+  // The page has one address.
+  /src[\\/]client[\\/](?:node-transport|failover)\.ts$/,
+  /src[\\/]client[\\/](?:consume|group-calls|erasure-calls|export-user|latest|watch-all|member-watch|price-calls|tell-waits|value-calls)\.ts$/,
 ];
 
 /** Messages of the calls that only those files make, or that the client never makes. */
 const unusedMessages = [
   /^(?:WatchContexts|Follow|AppendMany|AppendResult$|AppendStream|LoadStream|LoadOptions$|Export|FilePiece$)/,
   /^(?:ListPrices|SetPrice|RemovePrices|LoadPriceList|UnloadPriceList)Re/,
+  /^(?:GetLatest|ScanEntries)Re/,
   /^(?:Join|WatchMembers|ForgetMember|MemberChange$|Compact)|GossipKey/,
 ];
 
@@ -33,6 +37,11 @@ export const smallerClient: Bun.BunPlugin = {
     build.onLoad({ filter: /client[\\/](?:unknown-options|option-names)\.ts$/ }, ({ path }) =>
       exporting(path, "(calls) => calls"),
     );
+    // The page writes only payloads of its own making, and parses only the ledger's records.
+    build.onLoad({ filter: /client[\\/]json-text\.ts$/ }, ({ path }) =>
+      exporting(path, "(value) => JSON.stringify(value)"),
+    );
+    build.onLoad({ filter: /client[\\/]long-numbers\.ts$/ }, ({ path }) => exporting(path, "JSON.parse"));
     build.onLoad({ filter: /discovery_pb\.ts$/ }, ({ path }) => exporting(path, "{ methods: [] }"));
     build.onLoad({ filter: /src[\\/]core[\\/]filters[\\/]tables\.ts$/ }, async ({ path }) => ({
       loader: "ts",

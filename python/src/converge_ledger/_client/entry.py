@@ -1,6 +1,5 @@
 """Entries as they are read, and receipts of appends."""
 
-import json
 from binascii import a2b_base64
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
@@ -9,6 +8,7 @@ from typing import Any
 from .._wire.protobuf import Message
 from .._wire.schemas import CAUSES_NAME
 from .cause import Cause, parse_causes
+from .json_values import parse_json
 
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
@@ -75,11 +75,11 @@ class Entry(Stamp):
             raise ValueError(f"entry {self.sequence} is not text in UTF-8: use its payload") from error
 
     def json(self) -> Any:
-        """Raises ValueError if the payload is not JSON, or was erased."""
+        """Raises ValueError if the payload is not JSON, or was erased. Numbers too long for a float are Decimals."""
         if self.erased is not None:
             raise ValueError(f"entry {self.sequence} was erased: skip entries whose field erased is set")
         try:
-            return json.loads(self.payload.decode("utf-8-sig"))
+            return parse_json(self.payload.decode("utf-8-sig"))
         except (ValueError, RecursionError) as error:
             raise ValueError(f"entry {self.sequence} is not JSON: use text() or its payload") from error
 

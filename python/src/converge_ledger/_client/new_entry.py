@@ -1,7 +1,5 @@
 """Entries before they are appended."""
 
-import json
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import NamedTuple
@@ -12,6 +10,7 @@ from .._wire.protobuf import Message
 from .._wire.schemas import CAUSES_NAME
 from .arguments import checked_number, checked_text, optional_text, utf8
 from .cause import Cause, stored_size
+from .json_values import json_bytes
 from .named_causes import Causes, checked_causes
 
 PAYLOAD_BYTES_MAX = 4 * 2**20
@@ -19,8 +18,6 @@ TYPE_NAME = "content-type"
 # By this beginning the server knows that nobody can guess the key, so the entry needs no salt.
 _RANDOM_KEY_PREFIX = "c17e5a17"
 _RANDOM_KEY_BYTES = 12
-
-_encoder = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
 
 
 @dataclass(slots=True)
@@ -95,22 +92,6 @@ def payload_of(value: object) -> tuple[bytes, dict[str, str]]:
         return utf8("the value", value), {}
     payload = json_bytes(value)
     return payload, {} if payload[:1] in b"[{" else {TYPE_NAME: "application/json"}
-
-
-def json_bytes(value: object) -> bytes:
-    """Returns compact JSON in UTF-8. Lone surrogates are escaped, as JavaScript does."""
-    try:
-        text = _encoder.encode(value)
-    except TypeError as error:
-        remedy = "give text, bytes or JSON values, such as model.model_dump(mode='json') or time.isoformat()"
-        raise TypeError(f"the value cannot be stored ({error}): {remedy}") from None
-    except (ValueError, RecursionError) as error:
-        remedy = "JSON has no NaN, infinity, cycles or endless nesting"
-        raise ValueError(f"the value cannot be stored ({error}): {remedy}") from None
-    try:
-        return text.encode()
-    except UnicodeEncodeError:
-        return re.sub("[\ud800-\udfff]", lambda match: f"\\u{ord(match[0]):x}", text).encode()
 
 
 def random_key() -> str:

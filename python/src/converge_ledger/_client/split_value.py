@@ -13,7 +13,8 @@ from .._runtime import is_blocking
 from .arguments import utf8
 from .cause import Cause
 from .entry import Entry
-from .new_entry import PAYLOAD_BYTES_MAX, TYPE_NAME, EncodedEntry, NewEntry, encode_entry, json_bytes, too_large
+from .json_values import json_bytes
+from .new_entry import PAYLOAD_BYTES_MAX, TYPE_NAME, EncodedEntry, NewEntry, encode_entry, too_large
 
 PART_LIST_TYPE = "application/vnd.converge-ledger.parts+json"
 _PARTS_KEY_PREFIX = "parts:"

@@ -11,7 +11,7 @@ from google.adk.sessions import Session, State
 from pydantic import TypeAdapter
 
 from .._adapters.surrogates import model_json, parse_json
-from .._client.new_entry import json_bytes
+from .._client.json_values import json_bytes
 
 CREATED = "created"
 EVENT = "event"

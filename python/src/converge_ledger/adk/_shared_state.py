@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from .. import Entry, LedgerError
-from .._client.new_entry import json_bytes
+from .._client.json_values import json_bytes
 from ._state_log import SNAPSHOT_INTERVAL, Extent, Snapshot, StateLog, best_effort, is_key_reused
 
 _CHANGE = "change:"

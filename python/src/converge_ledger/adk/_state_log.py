@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from .. import AsyncLedger, ContextInfo, Entry, LedgerError, Receipt
-from .._client.new_entry import json_bytes
+from .._client.json_values import json_bytes
 
 SNAPSHOT = "snapshot"
 # A prime, so that no regular pattern of other entries takes every sequence at which a snapshot is due.

@@ -10,7 +10,7 @@ from typing import Literal
 
 from converge_ledger import Entry
 from converge_ledger._adapters.names import encode_name
-from converge_ledger._client.new_entry import json_bytes
+from converge_ledger._client.json_values import json_bytes
 
 MARKER_KEY = "marker"
 OWN_SDK = "python"

@@ -13,7 +13,7 @@ from converge_ledger import AsyncLedger, Entry, NewEntry
 from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._adapters.erase import ERASURE_KEY
 from converge_ledger._adapters.fence import Fence
-from converge_ledger._client.new_entry import json_bytes
+from converge_ledger._client.json_values import json_bytes
 
 from ._entries import newest, read_json
 from ._histories import Link, dump_messages, history_of, message_id_of, message_key, read_links

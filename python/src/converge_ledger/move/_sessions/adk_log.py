@@ -10,7 +10,8 @@ from ... import NewEntry
 from ..._adapters.erase import is_erasure_record
 from ..._adapters.moved import MOVED
 from ..._client.appends import BATCH_ENTRIES_MAX
-from ..._client.new_entry import PAYLOAD_BYTES_MAX, json_bytes
+from ..._client.json_values import json_bytes
+from ..._client.new_entry import PAYLOAD_BYTES_MAX
 from ...adk._events import CREATED, EVENT, change_in, events_in
 from ...adk._session_log import Position, SessionLog, is_link
 from ...adk._state_log import SNAPSHOT_BYTES, SNAPSHOT_INTERVAL, Extent, best_effort
