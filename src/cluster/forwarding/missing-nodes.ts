@@ -27,16 +27,22 @@ export function canDoWithout([nodeId, ...more]: readonly string[], { view, rules
  * still be asked before an answer is called incomplete.
  */
 export function skippableNode(parts: Parts): string | undefined {
+  const nodeId = dispensableNode(parts);
+  return nodeId !== undefined && parts.view.isSilent(nodeId) ? nodeId : undefined;
+}
+
+/** Like {@link skippableNode}, but the node may also be dead. */
+export function dispensableNode(parts: Parts): string | undefined {
   const { view, rules } = parts;
   const roster = view.roster();
-  const silent = roster.find((nodeId) => view.isSilent(nodeId));
-  if (silent === undefined) return undefined;
+  const absent = roster.find((nodeId) => view.isSilent(nodeId) || !view.isAlive(nodeId));
+  if (absent === undefined) return undefined;
   const unable = roster.filter(
     (nodeId) => view.isSilent(nodeId) || !view.isAlive(nodeId) || !view.canWrite(nodeId),
   );
   const replicas = Math.min(rules.replicas, roster.length);
   const canCommit = replicas > copiesRequired(rules.writeCopies, replicas);
-  return canCommit && canDoWithout(unable, parts) ? silent : undefined;
+  return canCommit && canDoWithout(unable, parts) ? absent : undefined;
 }
 
 /** Waits for an answer, but only until the caller can do without it: then it resolves with undefined. */

@@ -15,7 +15,7 @@ import { notExchanged } from "../replication/refusals.ts";
 import { hasReason } from "../rules/failures.ts";
 import { type AskedCall, askNode } from "./call-codecs.ts";
 import type { ClusterParts } from "./cluster-parts.ts";
-import { skippableNode, unlessSkipped } from "./missing-nodes.ts";
+import { dispensableNode, unlessSkipped } from "./missing-nodes.ts";
 import { notCurrent } from "./outcomes.ts";
 
 type Listed = Pick<ContextPage, "contexts" | "tails">;
@@ -66,7 +66,7 @@ export function withReport<Page extends Listed>(
   return { ...page, report: { tails, led } };
 }
 
-/** Asks a silent node only if the others cannot show that their list is complete. */
+/** Asks a silent node, or names a dead one, only if the others cannot show that their list is complete. */
 export async function listsOfAll<Range, Page extends Listed>(
   parts: ClusterParts,
   question: ListQuestion<Range, Page>,
@@ -77,23 +77,23 @@ export async function listsOfAll<Range, Page extends Listed>(
   // It has left, or has not found its cluster yet: nobody says here what there is.
   if (!view.hasExchanged && others.length === 0) throw notExchanged();
   if (question.asksAllNodes === true) return await listsOf(parts, question, others);
-  const canSkip = (): boolean => skippableNode(parts) !== undefined;
+  const canSkip = (): boolean => dispensableNode(parts) !== undefined;
   const ofAll = canSkip() ? undefined : listsOf(parts, question, others);
   return (
     (ofAll && (await unlessSkipped(parts, ofAll, canSkip))) ??
-    (await listsWithoutSilent(parts, question, others)) ??
+    (await listsWithoutAbsent(parts, question, others)) ??
     (await (ofAll ?? listsOf(parts, question, others)))
   );
 }
 
 /** Returns undefined unless the lists are complete. */
-async function listsWithoutSilent<Range, Page extends Listed>(
+async function listsWithoutAbsent<Range, Page extends Listed>(
   parts: ClusterParts,
   question: ListQuestion<Range, Page>,
   others: readonly string[],
 ): Promise<NodeLists<Page> | undefined> {
-  const skipped = skippableNode(parts);
-  // A look-up may wait for the silent node, as a context's leader.
+  const skipped = dispensableNode(parts);
+  // A look-up may wait for the absent node, as a context's leader.
   const describe = (contextId: string): Promise<ContextInfo> =>
     within(parts.clock, parts.timing.readRetryMs, question.describe(contextId), () =>
       Promise.reject(notCurrent(undefined)),

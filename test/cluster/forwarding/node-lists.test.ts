@@ -87,6 +87,20 @@ test("lists and the changes for quotas are complete without a silent leader", as
   for (const call of calls) expect(call).not.toHaveBeenCalled();
 });
 
+test.each(["majority", "1"] as const)(
+  "a list names a dead node only if it may have entries alone: %s",
+  async (copies) => {
+    using world = new ListedWorld(copies);
+    const { leader, second, third } = await world.begin();
+    const nameOf = ({ nodeId }: ReplicatedNode): string => leader.view.nameOf(nodeId);
+    world.kill(third);
+    await expectLists(leader, copies === "1" ? ["c@2", nameOf(third)] : ["c@2"]);
+    expect((await leader.ledger.list({ ...byId, asksAllNodes: true })).unanswered).toEqual([nameOf(third)]);
+    world.kill(second);
+    await expectLists(leader, ["c@2", ...[second, third].map(nameOf).sort()]);
+  },
+);
+
 test("an erasure's list names a silent node", async () => {
   using world = new ListedWorld();
   const { leader, third } = await world.begin();

@@ -140,11 +140,7 @@ test("a user's erasure is incomplete while a node is down, also if no list has t
   const gaps = expect.arrayContaining([expect.stringContaining("node c did not answer")]);
   const failure: unknown = await client.eraseUser("7", { prefix: "chats/" }).catch((error: unknown) => error);
   expect(failure).toMatchObject({ report: { complete: false, gaps } });
-  // Until the node is found dead, a search does without it.
-  let err = "";
-  await until("the search names the node", async () => {
-    ({ err } = await cli(first.url, ["erase", "--user", "customer-7"]));
-    return err.includes("the search for mentions of the user is incomplete: node c did not answer");
-  });
+  const { err } = await cli(first.url, ["erase", "--user", "customer-7"]);
+  expect(err).toContain("node c did not answer");
   expect(err).not.toContain("--allow-gaps");
 });
