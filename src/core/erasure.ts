@@ -149,7 +149,7 @@ const scratch = new ByteWriter(512);
 /** Returns what takes the place of a row, also of a damaged one; undefined for tombstones and erasure records, which stay. */
 export function tombstone(
   row: Row,
-  { erasedAtNs, by, reason, sequence: record }: RecordedErasure,
+  erasure: RecordedErasure,
   hasher: Pick<Hasher, "sha256">,
 ): (Row & { readonly findableId: string | undefined; readonly freedBytes: number }) | undefined {
   const { sequence, contentHash } = row;
@@ -157,14 +157,30 @@ export function tombstone(
   if (entry !== undefined && (entry.erased ?? recordedErasure(entry)) !== undefined) return undefined;
   const { id = "", appendedAtNs = 0n, lamport = 0n } = entry ?? {};
   const findableId = id === "" || isTimeBased(id, appendedAtNs) ? undefined : erasedId(id, hasher);
-  const retryHash = (findableId === undefined ? undefined : unhex(findableId)) ?? nothing;
-  const checksum = new Uint8Array(checksumBytes);
-  const wire = encodeErased(
-    { sequence, appendedAtNs, lamport },
-    { erasedAtNs, by, reason, recordSequence: BigInt(record), retryHash, checksum },
-  );
-  wire.set(checksumOf({ contentHash, wire }, hasher), wire.length - checksumBytes);
+  const retryHash = findableId === undefined ? undefined : unhex(findableId);
+  const { wire } = tombstoneAt({ sequence, appendedAtNs, lamport }, contentHash, erasure, hasher, retryHash);
   return { sequence, contentHash, wire, findableId, freedBytes: entry === undefined ? 0 : entryBytes(entry) };
+}
+
+/** Returns the row of an erased entry. */
+export function tombstoneAt(
+  stamp: Pick<Entry, "sequence" | "appendedAtNs" | "lamport">,
+  contentHash: Uint8Array,
+  { erasedAtNs, by, reason, sequence: record }: RecordedErasure,
+  hasher: Pick<Hasher, "sha256">,
+  retryHash: Uint8Array = nothing,
+): Row {
+  const checksum = new Uint8Array(checksumBytes);
+  const wire = encodeErased(stamp, {
+    erasedAtNs,
+    by,
+    reason,
+    recordSequence: BigInt(record),
+    retryHash,
+    checksum,
+  });
+  wire.set(checksumOf({ contentHash, wire }, hasher), wire.length - checksumBytes);
+  return { sequence: stamp.sequence, contentHash, wire };
 }
 
 /** Tells if a tombstone and its content hash are as they were written. The hash cannot be computed any more. */

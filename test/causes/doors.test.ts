@@ -143,32 +143,31 @@ describe("the command line", () => {
     expect((await causesIn("chain")).slice(0, 3)).toEqual([undefined, undefined, ["chain@2"]]);
   });
 
-  test("copies have no causes, although entries with those names exist", async () => {
-    const imported = await cli(["import", "--prefix", "copy/"], (await cli(["dump", "t/*"])).out);
-    const appended = await cli(
+  test("appended copies have no causes, although entries with those names exist", async () => {
+    const { code, err } = await cli(
       ["append", "copy2", "--json-lines"],
       (await cli(["get", "t/acts", "--json"])).out,
     );
-    for (const { code, err } of [imported, appended])
-      expect([code, err.match(/without their causes/g)?.length]).toEqual([0, 1]);
-    expect([await causesIn("copy/t/acts"), await causesIn("copy2")]).toEqual([[undefined], [undefined]]);
+    expect([code, err.match(/without their causes/g)?.length]).toEqual([0, 1]);
+    expect(await causesIn("copy2")).toEqual([undefined]);
     const own = await cli(
       ["import", "--shape", "entries", "--context", "own"],
       linesOf({ causes: ["many@1"] }),
     );
-    expect([own.code, own.err]).toEqual([1, expect.stringContaining('line 1: import stores no "causes"')]);
+    expect([own.code, own.err]).toEqual([
+      1,
+      expect.stringContaining('line 1: import takes "causes" only from a dump'),
+    ]);
   });
 
-  test("copies go into a ledger that lacks the causes", async () => {
+  test("appended copies go into a ledger that lacks the causes", async () => {
     await using other = await startListeners();
     const url = ["--url", `http://127.0.0.1:${other.httpPort}`];
     await append(other.ledger, "t/facts", { payload: "another fact" });
-    const dumped = (await cli(["dump", "t/acts"])).out;
     const got = (await cli(["get", "t/acts", "--json"])).out;
-    expect((await cli(["import", ...url], dumped, "")).code).toBe(0);
     expect((await cli(["append", "t/acts", "--json-lines", ...url], got, "")).code).toBe(0);
     const { out } = await cli(["get", "t/acts", ...url], "", "");
-    expect([out.match(/\tpaid/g)?.length, out.includes("causes")]).toEqual([2, false]);
+    expect([out.match(/\tpaid/g)?.length, out.includes("causes")]).toEqual([1, false]);
   });
 
   test("a dump with Lamport times continues the import of a dump without", async () => {

@@ -92,6 +92,8 @@ const narrowFolders: Readonly<Record<string, readonly string[]>> = {
     "api/mcp/{local-memory,stdio}.ts",
     // import reads OTLP as the receiver does, also in a dry run.
     "api/otel/{bounds,import-headers,from-json,layout,message,schema}.ts",
+    // It loads a dump as snapshots.
+    "{hash/load-hasher.ts,record/snapshots/format/snapshot-writer.ts}",
     "server/demo/demo.ts",
   ],
 };

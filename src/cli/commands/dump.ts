@@ -23,7 +23,8 @@ import type { Session } from "../session.ts";
 import { countText, escapeText } from "../text.ts";
 
 /** Each of `dump` and `latest` has one of the options that are added here. */
-type DumpOptions = ScanFlags & Values<typeof formatOptions> & { keepParts?: boolean; payloads?: boolean };
+type DumpOptions = ScanFlags &
+  Values<typeof formatOptions> & { keepParts?: boolean; payloads?: boolean; isLatest?: boolean };
 
 export const formatOptions = {
   "--format <FORMAT>": {
@@ -104,6 +105,7 @@ export async function printEntries(
       entry: storedFields(entry),
       contentHash: entry.contentHash,
       hasPayload: options.payloads,
+      isLatest: options.isLatest,
     });
     entries += 1;
     if (text.length >= writeLength) await flush();

@@ -45,7 +45,9 @@ export const importCommand = serverCommand(grammar, async (session, paths, optio
   try {
     await using progress = new Progress(io.stderr, totalBytes(sources));
     const run = { session, options, progress, totals, report, indexes, erasures, appender, ...checked };
-    for (const source of sources) await importSource(run, source);
+    const { dumps } = checked;
+    if (dumps.size > 0) await (await import("../import/dump/import-dumps.ts")).importDumps(run, dumps);
+    for (const source of sources) if (!dumps.has(source)) await importSource(run, source);
   } catch (error) {
     const { added, present } = totals;
     const { CollisionError } = await import("../import/check/target-check.ts");

@@ -34,7 +34,8 @@ export const latestCommand = serverCommand(grammar, async (session, contexts, fl
   const column = flags.columns?.find((name) => /^(?:payload$|json\.|span\.)/.test(name));
   if (payloads === false && column !== undefined)
     throw new UsageError(`the column ${quote(column)} needs the payloads: leave out --no-payloads`);
-  await printEntries(session, contexts, flags, async function* (selection): AsyncGenerator<ScannedEntry> {
+  const options = { ...flags, isLatest: true };
+  await printEntries(session, contexts, options, async function* (selection): AsyncGenerator<ScannedEntry> {
     for (let [left, pageToken] = [flags.limit ?? Infinity, ""]; left > 0;) {
       const limit = Math.min(left, limits.latestEntriesMax);
       const page = await session.client.latest({ ...selection, newestFirst, payloads, limit, pageToken });

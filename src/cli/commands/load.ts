@@ -1,16 +1,12 @@
-import type { MessageInitShape } from "@bufbuild/protobuf";
 import { stat } from "node:fs/promises";
-import { pause } from "../../client/pause.ts";
-import type { LoadStreamRequestSchema, LoadStreamResponse } from "../../gen/converge/ledger/v1/ledger_pb.ts";
+import type { LoadStreamResponse } from "../../gen/converge/ledger/v1/ledger_pb.ts";
 import { type Grammar, serverCommand } from "../command.ts";
 import { InputError, UsageError } from "../errors.ts";
 import { readInput } from "../input.ts";
-import { tellRateLimit } from "../notices.ts";
+import { loadInChunks, untilWithinRate } from "../load-stream.ts";
 import { printAnswer } from "../print.ts";
 import { Progress } from "../progress.ts";
-import type { Session } from "../session.ts";
 import { countText } from "../text.ts";
-import { isCalledDirectly } from "../this-machine.ts";
 
 const grammar = {
   description: "restore a snapshot of any size; it becomes visible only after all of it is verified",
@@ -35,53 +31,22 @@ Examples:
 export const loadCommand = serverCommand(grammar, async (session, contextId, file, flags) => {
   const { failIfExists = false, expectRoot = "", allowUnverified = false } = flags;
   const options = { contextId, failIfExists, expectedRoot: expectRoot, allowUnverified };
-  const tell = tellRateLimit(session);
-  for (;;) {
-    try {
-      return await printAnswer(session, await send(session, file, options), answerText);
-    } catch (error) {
-      const failure = session.readFailure(error);
-      // A pipe cannot be read again.
-      if (failure.reason !== "RATE_LIMITED" || (await sizeOf(file)) === undefined) throw error;
-      tell(failure);
-      await pause(failure.retryAfterMs, session.signal);
-    }
-  }
+  const size = await sizeOf(file);
+  const send = async (): Promise<LoadStreamResponse> => {
+    await using progress = new Progress(session.io.stderr, size);
+    return await loadInChunks(session, options, readInput(session.io, file), progress);
+  };
+  // A pipe cannot be read again.
+  await printAnswer(
+    session,
+    await (size === undefined ? send() : untilWithinRate(session, send)),
+    answerText,
+  );
 });
 
 function rootText(text: string): string {
   if (/^\d+:[0-9a-f]{64}$/i.test(text)) return text.toLowerCase();
   throw new UsageError(`${JSON.stringify(text)} is not ENTRIES:ROOT with a root of 64 hexadecimal digits`);
-}
-
-const chunkBytes = 256 * 1024;
-
-/** Sends a snapshot as it is read, so its size does not matter. */
-async function send(
-  { io, credentials, schemas, signal, url }: Session,
-  file: string,
-  options: LoadRequest["options"] & object,
-): Promise<LoadStreamResponse> {
-  await using progress = new Progress(io.stderr, await sizeOf(file));
-  const [{ createClient }, { createConnectTransport }, { sendToken }] = await Promise.all([
-    import("@connectrpc/connect"),
-    import("@connectrpc/connect-node"),
-    import("../../client/token.ts"),
-  ]);
-  // The client of the other commands uses fetch, which cannot stream requests everywhere.
-  const transport = createConnectTransport({
-    baseUrl: url,
-    httpVersion: "1.1",
-    useBinaryFormat: true,
-    // The global agent may have the proxy of the environment.
-    nodeOptions: { ...credentials.tls(), ...(isCalledDirectly(url) && { agent: false }) },
-    interceptors: [sendToken(credentials.token)],
-  });
-  const requests = loadRequests(options, readInput(io, file), progress);
-  const service = createClient(schemas.LedgerService, transport);
-  return await service.loadStream(requests, { signal }).catch((error: unknown) => {
-    throw error instanceof Error && error.cause instanceof InputError ? error.cause : error;
-  });
 }
 
 /** Returns the number of bytes to be read, if it is known. Throws {@link InputError} if there is no such file. */
@@ -91,23 +56,6 @@ async function sizeOf(file: string): Promise<number | undefined> {
     throw new InputError(file, error);
   });
   return found.isFile() ? found.size : undefined;
-}
-
-type LoadRequest = MessageInitShape<typeof LoadStreamRequestSchema>;
-
-async function* loadRequests(
-  options: LoadRequest["options"] & object,
-  source: AsyncIterable<Uint8Array>,
-  progress: Progress,
-): AsyncGenerator<LoadRequest, void> {
-  yield { options };
-  for await (const bytes of source) {
-    for (let start = 0; start < bytes.length; start += chunkBytes) {
-      const chunk = bytes.subarray(start, start + chunkBytes);
-      yield { chunk };
-      await progress.add(chunk.length);
-    }
-  }
 }
 
 function answerText(answer: LoadStreamResponse): string {

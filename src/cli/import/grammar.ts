@@ -79,7 +79,8 @@ Examples:
   gunzip -c entries.jsonl.gz | converge-ledger import --prefix copy/
 
 Each record becomes an entry with a JSON payload. Without flags the context is the name of the file, and the key is "record".
-Chat tables, the exports of ChatGPT and Claude (also as zip files), those of Open WebUI and Langfuse, OTLP JSON files, ShareGPT files, transcripts of Claude Code, Codex and Gemini CLI, and the output of dump get contexts and keys of their own.
+Chat tables, the exports of ChatGPT and Claude (also as zip files), those of Open WebUI and Langfuse, OTLP JSON files, ShareGPT files, and transcripts of Claude Code, Codex and Gemini CLI get contexts and keys of their own.
+The output of dump is copied with its sequences, times and causes, which needs the scopes read and load.
 
 If chats would land in the conversation of another user, nothing is stored: give each source of chats its own --prefix.
 

@@ -9,7 +9,7 @@ import { asError, quote } from "../../core/errors.ts";
 import { EncodingError } from "../../system/decode-text.ts";
 import type { ImportOptions } from "./grammar.ts";
 import { InputError } from "../errors.ts";
-import { notify, unlinkedText } from "../notices.ts";
+import { notify } from "../notices.ts";
 import type { Progress } from "../progress.ts";
 import { isCallError, type Session } from "../session.ts";
 import { escapeText } from "../text.ts";
@@ -110,12 +110,15 @@ export async function importSource(run: ImportRun, source: Source): Promise<void
   if (sender.failure !== undefined) throw await explainFailure(run, source, sender.failure);
   for (const contextId of writer.transcripts)
     await importToolOutputs(run, source, contextId, (notice, message) => tell(run, notice, message));
-  if (readFault === undefined) return;
-  if (readFault instanceof EncodingError) throw encodingRefusal(source, readFault);
-  if (readFault instanceof LineError)
-    throw new Error(`${source.label}, line ${readFault.line}: ${readFault.message}`, { cause: readFault });
-  const isExplained = readFault instanceof InputError || isCallError(readFault);
-  throw isExplained ? readFault : new InputError(source.path, readFault);
+  if (readFault !== undefined) throw explainReadFault(source, readFault);
+}
+
+/** Returns the error that names the input, and the line if that is known. */
+export function explainReadFault(source: Source, fault: unknown): unknown {
+  if (fault instanceof EncodingError) return encodingRefusal(source, fault);
+  if (fault instanceof LineError)
+    return new Error(`${source.label}, line ${fault.line}: ${fault.message}`, { cause: fault });
+  return fault instanceof InputError || isCallError(fault) ? fault : new InputError(source.path, fault);
 }
 
 /** `onChats` is called before the first entry of an input whose conversations need a check. */
@@ -145,7 +148,6 @@ async function queueEntries(
       run.report.addEntry(entry, draft, source.label, line);
       if (!totals.contexts.has(entry.contextId)) totals.contexts.add(Buffer.from(entry.contextId).toString());
       await sender.push({ entry, line });
-      if (draft.isUnlinked === true) await tellOnce("unlinked", line, unlinkedText);
     },
   });
 }
@@ -328,7 +330,7 @@ async function explainFailure(
   return error;
 }
 
-async function tell(
+export async function tell(
   { session, progress, isQuiet }: InputRun,
   notice: string,
   message: string,

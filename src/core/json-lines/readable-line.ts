@@ -14,6 +14,7 @@ export function readableLine(
   contentHash: Uint8Array,
   contextId?: string,
   hasPayload = true,
+  hasExactTime = false,
 ): string {
   const { id, key } = entry;
   const { causes, metadata } = splitCauses(withoutSalt(entry.metadata));
@@ -22,7 +23,8 @@ export function readableLine(
   const links = causes.length === 0 ? "" : `,"causes":${JSON.stringify(causes)}`;
   const context = contextId === undefined ? "" : `"contextId":${JSON.stringify(contextId)},`;
   const begin = `{${context}"sequence":${entry.sequence},"time":"${timeText(entry.appendedAtNs)}","key":${JSON.stringify(key)}`;
-  const end = `,"id":${JSON.stringify(id)},"hash":"${hex(contentHash)}","lamport":${JSON.stringify(readableLamport(entry.lamport))}}`;
+  const exactTime = hasExactTime ? `,"appendedAtNs":"${entry.appendedAtNs}"` : "";
+  const end = `${exactTime},"id":${JSON.stringify(id)},"hash":"${hex(contentHash)}","lamport":${JSON.stringify(readableLamport(entry.lamport))}}`;
   return withoutControls(`${begin}${payload}${pairs}${links}${end}`);
 }
 

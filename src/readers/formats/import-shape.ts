@@ -21,8 +21,6 @@ export interface Draft {
   readonly metadata: Readonly<Record<string, string>>;
   /** Undefined if only its place in the input tells the record from others. */
   readonly kind?: RecordKind;
-  /** True if the record is an entry with causes, which its copy does not get. */
-  readonly isUnlinked?: boolean;
   /** True if the shape has read the time itself, so that `metadata` has it if there is one. */
   readonly hasOwnTime?: boolean;
   /** The times under which another import may have stored the row, with more or less knowledge of the order of dates. */

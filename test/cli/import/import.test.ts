@@ -304,23 +304,6 @@ describe("shapes", () => {
     await importFile(name, linesOf(...lines));
     expect(await new LedgerSessionStore({ url }).load(key)).toEqual(lines);
   });
-
-  test("a dump gives its entries, with their times", async () => {
-    await client.append("old/a", "k", '{"n":1.50}', { metadata: { id: "mine" } });
-    await client.append("old/b", "note", "plain text");
-    const { out } = await cli(["dump", "old/*"]);
-    await cli(["import", "--prefix", "new/"], out);
-    expect(await stored("new/")).toEqual((await stored("old/")).map((line) => `new/${line}`));
-    const { time } = JSON.parse(out.split("\n")[0] ?? "") as { time: string };
-    expect((await client.last("new/old/a"))[0]?.metadata).toMatchObject({ id: "mine", time });
-  });
-
-  test("the author of a dumped entry becomes the metadata by", async () => {
-    const metadata = { "converge-ledger/by": "planner (abc)" };
-    const place = { contextId: "c", sequence: 1, time: "2026-12-24T18:30:00.000Z", hash: "0".repeat(64) };
-    await cli(["import"], JSON.stringify({ ...place, key: "k", text: "x", metadata }));
-    expect((await client.last("c"))[0]?.metadata["by"]).toBe("planner (abc)");
-  });
 });
 
 test.each(['{"role":"user"}\n', "[\n{}\n]", "a;b\n1;2\n"])(

@@ -20,15 +20,21 @@ import { byteOrderMark, csvRecord, type DelimiterName } from "./csv.ts";
 export interface EntryFormat {
   readonly header: string;
   /** With its line break. */
-  line(scanned: ScannedEntry & { readonly hasPayload?: boolean | undefined }): string;
+  line(scanned: ScannedEntry & Printing): string;
+}
+
+interface Printing {
+  readonly hasPayload?: boolean | undefined;
+  /** The lines of a dump have the exact time, for its import. Those of `latest` do not. */
+  readonly isLatest?: boolean | undefined;
 }
 
 type Column = (scanned: ScannedEntry, step: StepFields) => string | null;
 
 export const jsonLinesFormat: EntryFormat = {
   header: "",
-  line: ({ contextId, entry, contentHash, hasPayload }) =>
-    `${readableLine(entry, contentHash, contextId, hasPayload)}\n`,
+  line: ({ contextId, entry, contentHash, hasPayload, isLatest }) =>
+    `${readableLine(entry, contentHash, contextId, hasPayload, isLatest !== true)}\n`,
 };
 
 const defaultColumns = ["context", "sequence", "time", "key", "by", "payload", "metadata"];

@@ -8,6 +8,7 @@ import { EncodingError } from "../../../system/decode-text.ts";
 import { notify } from "../../notices.ts";
 import { isCallError } from "../../session.ts";
 import { type InputRun, readEntries, withRecognized } from "../import-source.ts";
+import { hasEntries } from "../is-stored.ts";
 import { encodingRefusal, type Source } from "../source.ts";
 import { isTranscript } from "../transcript-source.ts";
 import { isChecked } from "./claims.ts";
@@ -17,6 +18,8 @@ export interface CheckedSources {
   readonly check: TargetCheck;
   /** Those that must be checked as they arrive: pipes that may never end, and inputs with a fault. */
   readonly unchecked: ReadonlySet<Source>;
+  /** Those that `importDumps` checks and copies. */
+  readonly dumps: ReadonlySet<Source>;
 }
 
 /** Throws CollisionError, or if piped chats are in another encoding. A dry run does without a server that does not answer. */
@@ -39,13 +42,13 @@ async function checkWith(
   asksServer: boolean,
 ): Promise<CheckedSources> {
   const check = new TargetCheck(run.session, run.options);
-  const unchecked = new Set<Source>();
+  const [unchecked, dumps] = [new Set<Source>(), new Set<Source>()];
   // Earlier imports decide where the records go.
   const quiet = { ...run, options: { ...run.options, dryRun: !asksServer }, isQuiet: true };
   // Without a server, inputs can collide only with each other.
   for (const source of asksServer || sources.length > 1 ? sources : [])
     try {
-      if (!(await addClaims(quiet, source, check))) unchecked.add(source);
+      if (!(await addClaims(quiet, source, check, dumps))) unchecked.add(source);
     } catch (error) {
       run.session.signal.throwIfAborted();
       if (isCallError(error)) throw error;
@@ -55,14 +58,25 @@ async function checkWith(
     }
   await check.checkAll(asksServer);
   // A dry run without a server cannot check the rest.
-  return { check, unchecked: asksServer ? unchecked : new Set() };
+  return asksServer ? { check, unchecked, dumps } : { check, unchecked: new Set(), dumps: new Set() };
 }
 
 /** Returns false if the source may never end. */
-async function addClaims(run: InputRun, source: Source, { claims }: TargetCheck): Promise<boolean> {
+async function addClaims(
+  run: InputRun,
+  source: Source,
+  { claims }: TargetCheck,
+  dumps: Set<Source>,
+): Promise<boolean> {
   if (await isTranscript(run, source)) return true;
   return await withRecognized(run, source, async (recognized) => {
     if (recognized === undefined || "telemetryShape" in recognized) return true;
+    if (recognized.isDump === true) {
+      dumps.add(source);
+      // A dry run learns here whether a server answers.
+      if (run.options.dryRun !== true && dumps.size === 1) await hasEntries(run.session, recognized.sourceId);
+      return true;
+    }
     if (source.realPath === "" && recognized.isReadToEnd !== true) return false;
     const input = { label: source.label, sourceId: recognized.sourceId };
     let wantsMore: boolean | undefined;

@@ -29,7 +29,7 @@ export class RedactingAppender {
 
   /** Returns how many entries were new. */
   async append(contextId: string, entries: readonly ImportedEntry[], signal: AbortSignal): Promise<number> {
-    const batch = entries.map((entry) => this.#prepare(entry));
+    const batch = entries.map((entry) => this.prepare(entry));
     for (;;) {
       try {
         const values = batch.map(({ sent }) => sent);
@@ -67,7 +67,8 @@ export class RedactingAppender {
     await notify(session, "secrets", `replaced ${what}; --keep-secrets turns this off`, { replaced });
   }
 
-  #prepare(original: ImportedEntry): Prepared {
+  /** Returns an entry as it is to be stored. */
+  prepare(original: ImportedEntry): Prepared {
     const { key, payload, metadata, idempotencyKey, isOfAgent } = original;
     const sent = { key, payload, metadata, idempotencyKey };
     if (this.#keepsSecrets || !isOfAgent) return { original, sent, secretCount: 0 };

@@ -1,7 +1,6 @@
-import { authorMetadataName } from "../../../core/entry.ts";
-import { limits } from "../../../core/limits.ts";
+import { clientMetadata } from "../../../core/entry.ts";
 import { encodeUtf8 } from "../../../core/utf8.ts";
-import { parseEntryLine } from "../../../core/json-lines/entry-line.ts";
+import { isFromLedger, parseEntryLine } from "../../../core/json-lines/entry-line.ts";
 import { Fields } from "../../../readers/formats/record-fields.ts";
 import type { Shape } from "../../../readers/formats/import-shape.ts";
 
@@ -15,27 +14,13 @@ export function entriesShape(defaultContext: string | undefined): Shape {
     if (entry === undefined) return [];
     if (entry.causes.length > 0)
       throw new Error(
-        'import stores no "causes"; append such lines with "converge-ledger append CTX --json-lines"',
+        'import takes "causes" only from a dump; append such lines with "converge-ledger append CTX --json-lines"',
       );
     const payload = json === undefined ? entry.payload : encodeUtf8(json);
     const context = fields.text("contextId") ?? defaultContext;
-    const metadata = withAuthor(entry.metadata, fields.text(`metadata.${authorMetadataName}`));
-    return [
-      {
-        context,
-        prefix: "",
-        key: entry.key,
-        payload,
-        metadata,
-        fields,
-        isUnlinked: entry.isUnlinked ?? false,
-      },
-    ];
+    const metadata = isFromLedger(fields.members)
+      ? Object.fromEntries(clientMetadata(Object.entries(entry.metadata)))
+      : entry.metadata;
+    return [{ context, prefix: "", key: entry.key, payload, metadata, fields }];
   };
-}
-
-/** The importer is the author of the new entry, so the source's author becomes the metadata `by`. */
-function withAuthor(metadata: Record<string, string>, author: string | undefined): Record<string, string> {
-  const hasRoom = Object.keys(metadata).length < limits.metadataPairsMax;
-  return author !== undefined && hasRoom ? { by: author, ...metadata } : metadata;
 }

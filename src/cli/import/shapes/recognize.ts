@@ -40,6 +40,8 @@ export interface Recognized {
   readonly isReadToEnd?: boolean;
   /** True for the transcript of a coding agent, whichever shape the flags give it. */
   readonly isTranscript?: boolean;
+  /** True for the entries of a ledger, which are copied with their places. */
+  readonly isDump?: boolean;
 }
 
 /** The places where earlier versions may have stored an input. */
@@ -92,12 +94,14 @@ export async function recognize(
     claude: () => claudeShape(source.realPath, firstTurn),
     entries: () => entriesShape(source.stem),
   };
-  return { name, shape: shapes[name](), sourceId, records: all, isTranscript };
+  const isDump = name === "entries" && isFromLedger(new Fields(first).members);
+  return { name, shape: shapes[name](), sourceId, records: all, isTranscript, isDump };
 }
 
 function shapeNameOf(json: string): ShapeName {
   const fields = new Fields(json);
-  if (fields.members.has("key") && isFromLedger(fields.members)) return "entries";
+  if (["key", "erased"].some((name) => fields.members.has(name)) && isFromLedger(fields.members))
+    return "entries";
   if (isConversation(json)) return "conversations";
   return isMessage(fields) ? "messages" : "records";
 }
@@ -110,14 +114,6 @@ function recordsShape(context: string | undefined): Shape {
 
 /** Stored idempotency keys are made of this id, so the way to compute it must stay. */
 function sourceIdOf({ name }: Source, first: string, shape: ShapeName): string {
-  const beginning =
-    shape === "conversations"
-      ? conversationIdentity(first)
-      : `${shape === "entries" ? withoutLamport(first) : first}\0`;
+  const beginning = shape === "conversations" ? conversationIdentity(first) : `${first}\0`;
   return createHash("sha256").update(`${name}\0${beginning}`).digest("hex").slice(0, 32);
-}
-
-/** Dumps of earlier versions have no Lamport times. A later dump of the same entries must count as the same source. */
-function withoutLamport(line: string): string {
-  return line.replace(/(?<="hash":"[\da-f]{64}"),"lamport":"?\d+"?(?=\}\s*$)/, "");
 }

@@ -167,7 +167,11 @@ export const schemas = {
     gaps: list(text),
     "next?": next,
   }),
-  Latest: object({ entries: list(extension("Entry", { contextId: text })), gaps: list(text), "next?": next }),
+  Latest: object({
+    entries: list(extension("Entry", { contextId: text })),
+    gaps: list(text),
+    "next?": next,
+  }),
   Conversations: object({ conversations, gaps, "behind?": behind, "next?": next }),
   ConversationCounts: { type: "object", properties: readableFields(wire.CountConversationsResponseSchema) },
   Feedback: { type: "object", properties: readableFields(FeedbackSchema) },
