@@ -59,6 +59,12 @@ def without_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
+def strict_msgpack(monkeypatch: pytest.MonkeyPatch) -> None:
+    """LangGraph reads LANGGRAPH_STRICT_MSGPACK when it is imported."""
+    monkeypatch.setattr("langgraph.checkpoint.serde._msgpack.STRICT_MSGPACK_ENABLED", True)
+
+
+@pytest.fixture
 def url(server: Server) -> str:
     return server.url
 

@@ -1,11 +1,11 @@
+import { parseUnrounded } from "../../client/long-numbers.js";
 import { unlessThrown } from "../../core/unless-thrown.js";
-import { encodeUtf8 } from "../../core/utf8.js";
-import { parseObject } from "../json.js";
+import { decodeUtf8, encodeUtf8 } from "../../core/utf8.js";
 import { isPiece } from "./piece-cache.js";
 import { checkSharedBytes, MalformedSharedValueError, parseSharedValue, } from "./shared-value.js";
 export async function resolveLists(place, payload, read) {
     try {
-        const shared = parseSharedValue(parseObject(payload));
+        const shared = parseSharedValue(unlessThrown(() => parseUnrounded(decodeUtf8(payload))));
         const pieces = new Map();
         let bytes = 0;
         for (const key of shared.lists.flatMap(({ keys }) => keys)) {
@@ -37,7 +37,7 @@ function expand(place, { lists, value }, pieces) {
     }
 }
 function itemsOf(key, text) {
-    const items = unlessThrown(() => JSON.parse(text));
+    const items = unlessThrown(() => parseUnrounded(text));
     if (!Array.isArray(items))
         throw notAList(key);
     return items;

@@ -1,4 +1,4 @@
-"""An object of an unlisted class that stands where the saver expects a plain value has none of its methods called."""
+"""With LANGGRAPH_STRICT_MSGPACK, no method is called of an unlisted object in the place of a plain value."""
 
 import base64
 import dataclasses
@@ -20,6 +20,7 @@ from converge_ledger import Ledger
 from converge_ledger.langgraph import LedgerSaver, LedgerSerializer, UnreadableThreadError
 from saver.graphs import on
 
+pytestmark = pytest.mark.usefixtures("strict_msgpack")
 calls: list[str] = []
 
 

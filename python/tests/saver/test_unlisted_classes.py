@@ -1,4 +1,4 @@
-"""What LangGraph's own serializer stores needs no `types`, and reading it runs no code of its classes."""
+"""With LANGGRAPH_STRICT_MSGPACK, a class needs no `types` to be stored, and reading it runs none of its code."""
 
 import dataclasses
 import datetime as dt
@@ -27,6 +27,7 @@ from pydantic import BaseModel, Field, PrivateAttr, RootModel, Secret, SecretStr
 from converge_ledger.langgraph import LedgerSaver, LedgerSerializer
 from saver.graphs import on, said
 
+pytestmark = pytest.mark.usefixtures("strict_msgpack")
 DAY = dt.datetime(2026, 1, 2, tzinfo=dt.UTC)
 calls: list[str] = []
 
@@ -148,7 +149,7 @@ def test_a_lone_surrogate_beside_a_date_is_replaced_as_langgraph_does() -> None:
     assert read_back(value) == theirs.loads_typed(theirs.dumps_typed(value))
 
 
-def test_a_field_that_cannot_be_stored_is_stored_as_its_model_dumps_it() -> None:
+def test_a_field_that_cannot_be_stored_is_refused_unless_it_is_excluded() -> None:
     class Job(BaseModel):
         lock: Any = Field(None, exclude=True)
         steps: Any = None
@@ -158,9 +159,11 @@ def test_a_field_that_cannot_be_stored_is_stored_as_its_model_dumps_it() -> None
         def listed(self, steps: range) -> list[int]:
             return [*steps]
 
-    assert vars(read_back(Job(lock=threading.Lock(), steps=range(2)))) == {"lock": None, "steps": [0, 1], "other": None}
+    assert vars(read_back(Job(lock=threading.Lock()))) == {"lock": None, "steps": None, "other": None}
+    with pytest.raises(TypeError, match=r"Job\.steps, a range, cannot be stored"):
+        read_back(Job(steps=range(2)))
     with pytest.raises(TypeError, match="not msgpack serializable"):
-        read_back(Job(other=threading.Lock()))
+        read_back(Job(steps=[], other=threading.Lock()))
 
 
 def test_a_pydantic_v1_model_gets_the_defaults_of_its_private_attributes() -> None:
@@ -342,16 +345,18 @@ def test_reading_asks_no_module_for_an_attribute(monkeypatch: pytest.MonkeyPatch
     lazy = types.ModuleType("lazy")
     vars(lazy)["__getattr__"] = calls.append
     monkeypatch.setitem(sys.modules, "lazy", lazy)
-    with pytest.raises(TypeError, match=r"lazy\.Model is not allowed.*its module to be imported"):
+    with pytest.raises(TypeError, match=r"lazy\.Model is not allowed.*whose module is imported"):
         load(5, "Model", {}, [], module="lazy")
     assert calls == []
 
 
 def test_a_class_that_cannot_be_restored_without_its_code_needs_types() -> None:
-    derived = Plain("a")
-    vars(derived)["length"] = 1
-    for value in (Finalized("a"), derived):
-        with pytest.raises(TypeError, match=r"is not allowed: pass it in LedgerSaver\(types="):
+    class Derived(Plain):
+        def __init__(self, text: str) -> None:
+            self.text, self.length = text, len(text)
+
+    for value in (Finalized("a"), Derived("a")):
+        with pytest.raises(TypeError, match=r"is not allowed.*pass it in LedgerSaver\(types="):
             LedgerSerializer().dumps_typed(Page(items=[value]))
         serde = LedgerSerializer([type(value)])
         assert type(serde.loads_typed(serde.dumps_typed(value))) is type(value)

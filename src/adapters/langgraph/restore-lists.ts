@@ -4,9 +4,9 @@
  * @module
  */
 
+import { parseUnrounded } from "../../client/long-numbers.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
-import { encodeUtf8 } from "../../core/utf8.ts";
-import { parseObject } from "../json.ts";
+import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
 import { isPiece, type Piece } from "./piece-cache.ts";
 import type { Serialized } from "./serialize.ts";
 import {
@@ -29,7 +29,7 @@ export interface Resolved {
 /** `place` names the entry in the error for a malformed value. */
 export async function resolveLists(place: string, payload: Uint8Array, read: ReadPiece): Promise<Resolved> {
   try {
-    const shared = parseSharedValue(parseObject(payload));
+    const shared = parseSharedValue(unlessThrown(() => parseUnrounded(decodeUtf8(payload))));
     const pieces = new Map<string, Piece>();
     let bytes = 0;
     for (const key of shared.lists.flatMap(({ keys }) => keys)) {
@@ -63,7 +63,7 @@ function expand(
 }
 
 function itemsOf(key: string, text: string): unknown[] {
-  const items = unlessThrown<unknown>(() => JSON.parse(text));
+  const items = unlessThrown<unknown>(() => parseUnrounded(text));
   if (!Array.isArray(items)) throw notAList(key);
   return items;
 }

@@ -1,6 +1,7 @@
 import { itemsOf } from "../../../core/json-scan.js";
 import { unlessThrown } from "../../../core/unless-thrown.js";
 import { decodeUtf8 } from "../../../core/utf8.js";
+import { loadPythonJson, needsPythonLoader } from "../python-json.js";
 import { serialize } from "../serialize.js";
 import { pathStepsMax } from "../shared-value.js";
 import { isMessage } from "./classes.js";
@@ -19,8 +20,10 @@ export class MessageSerializer {
     }
     async loadsTyped(type, data) {
         if (type !== "json")
-            return await this.inner.loadsTyped(type, data);
+            return await this.inner.loadsTyped(type === "bytearray" ? "bytes" : type, data);
         const text = typeof data === "string" ? data : decoder.decode(data);
+        if (needsPythonLoader(text))
+            return await loadPythonJson(this.inner, text);
         const items = text.startsWith('[{"lc":1,') ? JSON.parse(text) : undefined;
         if (!items?.every(isConstructorRecord))
             return await this.inner.loadsTyped(type, text);

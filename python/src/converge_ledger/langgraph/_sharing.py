@@ -10,6 +10,7 @@ from ._chains import SAVED_BYTES_MIN, Chain, ListMatcher
 from ._layout import Namespace, Serialized, Thread, serialize
 from ._piece_cache import PieceCache
 from ._pieces import PIECES_MAX
+from ._serde.dict_kinds import KINDS_BY_CLASS
 from ._serde.serializer import LedgerSerializer, text_of
 from ._serde.states import FIELDS_PATH, CutState, Path, fields_of_state, tree_along
 from ._serde.trees import NotJsonError
@@ -120,7 +121,7 @@ class _Cutter:
             return value[count:]
         if len(path) == PATH_STEPS_MAX or _may_be_message(value, path):
             return value
-        if is_dict and any(type(name) is not str for name in value):
+        if is_dict and (type(value) in KINDS_BY_CLASS or any(type(name) is not str for name in value)):
             return value
         result: Any = value
         for step, item in list(value.items()) if is_dict else enumerate(value):

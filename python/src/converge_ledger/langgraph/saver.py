@@ -47,8 +47,8 @@ class LedgerSaver(BaseCheckpointSaver[Any]):
     """
     Stores each thread of a graph in one context, for `invoke` and `ainvoke` alike. See docs/guide/langgraph.md.
 
-    `types` are the classes whose own code, such as `__post_init__`, may run on stored data. The classes of their
-    fields count too. Other Pydantic models, dataclasses and enums are restored without running their code.
+    `types` matter with LANGGRAPH_STRICT_MSGPACK=true: they are the classes besides those of the graph's schemas whose
+    own code, such as `__post_init__`, may run on stored data. The classes of their fields count too.
 
     `user_id` names the user if the context, config and state of a run have no `user_id`, or not the right one.
 

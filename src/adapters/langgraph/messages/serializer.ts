@@ -10,6 +10,7 @@ import type { SerializerProtocol } from "@langchain/langgraph-checkpoint";
 import { itemsOf } from "../../../core/json-scan.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
 import { decodeUtf8 } from "../../../core/utf8.ts";
+import { loadPythonJson, needsPythonLoader } from "../python-json.ts";
 import { serialize, type Serializer } from "../serialize.ts";
 import { pathStepsMax } from "../shared-value.ts";
 import { isMessage } from "./classes.ts";
@@ -38,8 +39,9 @@ export class MessageSerializer implements Serializer {
   }
 
   async loadsTyped(type: string, data: Uint8Array | string): Promise<unknown> {
-    if (type !== "json") return await this.inner.loadsTyped(type, data);
+    if (type !== "json") return await this.inner.loadsTyped(type === "bytearray" ? "bytes" : type, data);
     const text = typeof data === "string" ? data : decoder.decode(data);
+    if (needsPythonLoader(text)) return await loadPythonJson(this.inner, text);
     const items = text.startsWith('[{"lc":1,') ? (JSON.parse(text) as unknown[]) : undefined;
     if (!items?.every(isConstructorRecord)) return await this.inner.loadsTyped(type, text);
     const loaded: unknown[] = [];

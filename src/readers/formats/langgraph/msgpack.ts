@@ -37,8 +37,15 @@ function unpackedWith(bytes: Uint8Array, extensionOf: typeof objectOf): unknown 
 /** The content of an object's extension is its module, its class and its fields. */
 function objectOf(code: number, content: unknown): unknown {
   if (code === deltaSnapshotCode || !Array.isArray(content)) return content;
-  const [module, , fields = null] = content as unknown[];
+  const [module, name, fields = null] = content as unknown[];
+  if (module === "builtins" && name === "dict" && arePairsWithNames(fields))
+    return Object.fromEntries(fields);
   const isMessage = typeof module === "string" && module.startsWith("langchain_core.messages");
   // A message gets the form that it has in JSON.
   return isMessage ? { lc: 1, kwargs: fields } : fields;
+}
+
+/** A `Counter`, `OrderedDict` or `defaultdict` is stored as its pairs. */
+function arePairsWithNames(value: unknown): value is [string, unknown][] {
+  return Array.isArray(value) && value.every((pair) => Array.isArray(pair) && typeof pair[0] === "string");
 }

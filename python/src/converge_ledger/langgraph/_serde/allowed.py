@@ -1,7 +1,8 @@
-"""The classes whose constructors may get stored data. A name is looked up in a table, and is never imported."""
+"""The classes that stored data may name, and whose code may run on it."""
 
 import dataclasses
 import datetime
+import importlib
 import ipaddress
 import pathlib
 import re
@@ -10,19 +11,20 @@ import typing
 from collections import deque
 from collections.abc import Iterable
 from decimal import Decimal
-from enum import Enum
 from typing import Any
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
 from langchain_core import agents, messages, outputs, prompt_values
 from langchain_core.documents import Document
+from langgraph.checkpoint.serde import _msgpack
 from langgraph.store.base import GetOp, Item, SearchItem
 from langgraph.types import Command, Interrupt, Overwrite, PregelTask, Send, StateSnapshot, TimeoutPolicy
 from pydantic import BaseModel, SecretBytes, SecretStr
 from typing_extensions import is_typeddict  # `typing` does not know a TypedDict of this package.
 
-from .data_classes import DataClasses
+from .bare_objects import holds_data, is_restorable
+from .class_lookup import ClassLookup
 from .messages import MESSAGE_CLASSES
 
 PARSING_CLASSES: tuple[type, ...] = (
@@ -34,7 +36,7 @@ PARSING_CLASSES: tuple[type, ...] = (
 )
 """The built-in classes whose constructors convert their arguments."""
 _BUILT_IN: tuple[type, ...] = (
-    *(dict, tuple, set, frozenset, deque, SecretBytes, SecretStr, *PARSING_CLASSES),
+    *(bytearray, dict, tuple, set, frozenset, deque, SecretBytes, SecretStr, *PARSING_CLASSES),
     *(Command, Interrupt, Overwrite, PregelTask, Send, StateSnapshot),
     *(GetOp, Item, SearchItem, Document, messages.BaseMessage, messages.BaseMessageChunk, *MESSAGE_CLASSES),
     *(agents.AgentAction, agents.AgentActionMessageLog, agents.AgentFinish, agents.AgentStep),
@@ -44,12 +46,12 @@ _BUILT_IN: tuple[type, ...] = (
 
 
 class TypeNotAllowedError(TypeError):
-    """A value, or stored data, has a class that the saver cannot build unless it is given in `types`."""
+    """A value, or stored data, has a class that the saver cannot find, or may not build."""
 
     def __init__(self, name: str) -> None:
         super().__init__(
-            f"the class {name:.200} is not allowed: pass it in LedgerSaver(types=[...]) if you trust it. "
-            "A Pydantic model, dataclass, named tuple or enum usually only needs its module to be imported"
+            f"the class {name:.200} is not allowed: it must be a Pydantic model, dataclass, named tuple or enum whose "
+            "module is imported. If you trust another class, pass it in LedgerSaver(types=[...])"
         )
 
 
@@ -57,7 +59,10 @@ class AllowedTypes:
     def __init__(self, types: Iterable[Any] = ()) -> None:
         self.given = tuple(types)
         self._classes = {(each.__module__, each.__name__): each for each in _BUILT_IN}
-        self.unlisted = DataClasses()
+        self._is_strict: bool = _msgpack.STRICT_MSGPACK_ENABLED
+        self._unlisted = ClassLookup(may_import=not self._is_strict)
+        self.filled_gaps: set[str] = set()
+        """What a writer has left out, and has seen a constructor rebuild."""
         seen: set[type] = set()
         for each in self.given:
             if not isinstance(each, type):
@@ -74,16 +79,40 @@ class AllowedTypes:
         found = self.listed(cls.__module__, cls.__name__)
         return found is not None and found.__qualname__ == cls.__qualname__
 
-    def stored_name(self, cls: type) -> tuple[str, str]:
-        """Returns the module and name by which a reader finds the class, or else the standard class that it extends."""
-        if self.lists(cls):
-            return cls.__module__, cls.__name__
-        if self.listed(cls.__module__, cls.__qualname__) is None and self.unlisted.remember(cls):
-            return cls.__module__, cls.__qualname__
+    def runs_code(self, cls: type) -> bool:
+        """As in LangGraph, any class may run its code unless LANGGRAPH_STRICT_MSGPACK is set."""
+        return not self._is_strict or self.lists(cls)
+
+    def unlisted(self, module: str, name: str) -> type[Any] | None:
+        cls = self._unlisted.find(module, name)
+        return cls if cls is not None and self._accepts(cls) else None
+
+    def subclass(self, base: type, module: str, name: str) -> type[Any] | None:
+        """Returns a subclass of a built-in class, if its constructor may run."""
+        cls = self.listed(module, name) or self._unlisted.find(module, name)
+        return cls if cls is not None and issubclass(cls, base) and self.runs_code(cls) else None
+
+    def module(self, name: str) -> Any:
+        """Returns a library that the saver does not depend on, or None."""
+        return sys.modules.get(name) if self._is_strict else importlib.import_module(name)
+
+    def name_of(self, cls: type) -> tuple[str, str]:
+        return (cls.__module__, cls.__name__) if self.lists(cls) else self._unlisted.remember(cls)
+
+    def stored_class(self, cls: type) -> type:
+        """Returns the class if a reader can build it, or else the built-in class that it extends."""
+        if self.lists(cls) or self._accepts(cls):
+            return cls
         base = next((each for each in cls.__mro__ if each in _BUILT_IN), None)
-        if base is None or issubclass(cls, BaseModel) or dataclasses.is_dataclass(cls) or hasattr(cls, "_asdict"):
+        if base is None or holds_data(cls):
             raise TypeNotAllowedError(f"{cls.__module__}.{cls.__qualname__}")
-        return base.__module__, base.__name__
+        return base
+
+    def stored_name(self, cls: type) -> tuple[str, str]:
+        return self.name_of(self.stored_class(cls))
+
+    def _accepts(self, cls: type) -> bool:
+        return is_restorable(cls) if self._is_strict else holds_data(cls)
 
     def _add(self, annotation: Any, seen: set[type]) -> None:
         """Allows the classes in an annotation, and in the annotations of their fields."""
@@ -92,7 +121,8 @@ class AllowedTypes:
         cls = typing.get_origin(annotation) or annotation
         if not isinstance(cls, type) or cls in seen or cls.__module__ in ("builtins", "typing", "types"):
             return
-        if cls not in self.given and not _holds_data(cls):
+        # A field can also be a connection or a file, whose constructor must not get stored arguments.
+        if cls not in self.given and not (holds_data(cls) or issubclass(cls, _BUILT_IN)):
             return
         seen.add(cls)
         known = self._classes.setdefault((cls.__module__, cls.__name__), cls)
@@ -111,12 +141,6 @@ def loaded_classes(names: Iterable[tuple[str, ...]]) -> list[type]:
 def current_module(stored: str) -> str:
     """Python 3.13 stored its paths under the name of a submodule."""
     return "pathlib" if stored == "pathlib._local" else stored
-
-
-def _holds_data(cls: type) -> bool:
-    """A field can also be a connection or a file, whose constructor must not get stored arguments."""
-    is_secret_or_pydantic_v1 = hasattr(cls, "get_secret_value") or hasattr(cls, "__fields_set__")
-    return issubclass(cls, (BaseModel, Enum, *_BUILT_IN)) or dataclasses.is_dataclass(cls) or is_secret_or_pydantic_v1
 
 
 def _field_annotations(cls: type) -> list[Any]:

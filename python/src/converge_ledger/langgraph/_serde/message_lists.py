@@ -6,14 +6,15 @@ message with a template, or copying it from one, takes a fraction of the time of
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass
-from operator import attrgetter
+from operator import attrgetter, is_
 from typing import Any, NamedTuple
 
+import ormsgpack
 from langchain_core.messages import BaseMessage
 
 from .allowed import AllowedTypes
 from .messages import DEFAULTS, assemble
-from .trees import NotJsonError, copy_of, tree_of, value_of
+from .trees import ONLY_EXACT_TYPES, NotJsonError, copy_of, tree_of, value_of
 
 _MESSAGE_LIST_START = b'[{"lc":1,"type":"constructor","id":["langchain_core","messages",'
 _SCALARS = frozenset([str, int, float, bool, type(None)])
@@ -40,6 +41,7 @@ class MessageColumns:
 
     classes: list[Any]
     fields: list[Any]
+    _packed: bytes | None = None
 
     @staticmethod
     def of_templates(templates: Sequence[Template]) -> MessageColumns:
@@ -58,9 +60,19 @@ class MessageColumns:
     def has_at(self, start: int, stored: MessageColumns) -> bool:
         """After False, `are_equal` may still find that the messages would be stored alike."""
         place = slice(start, start + len(stored.classes))
-        if self.classes[place] != stored.classes or self.fields[place] != stored.fields:
+        if self.classes[place] != stored.classes:
             return False
-        # Joined pieces have the same templates, for which a comparison of identities is now enough.
+        fields = self.fields[place]
+        if all(map(is_, fields, stored.fields, strict=True)):
+            return True
+        # `==` would take 1, 1.0 and True for the same value.
+        try:
+            stored._packed = stored._packed or ormsgpack.packb(stored.fields)
+            if ormsgpack.packb(fields, option=ONLY_EXACT_TYPES) != stored._packed:
+                return False
+        except TypeError:
+            return False
+        # Joined pieces have the same templates, for which a comparison of identities is enough.
         self.fields[place] = stored.fields
         return True
 
@@ -120,15 +132,25 @@ def are_equal(templates: Sequence[Template], items: Sequence[Any], allowed: Allo
     try:
         for (cls, data, _), item in zip(templates, items, strict=True):
             if cls is None:
-                if tree_of(item, allowed) != data:
+                if not _is_same_tree(tree_of(item, allowed), data):
                     return False
                 continue
             if type(item) is not cls or item.__pydantic_extra__:
                 return False
-            # A tuple in a message is a list in its template.
-            if item.__dict__ != data and (item.id != data["id"] or tree_of(item.__dict__, allowed) != data):
+            if item.id != data["id"] or not _is_same_tree(tree_of(item.__dict__, allowed), data):
                 return False
     except NotJsonError, TypeError, ValueError:
-        # Serializing names the fault of an item. Comparing a NumPy array raises ValueError.
+        # Serializing names the fault of an item.
         return False
     return True
+
+
+def _is_same_tree(left: Any, right: Any) -> bool:
+    cls = type(left)
+    if cls is not type(right):
+        return False
+    if cls is dict:
+        return len(left) == len(right) and all(key in right and _is_same_tree(left[key], right[key]) for key in left)
+    if cls is list:
+        return len(left) == len(right) and all(map(_is_same_tree, left, right, strict=True))
+    return bool(left.hex() == right.hex() if cls is float else left == right)

@@ -1,160 +1,140 @@
 """
-Values as msgpack, with the extension types of LangGraph's serializer. That serializer flattens nested models, and its
-reader returns plain data for an object that it cannot rebuild. Here an object is rebuilt, or is an error.
+Reads msgpack with the extension types of LangGraph's serializer. Its reader returns plain data for an object that it
+cannot rebuild. Here an object is rebuilt, or is an error. See docs/reference/adapter-layouts.md.
 """
 
 import dataclasses
 import datetime
 import functools
 import re
-import sys
 import zoneinfo
 from collections import deque
 from collections.abc import Iterable
+from contextlib import suppress
 from enum import Enum
 from typing import Any, NamedTuple
 
 import ormsgpack
-from langgraph.checkpoint.serde.jsonplus import JsonPlusSerializer
 from langgraph.checkpoint.serde.types import _DeltaSnapshot
 from langgraph.store.base import Item, SearchItem
 from langgraph.types import Interrupt, Send
 from pydantic import BaseModel
 
 from .allowed import PARSING_CLASSES, AllowedTypes, TypeNotAllowedError
-from .data_classes import SECRETS, dump_of, is_pydantic_v1, restored
+from .attributes import set_attribute
+from .bare_objects import SECRETS, holds_data, is_pydantic_v1, member_of, restored
+from .constructed import StoredObject, construct, settle
+from .dict_kinds import dict_of_kind
 
-_ONE_ARGUMENT, _ARGUMENTS, _KEYWORDS, _METHOD, _PYDANTIC_V1, _PYDANTIC, _NUMPY_ARRAY, _DELTA_SNAPSHOT = range(8)
-_SCALARS = frozenset({str, int, float, bool, bytes, type(None)})
+ONE_ARGUMENT, ARGUMENTS, KEYWORDS, METHOD, PYDANTIC_V1, PYDANTIC, NUMPY_ARRAY, DELTA_SNAPSHOT = range(8)
+SCALARS = frozenset({str, int, float, bool, bytes, type(None)})
 _CONTAINERS = (dict, tuple, set, frozenset, deque)
-_DATETIME_FIELDS = ("year", "month", "day", "hour", "minute", "second", "microsecond", "tzinfo", "fold")
-_PACK_OPTIONS = ormsgpack.OPT_NON_STR_KEYS | ormsgpack.OPT_REPLACE_SURROGATES
-_LANGGRAPH = JsonPlusSerializer()
 
 
-class _Extension(NamedTuple):
+class Extension(NamedTuple):
     code: int
     data: bytes
 
 
-def pack(value: Any, allowed: AllowedTypes) -> bytes:
-    return ormsgpack.packb(_packable(value, allowed), option=_PACK_OPTIONS)
-
-
 def unpack(data: bytes, allowed: AllowedTypes) -> Any:
-    # Extensions are opened afterwards: unpacking inside the hook would let nested ones overflow the native stack.
-    return _rebuilt(ormsgpack.unpackb(data, ext_hook=_Extension, option=ormsgpack.OPT_NON_STR_KEYS), allowed)
+    reading = _Reading(allowed)
+    return reading.settled(reading.unpack(data))
 
 
 def object_with(module: Any, name: Any, fields: Any, fields_set: Any, allowed: AllowedTypes) -> Any:
     """Rebuilds a Pydantic model, or without `fields_set` a dataclass, by the same rules as `unpack`."""
-    if fields_set is None:
-        return _object_of(_KEYWORDS, [module, name, fields], allowed)
-    return _object_of(_PYDANTIC, [module, name, fields, fields_set], allowed)
+    code, rest = (KEYWORDS, []) if fields_set is None else (PYDANTIC, [fields_set])
+    return _Reading(allowed).object_of(code, [module, name, fields, *rest])
 
 
-def _packable(value: Any, allowed: AllowedTypes) -> Any:
-    cls = type(value)
-    if cls in _SCALARS:
+class _Reading:
+    def __init__(self, allowed: AllowedTypes) -> None:
+        self._allowed = allowed
+        self._constructed: list[tuple[Any, StoredObject]] = []
+
+    def settled(self, value: Any) -> Any:
+        """Undoes what constructors have done to the objects in their fields."""
+        for instance, stored in self._constructed:
+            if instance is not value:
+                settle(instance, stored)
         return value
-    if isinstance(value, (bytes, bytearray)) and not isinstance(value, Enum):
-        return bytes(value)
-    if isinstance(value, list):
-        return [_packable(item, allowed) for item in value]
-    if isinstance(value, dict):
-        if all(type(key) in _SCALARS for key in value):
-            return {key: _packable(item, allowed) for key, item in value.items()}
-        return ormsgpack.Ext(_ONE_ARGUMENT, pack(["builtins", "dict", [[*item] for item in value.items()]], allowed))
-    if cls is _DeltaSnapshot:
-        return ormsgpack.Ext(_DELTA_SNAPSHOT, pack(value.value, allowed))
-    if isinstance(value, BaseModel):
-        content = [*allowed.stored_name(cls), _packable_fields(value, allowed), sorted(value.model_fields_set)]
-        return ormsgpack.Ext(_PYDANTIC, ormsgpack.packb(content, option=_PACK_OPTIONS))
-    parts = _parts_of(value)
-    if parts is not None:
-        code, argument = parts
-        if code == _PYDANTIC_V1 and not (allowed.lists(cls) or is_pydantic_v1(cls)):
-            # Only its constructor can rebuild it.
-            raise TypeNotAllowedError(f"{cls.__module__}.{cls.__qualname__}")
-        return ormsgpack.Ext(code, pack([*allowed.stored_name(cls), argument], allowed))
-    return _packed_by_langgraph(value, allowed)
 
+    def unpack(self, data: bytes) -> Any:
+        # Extensions are opened afterwards: unpacking inside the hook would let nested ones overflow the native stack.
+        return self._rebuilt(ormsgpack.unpackb(data, ext_hook=Extension, option=ormsgpack.OPT_NON_STR_KEYS))
 
-def _packable_fields(model: BaseModel, allowed: AllowedTypes) -> dict[str, Any]:
-    fields = {name: item for name, item in model.__dict__.items() if name in type(model).model_fields}
-    packable = {}
-    for name, item in {**fields, **(model.__pydantic_extra__ or {})}.items():
-        try:
-            packable[name] = _packable(item, allowed)
-        except TypeNotAllowedError:
-            raise
-        except TypeError:
-            # The model may exclude the field, or have a serializer for it.
-            dumped = model.model_dump(include={name}, by_alias=False)
-            if not isinstance(dumped, dict) or dumped.keys() - {name} or dumped.get(name) is item:
-                raise
-            packable.update(_packable(dumped, allowed))
-    return packable
+    def _rebuilt(self, value: Any) -> Any:
+        cls = type(value)
+        if cls is list:
+            return [self._rebuilt(item) for item in value]
+        if cls is dict:
+            return {key: self._rebuilt(item) for key, item in value.items()}
+        if cls is not Extension:
+            return value
+        content = self.unpack(value.data)
+        if value.code == DELTA_SNAPSHOT:
+            return _DeltaSnapshot(content)
+        if value.code == NUMPY_ARRAY:
+            return _array_of(self._allowed, *_list_of(plain(content, self._allowed)))
+        if value.code > DELTA_SNAPSHOT:
+            raise ValueError(f"the msgpack extension type {value.code} is not supported")
+        return self.object_of(value.code, _list_of(content))
 
+    def object_of(self, code: int, content: list[Any]) -> Any:
+        allowed = self._allowed
+        module, name, argument, *rest = content
+        if type(module) is not str or type(name) is not str:
+            raise ValueError("stored data has no text in place of the name of a class")
+        if (code, module, name) == (ARGUMENTS, "re", "compile"):
+            return re.compile(*_list_of(plain(argument, allowed)))
+        notes = plain(rest.pop(), allowed) if rest and type(rest[-1]) is dict else None
+        cls = allowed.listed(module, name)
+        if cls is not None:
+            _check_arguments(cls, code, argument, allowed)
+        elif (cls := allowed.unlisted(module, name)) is None or code in (ARGUMENTS, METHOD):
+            raise TypeNotAllowedError(f"{module}.{name}")
+        if code == METHOD:
+            if cls is not datetime.datetime or plain(rest, allowed) != ["fromisoformat"]:
+                raise ValueError(f"stored data names a method of {module}.{name}, and no method is called")
+            return datetime.datetime.fromisoformat(argument)
+        if not holds_data(cls) or cls in (Item, SearchItem):
+            return _built_in_of(cls, code, argument, notes or {}, allowed)
+        fields_set = _names_of(_list_of(rest[0])) if code == PYDANTIC else []
+        return self._data_object_of(cls, code, argument, fields_set, notes)
 
-def _packed_by_langgraph(value: Any, allowed: AllowedTypes) -> Any:
-    cls = type(value)
-    _, data = _LANGGRAPH.dumps_typed(value)
-    extension = ormsgpack.unpackb(data, ext_hook=_Extension)
-    if type(extension) is _Extension and extension.code < _NUMPY_ARRAY and cls is not re.Pattern:
-        _, _, *rest = ormsgpack.unpackb(extension.data, ext_hook=ormsgpack.Ext, option=ormsgpack.OPT_NON_STR_KEYS)
-        name = allowed.stored_name(datetime.datetime if extension.code == _METHOD else cls)
-        data = ormsgpack.packb(ormsgpack.Ext(extension.code, ormsgpack.packb([*name, *rest], option=_PACK_OPTIONS)))
-    loaded = unpack(data, allowed)
-    if hasattr(loaded, "dtype") and (type(loaded) is not cls or loaded.dtype != value.dtype):
-        raise TypeError(f"a {cls.__name__} of dtype {value.dtype} would lose its fields or its class: use plain arrays")
-    return ormsgpack.unpackb(data, ext_hook=ormsgpack.Ext)
-
-
-def _parts_of(value: Any) -> tuple[int, Any] | None:
-    """Returns the extension type and the content of an object that can have other objects in it."""
-    if isinstance(value, Enum):
-        return _ONE_ARGUMENT, value.value
-    if dataclasses.is_dataclass(value) and not isinstance(value, type):
-        return _KEYWORDS, {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
-    if isinstance(value, tuple) and hasattr(value, "_asdict"):
-        return _KEYWORDS, value._asdict()
-    if isinstance(value, (tuple, set, frozenset)):
-        return _ONE_ARGUMENT, list(value)
-    if isinstance(value, deque):
-        return _ARGUMENTS, [list(value), value.maxlen]
-    if isinstance(value, Send):
-        return _KEYWORDS, {name: getattr(value, name) for name in Send.__slots__}
-    if type(value) is datetime.datetime and type(zone := value.tzinfo) is zoneinfo.ZoneInfo and zone.key:
-        # The ISO text has only the offset.
-        return _KEYWORDS, {name: getattr(value, name) for name in _DATETIME_FIELDS}
-    if isinstance(value, SECRETS):
-        return _ONE_ARGUMENT, value.get_secret_value()
-    if isinstance(value, Item):
-        return _PYDANTIC_V1, value.dict()
-    if is_pydantic_v1(type(value)):
-        return _PYDANTIC_V1, vars(value)
-    if (dump := dump_of(value)) is not None:
-        return (_KEYWORDS if dump == getattr(value, "__dict__", None) else _PYDANTIC_V1), dump
-    return None
-
-
-def _rebuilt(value: Any, allowed: AllowedTypes) -> Any:
-    cls = type(value)
-    if cls is list:
-        return [_rebuilt(item, allowed) for item in value]
-    if cls is dict:
-        return {key: _rebuilt(item, allowed) for key, item in value.items()}
-    if cls is not _Extension:
-        return value
-    content = unpack(value.data, allowed)
-    if value.code == _DELTA_SNAPSHOT:
-        return _DeltaSnapshot(content)
-    if value.code == _NUMPY_ARRAY:
-        return _array_of(*_list_of(plain(content, allowed)))
-    if value.code > _DELTA_SNAPSHOT:
-        raise ValueError(f"the msgpack extension type {value.code} is not supported")
-    return _object_of(value.code, _list_of(content), allowed)
+    def _data_object_of(
+        self, cls: type[Any], code: int, argument: Any, fields_set: list[str], notes: dict[str, Any] | None
+    ) -> Any:
+        runs_code = self._allowed.runs_code(cls)
+        if issubclass(cls, Enum):
+            with suppress(*[ValueError] if runs_code else []):
+                return member_of(cls, argument)
+            return cls(argument)
+        if code == PYDANTIC_V1 and not is_pydantic_v1(cls):
+            # Its fields are what its own method has dumped, which only its constructor understands.
+            if not runs_code:
+                raise TypeNotAllowedError(f"{cls.__module__}.{cls.__qualname__}")
+            return cls(**argument)
+        if issubclass(cls, SECRETS) or (code == ONE_ARGUMENT and not runs_code):
+            return restored(cls, argument, [])
+        if code == ONE_ARGUMENT:
+            return cls(argument)
+        if type(argument) is not dict:
+            raise ValueError(f"stored data has a {type(argument).__name__} in place of the fields of {cls.__name__}")
+        stored = StoredObject.of(cls, argument, fields_set, notes)
+        instance = construct(stored) if runs_code else None
+        if instance is None:
+            instance = restored(cls, argument, fields_set)
+            for name, data in stored.packed_attributes.items():
+                set_attribute(instance, name, self.unpack(data), may_hide_method=runs_code)
+            return instance
+        for name, data in stored.packed_attributes.items():
+            # The class of an attribute may be known to the constructor alone.
+            with suppress(*[TypeNotAllowedError] if hasattr(instance, name) else []):
+                stored.attributes[name] = self.unpack(data)
+        settle(instance, stored)
+        self._constructed.append((instance, stored))
+        return instance
 
 
 def _list_of(value: Any) -> list[Any]:
@@ -170,7 +150,7 @@ def plain(value: Any, allowed: AllowedTypes) -> Any:
     if cls is list or cls in _CONTAINERS:
         for item in value.items() if cls is dict else value:
             plain(item, allowed)
-    elif cls not in _SCALARS and cls not in PARSING_CLASSES and not _is_listed_constant(cls, allowed):
+    elif cls not in SCALARS and cls not in PARSING_CLASSES and not _is_listed_constant(cls, allowed):
         raise ValueError(f"stored data has a {cls.__name__} in place of a plain value")
     return value
 
@@ -190,7 +170,7 @@ def _names_of(names: Iterable[Any]) -> list[str]:
 def _check_arguments(cls: type, code: int, argument: Any, allowed: AllowedTypes) -> None:
     """Keeps objects of unlisted classes from the places where a built-in class does more than hold them."""
     has_fields = cls in (Item, SearchItem) or issubclass(cls, BaseModel) or dataclasses.is_dataclass(cls)
-    if has_fields or code in (_KEYWORDS, _PYDANTIC_V1):
+    if has_fields or code in (KEYWORDS, PYDANTIC_V1):
         if type(argument) is not dict:
             raise ValueError(f"stored data has a {type(argument).__name__} in place of the fields of {cls.__name__}")
         _names_of(argument)
@@ -203,70 +183,37 @@ def _check_arguments(cls: type, code: int, argument: Any, allowed: AllowedTypes)
         plain([argument["ns"], argument.get("id")], allowed)
     elif cls is Send and type(argument) is dict:
         plain(argument.get("timeout"), allowed)
-    elif issubclass(cls, deque) and code == _ARGUMENTS:
+    elif issubclass(cls, deque) and code == ARGUMENTS:
         plain(_list_of(argument)[1:], allowed)
 
 
-def _object_of(code: int, content: list[Any], allowed: AllowedTypes) -> Any:
-    module, name, argument, *rest = content
-    if type(module) is not str or type(name) is not str:
-        raise ValueError("stored data has no text in place of the name of a class")
-    if (code, module, name) == (_ARGUMENTS, "re", "compile"):
-        return re.compile(*_list_of(plain(argument, allowed)))
-    cls = allowed.listed(module, name)
-    if cls is None:
-        return _unlisted_object_of(code, content, allowed)
-    _check_arguments(cls, code, argument, allowed)
-    if code == _METHOD:
-        if cls is not datetime.datetime or plain(rest, allowed) != ["fromisoformat"]:
-            raise ValueError(f"stored data names a method of {module}.{name}, and no method is called")
-        return datetime.datetime.fromisoformat(argument)
+def _built_in_of(cls: type[Any], code: int, argument: Any, notes: dict[str, Any], allowed: AllowedTypes) -> Any:
     if cls is zoneinfo.ZoneInfo:
         # For another key, ZoneInfo would try to import a module with that name.
         if argument not in _time_zones():
             raise ValueError(f"the time zone {argument!r:.200} is unknown")
         return zoneinfo.ZoneInfo(argument)
-    if issubclass(cls, BaseModel):
-        return _model_of(cls, argument, set(_names_of(_list_of(rest[0]))))
-    if dataclasses.is_dataclass(cls):
-        return _dataclass_of(cls, argument)
-    if issubclass(cls, _CONTAINERS) and not hasattr(cls, "_asdict"):
-        items, *bound = _list_of(argument) if code == _ARGUMENTS else [argument]
-        return cls([_list_of(pair) for pair in _list_of(items)] if issubclass(cls, dict) else _list_of(items), *bound)
-    if code in (_KEYWORDS, _PYDANTIC_V1):
-        return cls(**argument)
-    return cls(*_list_of(argument)) if code == _ARGUMENTS else cls(argument)
+    arguments = _list_of(argument) if code == ARGUMENTS else [argument]
+    keywords: dict[str, Any] = {}
+    if issubclass(cls, dict):
+        return dict_of_kind(notes.get("kind"), cls([_list_of(pair) for pair in _list_of(argument)]))
+    if issubclass(cls, _CONTAINERS):
+        _list_of(arguments[0])
+    elif cls is bytearray and type(argument) is not bytes:
+        raise ValueError(f"stored data has a {type(argument).__name__} in place of bytes")
+    elif code in (KEYWORDS, PYDANTIC_V1):
+        arguments, keywords = [], argument
+    value = cls(*arguments, **keywords)
+    if "class" in notes and (subclass := allowed.subclass(cls, *notes["class"])) is not None:
+        # A subclass whose constructor takes other arguments is read as its base class.
+        with suppress(Exception):
+            if (own := subclass(*arguments, **keywords)) == value:
+                return own
+    return value
 
 
-def _unlisted_object_of(code: int, content: list[Any], allowed: AllowedTypes) -> Any:
-    module, name, argument, *rest = content
-    cls = allowed.unlisted.find(module, name)
-    if cls is None or not (code in (_ONE_ARGUMENT, _KEYWORDS, _PYDANTIC) or is_pydantic_v1(cls)):
-        raise TypeNotAllowedError(f"{module}.{name}")
-    return restored(cls, argument, _names_of(_list_of(rest[0])) if code == _PYDANTIC else [])
-
-
-def _model_of(cls: type[BaseModel], fields: dict[str, Any], fields_set: set[str]) -> BaseModel:
-    # `model_construct` has a parameter with this name.
-    model = cls.model_construct(_fields_set=fields_set, **{name: fields[name] for name in fields if name != "cls"})
-    if "cls" in fields:
-        extra = model.__pydantic_extra__
-        (model.__dict__ if extra is None or "cls" in cls.model_fields else extra)["cls"] = fields["cls"]
-    return model
-
-
-def _dataclass_of(cls: type[Any], fields: dict[str, Any]) -> Any:
-    declared = [each for each in dataclasses.fields(cls) if each.name in fields]
-    later = {each.name for each in declared if not each.init}
-    instance = cls(**{name: fields[name] for name in fields if name not in later})
-    # `__post_init__` has changed the stored values once already.
-    for each in declared:
-        object.__setattr__(instance, each.name, fields[each.name])
-    return instance
-
-
-def _array_of(dtype: str, shape: list[int], order: str, data: bytes) -> Any:
-    numpy = sys.modules.get("numpy")
+def _array_of(allowed: AllowedTypes, dtype: str, shape: list[int], order: str, data: bytes) -> Any:
+    numpy = allowed.module("numpy")
     if numpy is None:
         raise TypeNotAllowedError("numpy.ndarray")
     return numpy.frombuffer(data, dtype=numpy.dtype(dtype)).reshape(_list_of(shape), order=order).copy(order="K")

@@ -4,21 +4,22 @@ from typing import Any
 
 from .allowed import AllowedTypes
 from .messages import DEFAULTS
-from .packed import pack, unpack
+from .packed import unpack
+from .packing import pack
 from .trees import NotJsonError, has_only_built_in_types, tree_of, value_of
 
 _encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, check_circular=False, separators=(",", ":")).encode
 
 
 class LedgerSerializer:
-    """Writes JSON if that gives the value back, and msgpack otherwise. Runs the code of listed classes only."""
+    """Writes JSON if that gives the value back, and msgpack otherwise."""
 
     def __init__(self, types: Iterable[type] = ()) -> None:
         self.allowed = AllowedTypes(types)
 
     def dumps_typed(self, obj: Any) -> tuple[str, bytes]:
-        if type(obj) is bytes:
-            return "bytes", obj
+        if type(obj) is bytes or type(obj) is bytearray:
+            return type(obj).__name__, bytes(obj)
         if obj is None:
             return "json", b"null"
         begins_with_message = type(obj) is list and obj and type(obj[0]) in DEFAULTS
@@ -44,6 +45,8 @@ class LedgerSerializer:
             return unpack(payload, self.allowed)
         if kind == "bytes":
             return payload
+        if kind == "bytearray":
+            return bytearray(payload)
         raise ValueError(f"the serialization type {kind!r:.200} is unknown: give LedgerSaver the serde that wrote it")
 
 

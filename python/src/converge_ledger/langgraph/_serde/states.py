@@ -1,6 +1,5 @@
 """A state that would be msgpack, as JSON along the paths to its shared lists. Its other fields stay msgpack."""
 
-import dataclasses
 from collections import defaultdict
 from collections.abc import Sequence
 from typing import Any, NamedTuple
@@ -9,6 +8,7 @@ from langchain_core.messages import BaseMessage
 from pydantic import BaseModel
 
 from .allowed import AllowedTypes
+from .attributes import attributes_of, fields_of
 from .messages import DEFAULTS
 from .trees import NotJsonError, may_be_record, packed_record, state_record, tree_of
 
@@ -24,13 +24,9 @@ class CutState(NamedTuple):
 
 
 def fields_of_state(value: Any) -> dict[str, Any] | None:
-    """Returns None unless the value is a dataclass, or a Pydantic model other than a message."""
-    if isinstance(value, BaseModel) and not isinstance(value, BaseMessage):
-        declared = {name: item for name, item in value.__dict__.items() if name in type(value).model_fields}
-        return {**declared, **(value.__pydantic_extra__ or {})}
-    if dataclasses.is_dataclass(value) and not isinstance(value, type):
-        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
-    return None
+    """Returns None unless the value is a dataclass, or a Pydantic model other than a message, with only fields."""
+    fields = None if isinstance(value, BaseMessage) else fields_of(value)
+    return None if fields is None or attributes_of(value, fields) else fields
 
 
 def tree_along(value: Any, paths: Sequence[Path], allowed: AllowedTypes) -> Any:

@@ -10,8 +10,11 @@ from langchain_core.documents import Document
 from langgraph.checkpoint.serde.types import _DeltaSnapshot
 
 from .allowed import AllowedTypes
+from .bare_objects import holds_data
+from .dict_kinds import KINDS_BY_CLASS, dict_of_kind, kind_of
 from .messages import DEFAULTS, MESSAGE_CLASSES, arguments_of, message_of
-from .packed import object_with, pack, plain, unpack
+from .packed import object_with, plain, unpack
+from .packing import pack
 
 _ESCAPED = "__lc_escaped__"
 _RECORD_KEYS = frozenset(["lc", _ESCAPED])
@@ -21,7 +24,9 @@ _DOCUMENT_ID = ("converge_ledger", "Document")
 _PACKED_ID = ("converge_ledger", "msgpack")
 _STATE_ID = ("converge_ledger", "state")
 _UNDEFINED = {"lc": 2, "type": "undefined"}
-_ONLY_EXACT_TYPES = (
+_KIND_PREFIX = "__python__:"
+"""Begins the name of an undefined member that tells the kind of a dict. Readers leave out undefined members."""
+ONLY_EXACT_TYPES = (
     ormsgpack.OPT_PASSTHROUGH_DATACLASS
     | ormsgpack.OPT_PASSTHROUGH_DATETIME
     | ormsgpack.OPT_PASSTHROUGH_ENUM
@@ -37,7 +42,7 @@ class NotJsonError(Exception):
 def has_only_built_in_types(value: Any) -> bool:
     """Tells at native speed whether a value is made of scalars, lists, tuples, and dicts whose keys are text."""
     try:
-        ormsgpack.packb(value, option=_ONLY_EXACT_TYPES)
+        ormsgpack.packb(value, option=ONLY_EXACT_TYPES)
     except TypeError:
         return False
     return True
@@ -54,7 +59,11 @@ def tree_of(value: Any, allowed: AllowedTypes) -> Any:
     if isinstance(value, list) or cls is tuple:
         return [tree_of(item, allowed) for item in value]
     if isinstance(value, dict):
-        members = {}
+        members: dict[str, Any] = {}
+        if cls in KINDS_BY_CLASS:
+            if (kind := kind_of(value)) is None:
+                raise NotJsonError
+            members[_KIND_PREFIX + kind] = _UNDEFINED
         for key, item in value.items():
             if type(key) is not str or key in _RECORD_KEYS:
                 raise NotJsonError
@@ -72,7 +81,7 @@ def tree_of(value: Any, allowed: AllowedTypes) -> Any:
     # LangGraph's own serializer stores these two as text too.
     if isinstance(value, str) and not isinstance(value, Enum):
         return str.__str__(value)
-    if isinstance(value, BaseException):
+    if isinstance(value, BaseException) and not holds_data(cls):
         return repr(value)
     raise NotJsonError
 
@@ -128,13 +137,15 @@ def value_of(tree: Any, allowed: AllowedTypes) -> Any:
 
 
 def _members_of(tree: dict[str, Any], allowed: AllowedTypes) -> dict[str, Any]:
-    members = {}
+    members, kind = {}, None
     for key, item in tree.items():
         if type(item) is not dict and type(item) is not list:
             members[key] = item
         elif item != _UNDEFINED:
             members[key] = value_of(item, allowed)
-    return members
+        elif key.startswith(_KIND_PREFIX):
+            kind = key.removeprefix(_KIND_PREFIX)
+    return members if kind is None else dict_of_kind(kind, members)
 
 
 def _object_of(path: tuple[str, ...], arguments: dict[str, Any], allowed: AllowedTypes) -> Any:

@@ -1,17 +1,13 @@
-"""
-Classes that hold data and are not listed in `types`. Stored data chooses them, so they are found among the classes that
-the process has already, and get their fields without a call of their constructors, validators, hooks or factories.
-"""
+"""Objects that get their fields without a call of their constructors, validators, hooks or factories."""
 
 import copy
 import dataclasses
-import sys
 from collections import deque
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from enum import Enum, Flag
+from functools import lru_cache
 from inspect import getattr_static, isdatadescriptor, isfunction, ismemberdescriptor
 from typing import Any
-from weakref import WeakValueDictionary
 
 from pydantic import BaseModel, Secret, SecretBytes, SecretStr
 from pydantic_core import PydanticUndefined
@@ -24,31 +20,8 @@ _Default = tuple[Any, Any]
 """A value and a factory, as a field declares them."""
 
 
-class DataClasses:
-    def __init__(self) -> None:
-        # For classes that are no attribute of their module, such as those defined in a function.
-        self._known = WeakValueDictionary[tuple[str, str], type]()
-
-    def remember(self, cls: type) -> bool:
-        """Returns False if objects of the class cannot be restored."""
-        if not _is_restorable(cls):
-            return False
-        self._known[cls.__module__, cls.__qualname__] = cls
-        return True
-
-    def find(self, module: str, name: str) -> type[Any] | None:
-        # The truth value of a class is up to its metaclass.
-        cls = _attribute_of(module, name)
-        if cls is None:
-            cls = self._known.get((module, name))
-        if cls is None and "[" in name:
-            # `Page[Item]` exists only once the program has evaluated it. Until then `Page` has the same fields.
-            origin = self.find(module, name.partition("[")[0])
-            evaluated: list[type] = [] if origin is None else type.__subclasses__(origin)
-            cls = next((each for each in evaluated if each.__name__ == name), origin)
-        elif cls is None and (cls := _search(module, name)) is not None:
-            self._known[module, name] = cls
-        return cls if cls is not None and _is_restorable(cls) else None
+def _cached(test: Callable[[type], bool]) -> Callable[[type], bool]:
+    return lru_cache(1024)(test)
 
 
 def is_pydantic_v1(cls: type) -> bool:
@@ -64,7 +37,7 @@ def dump_of(value: Any) -> dict[str, Any] | None:
 
 def restored(cls: type[Any], content: Any, fields_set: list[str]) -> Any:
     if issubclass(cls, Enum):
-        return _member_of(cls, content)
+        return member_of(cls, content)
     if issubclass(cls, SECRETS):
         return _instance_of(cls, {"_secret_value": content})
     if type(content) is not dict:
@@ -86,35 +59,16 @@ def restored(cls: type[Any], content: Any, fields_set: list[str]) -> Any:
     return _instance_of(cls, content)
 
 
-def _attribute_of(module: str, name: str) -> type | None:
-    found: Any = sys.modules.get(module)
-    for part in name.split("."):
-        # `getattr` could make a lazy module import another.
-        found = getattr_static(found, part, None)
-        if not issubclass(type(found), type):
-            return None
-    return found if isinstance(found, type) else None
+@_cached
+def holds_data(cls: type) -> bool:
+    """Tells if LangGraph's serializer stores objects of the class by their fields or their value."""
+    if issubclass(cls, (BaseModel, Enum)) or _dataclass_fields(cls) is not None:
+        return True
+    return _dump_method_of(cls) is not None or isfunction(getattr_static(cls, "get_secret_value", None))
 
 
-def _search(module: str, name: str) -> type | None:
-    """Returns the last class of that name among all classes of the process."""
-    found = None
-    seen: set[int] = set()
-    waiting = deque[type]([object])
-    while waiting:
-        subclasses: list[type] = type.__subclasses__(waiting.popleft())
-        for cls in subclasses:
-            if id(cls) not in seen:
-                seen.add(id(cls))
-                waiting.append(cls)
-                # `type.__getattribute__` leaves out the hooks of a metaclass.
-                names = (type.__getattribute__(cls, each) for each in ("__qualname__", "__name__"))
-                if name in names and type.__getattribute__(cls, "__module__") == module:
-                    found = cls
-    return found
-
-
-def _is_restorable(cls: type) -> bool:
+@_cached
+def is_restorable(cls: type) -> bool:
     """A finalizer, a field that is a property, or an object stored in place of a method would run on stored data."""
     if any(name in vars(each) for each in cls.__mro__ for name in ("__del__", "__call__")):
         return False
@@ -145,13 +99,13 @@ def _dump_method_of(cls: type) -> Any:
     return next((method for name in _DUMP_METHODS if isfunction(method := getattr_static(cls, name, None))), None)
 
 
-def _member_of(cls: type[Enum], value: Any) -> Enum:
+def member_of(cls: type[Enum], value: Any) -> Enum:
     for member in cls.__members__.values():
         if type(member._value_) is type(value) and member._value_ == value:
             return member
     if type(value) is int and getattr_static(cls, "_missing_") is getattr_static(Flag, "_missing_"):
         return cls(value)
-    raise ValueError(f"{cls.__name__} has no member with the stored value: add it, or pass the class in types")
+    raise ValueError(f"{cls.__name__} has no member with the stored value: add it")
 
 
 def _model_of(cls: type[BaseModel], content: dict[str, Any], fields_set: list[str]) -> BaseModel:
@@ -186,9 +140,7 @@ def _completed(cls: type, content: dict[str, Any], defaults: Mapping[str, _Defau
     for name, default in defaults.items():
         found = [content[name]] if name in content else _plain_default(*default)
         if not found:
-            raise ValueError(
-                f"a stored {cls.__name__} has no {name}: give that field a constant default, or pass the class in types"
-            )
+            raise ValueError(f"a stored {cls.__name__} has no {name}: give that field a constant default")
         fields[name] = found[0]
     return fields
 
