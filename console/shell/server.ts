@@ -8,7 +8,7 @@
 import { signal } from "@preact/signals";
 import { type Failure, readFailure } from "../../src/client/failure.ts";
 import {
-  createLedgerClient,
+  uncheckedClient,
   type LedgerClient,
   type LedgerClientOptions,
 } from "../../src/client/ledger-client.ts";
@@ -74,7 +74,7 @@ const connection = {
 } satisfies LedgerClientOptions;
 
 /** Repeats calls until they are aborted, so a restart of the server is a pause. */
-export const ledger: Client = createLedgerClient({ ...connection, retryMs: Infinity, readYourWrites: false });
+export const ledger: Client = uncheckedClient({ ...connection, retryMs: Infinity, readYourWrites: false });
 
 export const readView = viewReader({ ...connection, isHidden: () => document.hidden });
 

@@ -1,5 +1,5 @@
 import { type LedgerClient, type LedgerClientOptions } from "../client/ledger-client.js";
-import type { OptionNames } from "../client/unknown-options.js";
+import { type OptionRules } from "../client/options.js";
 /** Where an adapter stores: the options of a client, or a client that the program has already. */
 export type AdapterOptions = (LedgerClientOptions | {
     readonly client: LedgerClient;
@@ -7,5 +7,5 @@ export type AdapterOptions = (LedgerClientOptions | {
     /** What the ids of the adapter's contexts begin with. */
     readonly prefix?: string;
 };
-export declare const adapterNames: OptionNames<AdapterOptions>;
+export declare const adapterRules: OptionRules<AdapterOptions>;
 export declare function connect(options: AdapterOptions): LedgerClient;

@@ -29,5 +29,3 @@ export interface CauseMessage {
 export declare function readReference(reference: EntryReference, name: string): NamedCause;
 /** Returns the causes of all lists, each once. Throws TypeError for a wrong value, and LedgerError for too many. */
 export declare function causeMessages(...lists: (readonly EntryReference[] | undefined)[]): CauseMessage[];
-/** Throws TypeError for the option `cause`: the command line and plain HTTP have that name, and nothing would be linked. */
-export declare function checkedAppendOptions<Options extends object>(options: Options): Options;

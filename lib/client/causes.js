@@ -60,8 +60,3 @@ export function causeMessages(...lists) {
         contentHash,
     }));
 }
-export function checkedAppendOptions(options) {
-    if ("cause" in options)
-        throw new TypeError("an append has no option cause: write causes: [entry]");
-    return options;
-}

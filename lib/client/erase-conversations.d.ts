@@ -1,5 +1,5 @@
 /**
- * Erases a conversation, or those of a user. An argument that is undefined by mistake, or misspelt, must not erase more.
+ * Erases a conversation, or those of a user.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { LedgerError } from "../core/errors.js";
 import type { EraseConversationsRequestSchema, ErasureService } from "../gen/converge/ledger/v1/erasure_pb.js";
 import { type ErasureEvent, type ErasureReport } from "./erasure-report.js";
 import type { RetryPolicy } from "./retry.js";
-import { type Applications } from "./strict-options.js";
+import { type Applications } from "./applications.js";
 type ErasureRequest = MessageInitShape<typeof EraseConversationsRequestSchema>;
 export interface EraseConversationOptions {
     /** Plan and check the scopes, but erase nothing. */

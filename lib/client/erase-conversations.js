@@ -2,7 +2,7 @@ import { defined } from "../core/defined.js";
 import { LedgerError } from "../core/errors.js";
 import { ErasureReportBuilder, incompleteText, } from "./erasure-report.js";
 import { streamErasure } from "./erasure-stream.js";
-import { checkedNamespaces, checkTypes, requireApplications, withApplications, } from "./strict-options.js";
+import { checkedNamespaces, requireApplications, withApplications, } from "./applications.js";
 export class IncompleteErasureError extends LedgerError {
     report;
     constructor(report) {
@@ -11,31 +11,8 @@ export class IncompleteErasureError extends LedgerError {
         this.report = report;
     }
 }
-const commonTypes = {
-    dryRun: ["boolean"],
-    reason: ["string", "undefined"],
-    wholeTraces: ["boolean", "undefined"],
-    onlyTraces: ["boolean"],
-    related: ["boolean", "undefined"],
-};
-const userTypes = {
-    ...commonTypes,
-    prefix: ["string"],
-    allApplications: ["boolean"],
-    namespaces: ["object"],
-};
-const requestTypes = {
-    ...userTypes,
-    $typeName: ["string"],
-    conversationId: ["string"],
-    user: ["string"],
-    keepDeniedHalves: ["boolean"],
-    also: ["object"],
-};
-const callTypes = { signal: ["object", "undefined"] };
 export function conversationErasureCalls(service, policy) {
     function eventsOf(request, signal, restarts) {
-        checkTypes(request, requestTypes);
         // A server of 0.7.0 leaves the user's items unless it is told to take them.
         const isDefault = request.related === undefined && request.conversationId === undefined && request.onlyTraces !== true;
         const sent = isDefault ? { ...request, related: true } : request;
@@ -52,7 +29,6 @@ export function conversationErasureCalls(service, policy) {
     }
     return {
         async eraseConversation(conversationId, options = {}) {
-            checkTypes(options, { ...commonTypes, ...callTypes, user: ["string"] });
             const { related, dryRun, reason, wholeTraces, onlyTraces, signal } = options;
             return await erase({
                 conversationId,
@@ -62,14 +38,12 @@ export function conversationErasureCalls(service, policy) {
         },
         async eraseUser(user, options) {
             requireApplications("eraseUser", options);
-            checkTypes(options, { ...userTypes, ...callTypes });
             const { prefix, related, dryRun, reason, wholeTraces, onlyTraces, signal } = options;
             const namespaces = checkedNamespaces(options.namespaces);
             const given = defined({ prefix, related, namespaces, dryRun, reason, wholeTraces, onlyTraces });
             return await withApplications(options, (field) => erase({ user, ...given, ...field }, signal));
         },
         erasureEvents(request, options = {}) {
-            checkTypes(options, callTypes);
             return eventsOf(request, options.signal, false);
         },
     };

@@ -7,7 +7,7 @@ import { type Client } from "@connectrpc/connect";
 import type { ErasureService } from "../gen/converge/ledger/v1/erasure_pb.js";
 import { type ExportReport } from "./export-report.js";
 import type { RetryPolicy } from "./retry.js";
-import { type Applications } from "./strict-options.js";
+import { type Applications } from "./applications.js";
 /** With only `allApplications: false`, the copy is that of the one application that has the user. */
 export type ExportUserOptions = (Applications | {
     readonly prefix?: never;

@@ -4,13 +4,7 @@ import { quote } from "../core/errors.js";
 import { streamEvents } from "./event-stream.js";
 import { exportReportOf, IncompleteExportError } from "./export-report.js";
 import { joinBytes } from "./split-value.js";
-import { checkedNamespaces, checkTypes, requireApplications, withApplications, } from "./strict-options.js";
-const optionTypes = {
-    prefix: ["string"],
-    allApplications: ["boolean"],
-    namespaces: ["object"],
-    signal: ["object", "undefined"],
-};
+import { checkedNamespaces, requireApplications, withApplications, } from "./applications.js";
 const safePath = /^(?:[a-z\d][a-z\d-]{0,99}\/)?[a-z\d][a-z\d-]{0,99}\.[a-z\d]{1,8}$/i;
 const windowsDevice = /(?:^|\/)(?:con|prn|aux|nul|com\d|lpt\d)[./]/i;
 export function exportCalls(service, policy) {
@@ -46,7 +40,6 @@ export function exportCalls(service, policy) {
                 throw new TypeError("exportUser needs the user's id as text, and a function that writes a file");
             if (options?.allApplications !== false)
                 requireApplications("exportUser", options);
-            checkTypes(options, optionTypes);
             const namespaces = checkedNamespaces(options.namespaces);
             const request = { user, ...defined({ prefix: options.prefix, namespaces }) };
             return await withApplications(options, (field) => copy({ ...request, ...field }, write, options.signal));

@@ -21,7 +21,7 @@ export interface FlaggedAnswersOptions extends FilterOptions<typeof listFilters>
     readonly limit?: number | undefined;
     /** Awaited after each conversation, with the number of those that were read so far. */
     readonly onProgress?: ((conversations: number) => unknown) | undefined;
-    /** Takes each reason why answers may be lacking. Without it, a conversation that cannot be read ends the call with its error. */
+    /** Takes each reason why answers may be lacking. Without it, such a reason ends the call with an error. */
     readonly onGap?: ((gap: string) => void) | undefined;
     readonly signal?: AbortSignal | undefined;
 }

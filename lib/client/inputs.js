@@ -1,5 +1,6 @@
 import { defined } from "../core/defined.js";
 import { listFilters } from "../core/filters/tables.js";
+import { refused } from "../core/reasons.js";
 import { flaggedAnswerOf } from "./chat-request.js";
 import { conversationCalls, filterFields, readable, } from "./conversations.js";
 import { readFailure } from "./failure.js";
@@ -34,7 +35,7 @@ export function inputCalls(service, call, url) {
                     limit: Math.min(pageSize, limit - read),
                 });
                 for (const gap of page.gaps)
-                    onGap?.(gap);
+                    (onGap ?? refuseGap)(gap);
                 for (const { id } of page.conversations) {
                     try {
                         for await (const input of inputsOf(service, call, { contextId: id, flaggedIn }, options.signal))
@@ -55,6 +56,10 @@ export function inputCalls(service, call, url) {
             } while (pageToken !== "" && read < limit);
         },
     };
+}
+function refuseGap(gap) {
+    const remedy = "retry later, or pass onGap to accept that";
+    throw refused("SCAN_INCOMPLETE", `answers may be lacking: ${gap}`, { remedy });
 }
 async function* inputsOf(service, call, request, signal) {
     const ended = new AbortController();

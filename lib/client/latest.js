@@ -5,8 +5,6 @@ import { ledgerEntry } from "./entry.js";
 import { gapTeller } from "./scan.js";
 import { selectionMessage } from "./selection.js";
 export async function latest(options, send) {
-    if (typeof options !== "object")
-        throw new TypeError('latest takes options, such as { context: "users/7" }');
     const { limit: wanted = Infinity, newestFirst = false, offset = 0, pageToken = "" } = options;
     if (!(wanted >= 1))
         throw new RangeError(`limit is ${wanted}: give 1 or more, or leave it out for all`);

@@ -17,7 +17,7 @@ import { type AppendResponse, type LoadResponse, type SnapshotResponse } from ".
 import { type AppendBatchResponse, type ContextInfo, type SnapshotStreamResponse } from "../gen/converge/ledger/v1/ledger_pb.js";
 import { AddressRotation } from "./addresses.js";
 import { type AttributeCalls } from "./attribute-calls.js";
-import { type EntryReference } from "./causes.js";
+import type { EntryReference } from "./causes.js";
 import { type ClusterCalls } from "./cluster-calls.js";
 import { type ConsumeHandler, type ConsumeOptions } from "./consume.js";
 import { type ConsumerCalls } from "./consumer-calls.js";
@@ -117,7 +117,7 @@ export interface ListOptions extends CallOptions {
     readonly limit?: number;
     /** Also contexts that were erased as a whole. */
     readonly withErased?: boolean;
-    /** Called, at most once for each page, with the nodes that did not answer. Contexts stored only there are not listed. */
+    /** Takes the nodes that did not answer, at most once for each page; their contexts may be missing. Without it, the list fails. */
     readonly onUnanswered?: (nodes: readonly string[]) => void;
 }
 export interface LoadOptions extends CallOptions {
@@ -191,7 +191,10 @@ export interface LedgerClient extends ConversationCalls, ConversationErasureCall
     /** Processes that belong to a context. */
     readonly groups: GroupCalls;
 }
-/** Returns a client; connections are made as needed, there is nothing to close. */
+/** Returns a client; connections are made as needed, there is nothing to close. Its calls refuse options that they do not have. */
 export declare function createLedgerClient(options: LedgerClientOptions): LedgerClient;
-/** Returns a client that shares its current node with the others of the same rotation. */
-export declare function clientWithRotation(options: LedgerClientOptions, rotation: AddressRotation): LedgerClient;
+/**
+ * Returns a client for the commands, the tools and the console, which check their own input and pass undefined or "" for no filter.
+ * Its `list` passes over a silent node. Clients of the same rotation share their current node.
+ */
+export declare function uncheckedClient(options: LedgerClientOptions, rotation?: AddressRotation): LedgerClient;

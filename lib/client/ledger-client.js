@@ -20,7 +20,7 @@ import { AcknowledgedSequences } from "./acknowledged-sequences.js";
 import { AddressRotation, readAddresses } from "./addresses.js";
 import { attributeCalls } from "./attribute-calls.js";
 import { defaultBackoff } from "./backoff.js";
-import { checkedAppendOptions } from "./causes.js";
+import { checkedClient } from "./checked-client.js";
 import { clusterCalls } from "./cluster-calls.js";
 import { consume } from "./consume.js";
 import { consumerCalls } from "./consumer-calls.js";
@@ -40,7 +40,8 @@ import { latest } from "./latest.js";
 import { listRecent } from "./list-recent.js";
 import { membershipCalls } from "./membership-calls.js";
 import { entryMessage } from "./new-entry.js";
-import { appendNames, clientNames, clientOptionTable, entryNames, searchNames } from "./option-names.js";
+import { clientRules } from "./option-rules.js";
+import { checkOptions } from "./options.js";
 import { priceCalls } from "./price-calls.js";
 import { readNewest } from "./read-newest.js";
 import { readPages } from "./read-pages.js";
@@ -49,7 +50,6 @@ import { search } from "./search.js";
 import { scan } from "./scan.js";
 import { tellWaits } from "./tell-waits.js";
 import { ledgerTransport } from "./transport.js";
-import { warnOfUnknownOptions, withOptionWarnings } from "./unknown-options.js";
 import { usageCalls } from "./usage.js";
 import { valueCalls } from "./value-calls.js";
 import { watchAll } from "./watch-all.js";
@@ -58,10 +58,10 @@ import { why } from "./why.js";
 import { AccessService } from "../gen/converge/ledger/v1/access_pb.js";
 import { accessCalls } from "./access-calls.js";
 export function createLedgerClient(options) {
-    warnOfUnknownOptions("createLedgerClient", options, clientNames);
-    return clientWithRotation(options, new AddressRotation(readAddresses(options.url)));
+    checkOptions("createLedgerClient", options, clientRules);
+    return checkedClient(uncheckedClient(options));
 }
-export function clientWithRotation(options, rotation) {
+export function uncheckedClient(options, rotation = new AddressRotation(readAddresses(options?.url))) {
     if (typeof Uint8Array.fromBase64 !== "function")
         throw new Error("converge-ledger needs Node 26 or later, or another runtime that has Uint8Array.fromBase64");
     const { addresses } = rotation;
@@ -113,7 +113,7 @@ export function clientWithRotation(options, rotation) {
     const calls = {
         append: async (contextId, ...given) => {
             const [added, appending] = readAppend(given);
-            const { signal, proof = false, minCopies = 0, salt = false, causes } = checkedAppendOptions(appending);
+            const { signal, proof = false, minCopies = 0, salt = false, causes } = appending;
             const request = { ...entryMessage(added, causes), contextId, proof, minCopies, salt };
             const answer = await call(signal, (how) => contexts.append(request, how));
             const entry = ledgerEntry(answer.entry ?? create(EntrySchema), contextId);
@@ -121,7 +121,7 @@ export function clientWithRotation(options, rotation) {
             return { ...answer, entry };
         },
         appendBatch: async (contextId, entries, appending = {}) => {
-            const { signal, proof = false, minCopies = 0, salt = false, causes } = checkedAppendOptions(appending);
+            const { signal, proof = false, minCopies = 0, salt = false, causes } = appending;
             const sent = entries.map((entry) => entryMessage(entry, causes));
             const request = { contextId, entries: sent, proof, minCopies, salt };
             const answer = await call(signal, (how) => ledger.appendBatch(request, how));
@@ -133,11 +133,9 @@ export function clientWithRotation(options, rotation) {
             return answer;
         },
         get: (contextId, range = {}) => get(contextId, range),
-        last: async (contextId, range = {}) => {
-            const newest = [];
-            for await (const entry of get(contextId, { limit: 10, ...range, newestFirst: true }))
-                newest.push(entry);
-            return newest.toReversed();
+        last: async (contextId, { limit = 10, newestFirst = false, ...range } = {}) => {
+            const newest = await Array.fromAsync(get(contextId, { ...range, limit, newestFirst: true }));
+            return newestFirst ? newest : newest.toReversed();
         },
         watch: (contextId, range = {}) => follow(contextId, range),
         entries: (contextId, range = {}) => entriesOf(follow(contextId, range)),
@@ -147,7 +145,6 @@ export function clientWithRotation(options, rotation) {
         listRecent: (range = {}) => listRecent(range, (page) => call(range.signal, (how) => ledger.listRecentContexts(page, how))),
         search: (first, second) => {
             const asked = typeof first === "string" ? { ...second, text: first } : (first ?? {});
-            warnOfUnknownOptions("search", asked, searchNames);
             return search(asked, (request) => call(asked.signal, (how) => ledger.search(request, how)));
         },
         scan: (selected = {}) => scan(ledger, selected, policy),
@@ -185,7 +182,7 @@ export function clientWithRotation(options, rotation) {
         cluster: clusterCalls(createClient(ClusterService, transport), call),
         groups: groupCalls(createClient(DiscoveryService, transport), call, policy),
     };
-    return withOptionWarnings({ ...calls, ...valueCalls(calls) }, clientOptionTable);
+    return { ...calls, ...valueCalls(calls) };
 }
 async function* entriesOf(items) {
     for await (const item of items)
@@ -194,11 +191,8 @@ async function* entriesOf(items) {
     throw new Error("a watch does not end by itself");
 }
 function readAppend(given) {
-    if (typeof given[0] !== "string") {
-        warnOfUnknownOptions("append(context, entry)", given[1], appendNames);
+    if (typeof given[0] !== "string")
         return [given[0], given[1] ?? {}];
-    }
-    warnOfUnknownOptions("append", given[2], entryNames);
     const [key, value, { metadata = {}, idempotencyKey = "", ...options } = {}] = given;
     const { payload, metadata: type } = payloadOf(value);
     return [{ key, payload, metadata: { ...type, ...metadata }, idempotencyKey }, options];

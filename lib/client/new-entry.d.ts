@@ -13,7 +13,7 @@ export type NewEntry = Omit<EntryMessage, "payload" | "causes"> & {
     readonly causes?: readonly EntryReference[] | undefined;
 };
 /**
- * Returns an entry as it is sent, with `sharedCauses` after its own. Throws TypeError for a payload that is none or is in another
- * field, and for a cause that names no entry.
+ * Returns an entry as it is sent, with `sharedCauses` after its own. Throws TypeError for a payload that JSON cannot hold, and for a
+ * cause that names no entry.
  */
 export declare function entryMessage(entry: NewEntry, sharedCauses?: readonly EntryReference[]): EntryMessage;

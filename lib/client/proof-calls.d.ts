@@ -27,7 +27,7 @@ export declare function proveEntry(client: Pick<LedgerClient, "integrity">, entr
 /** Returns evidence of an entry and all its causes. A cause that cannot be proven is listed in `chain.unproven`. */
 export declare function proveChain(client: Pick<LedgerClient, "why" | "get" | "integrity">, entry: EntryReference, options?: WithOptionalHasher<makeChain.ProveChainOptions>): Promise<makeChain.MadeChain>;
 /** Returns the facts that evidence proves, without a server. Rejects with LedgerError if the evidence is not valid. */
-export declare function verifyEvidence(text: string, { payload, ...options }?: WithAnyPayload<WithOptionalHasher<evidence.VerifyEvidenceOptions>>): Promise<evidence.ProvenEvidence>;
+export declare function verifyEvidence(text: string, options?: WithAnyPayload<WithOptionalHasher<evidence.VerifyEvidenceOptions>>): Promise<evidence.ProvenEvidence>;
 /** Like {@link verifyEvidence}, for evidence of a chain. `payload` is compared with that of the chain's subject. */
-export declare function verifyChain(text: string, { payload, ...options }?: WithAnyPayload<WithOptionalHasher<chain.VerifyChainOptions>>): Promise<chain.ProvenChain>;
+export declare function verifyChain(text: string, options?: WithAnyPayload<WithOptionalHasher<chain.VerifyChainOptions>>): Promise<chain.ProvenChain>;
 export {};

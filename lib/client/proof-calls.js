@@ -4,44 +4,46 @@ import { payloadOf } from "./entry.js";
 import * as evidence from "./evidence.js";
 import * as makeChain from "./make-chain.js";
 import * as single from "./prove-entry.js";
-import { warnOfUnknownOptions } from "./unknown-options.js";
-const proveNames = {
-    hasher: true,
-    unwitnessed: true,
-    cosignContext: true,
-    onWait: true,
-    signal: true,
+import { callback, checkOptions, flag, object, signal } from "./options.js";
+const proveRules = {
+    hasher: object,
+    unwitnessed: flag,
+    cosignContext: flag,
+    onWait: callback,
+    signal,
 };
-const proveChainNames = { ...proveNames, depth: true, limit: true };
-const verifyNames = {
+const proveChainRules = { ...proveRules, depth: true, limit: true };
+const verifyRules = {
     keys: true,
     policy: true,
     acceptGeneration: true,
-    requireCosignedContext: true,
+    requireCosignedContext: flag,
     payload: true,
-    hasher: true,
+    hasher: object,
 };
-const verifyChainNames = { ...verifyNames, acceptIncomplete: true };
+const verifyChainRules = { ...verifyRules, acceptIncomplete: flag };
 let sharedHasher;
 export async function proveEntry(client, entry, options = {}) {
-    warnOfUnknownOptions("proveEntry", options, proveNames);
+    checkOptions("proveEntry", options, proveRules);
     return await single.proveEntry(client, entry, { ...options, hasher: await hasherOf(options) });
 }
 export async function proveChain(client, entry, options = {}) {
-    warnOfUnknownOptions("proveChain", options, proveChainNames);
+    checkOptions("proveChain", options, proveChainRules);
     return await makeChain.proveChain(client, entry, { ...options, hasher: await hasherOf(options) });
 }
-export async function verifyEvidence(text, { payload, ...options } = {}) {
-    warnOfUnknownOptions("verifyEvidence", options, verifyNames);
+export async function verifyEvidence(text, options = {}) {
+    checkOptions("verifyEvidence", options, verifyRules);
+    const { payload, ...rules } = options;
     return await evidence.verifyEvidence(text, {
-        ...options,
+        ...rules,
         ...inBytes(payload),
         hasher: await hasherOf(options),
     });
 }
-export async function verifyChain(text, { payload, ...options } = {}) {
-    warnOfUnknownOptions("verifyChain", options, verifyChainNames);
-    return await chain.verifyChain(text, { ...options, ...inBytes(payload), hasher: await hasherOf(options) });
+export async function verifyChain(text, options = {}) {
+    checkOptions("verifyChain", options, verifyChainRules);
+    const { payload, ...rules } = options;
+    return await chain.verifyChain(text, { ...rules, ...inBytes(payload), hasher: await hasherOf(options) });
 }
 async function hasherOf({ hasher }) {
     return hasher ?? (await (sharedHasher ??= loadPortableHasher()));

@@ -1,4 +1,5 @@
 import { referenceText } from "../core/causes.js";
+import { defined } from "../core/defined.js";
 import { LedgerError, quote } from "../core/errors.js";
 import { isOperator, operators } from "../core/filter-text.js";
 import { labelFieldFilters, labelFieldPrefix } from "../core/label-filter.js";
@@ -8,7 +9,10 @@ import { parseTime, timeAdvice } from "../core/time-text.js";
 import { readReference } from "./causes.js";
 export function selectionMessage(options) {
     const { context = "", prefix = "", text = "", key, by, where, label = [], timeField = "" } = options;
-    const fields = [["key", key], ["by", by], ...Object.entries(where ?? {})];
+    const fields = [
+        ...Object.entries(defined({ key, by })),
+        ...Object.entries(where ?? {}),
+    ];
     const { since, until } = boundsOf(options);
     return {
         contextId: context,
@@ -54,7 +58,7 @@ function filterMessages(field, given) {
     return comparisons.flatMap(([operator, operand]) => {
         if (!isOperator(operator))
             throw new TypeError(`where has the operator ${quote(operator)}: ${advice}`);
-        if (operand === undefined)
+        if (operand === undefined && operator !== "=")
             return [];
         const isFiniteBound = [operand].flat().every((each) => typeof each !== "number" || Number.isFinite(each));
         if (/[<>]/.test(operator) && !isFiniteBound)
@@ -66,9 +70,14 @@ function filterMessages(field, given) {
 function valueText(field, value) {
     if (value instanceof Date)
         return value.toISOString();
-    return field === "cause" && typeof value !== "string"
-        ? referenceText(readReference(value, "where.cause"))
-        : String(value);
+    if (field === "cause" && typeof value !== "string")
+        return referenceText(readReference(value, "where.cause"));
+    const text = String(value);
+    if (value === undefined ||
+        typeof value === "function" ||
+        (typeof value === "object" && text.startsWith("[object ")))
+        throw new TypeError(`where has a value of type ${typeof value} for ${quote(field)}: give text, a number, a boolean or null, or leave the field out`);
+    return text;
 }
 export function boundOf(name, time) {
     if (time === undefined)

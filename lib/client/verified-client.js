@@ -1,7 +1,9 @@
 import { CheckpointFollower, memoryCheckpoints } from "./checkpoint-follower.js";
+import { argument, checkedCalls } from "./checked-calls.js";
 import { entryMessage } from "./new-entry.js";
 import { ProvenErasures } from "./proven-erasures.js";
-import { warnOfUnknownOptions, withOptionWarnings, } from "./unknown-options.js";
+import { newEntry } from "./option-rules.js";
+import { amount, checkOptions, object, signal as abortSignal, text, textList, whole, } from "./options.js";
 import { VerificationError } from "./verification-error.js";
 import { provenTree, receivedFrontier, verifiedHash, VerifiedHistory } from "./verified-history.js";
 import { causesText, parseCauses } from "../core/causes.js";
@@ -11,20 +13,20 @@ import { hashBytes } from "../core/hasher.js";
 import { sameBytes } from "../core/same-bytes.js";
 import { emptyFrontier } from "../core/merkle/frontier.js";
 const checkpointEveryDefault = 1000;
-const verifiedNames = {
-    keys: true,
-    hasher: true,
-    checkpoints: true,
-    checkpointEvery: true,
+const verifiedRules = {
+    keys: textList,
+    hasher: object,
+    checkpoints: object,
+    checkpointEvery: whole,
 };
-const optionTable = {
-    append: [null, null, { signal: true, causes: true }],
-    read: [null, { signal: true, after: true }],
-    // It passes its options on to the client's watch.
-    watch: "checks itself",
+const rangeRules = { signal: abortSignal, after: object };
+const callTable = {
+    append: [null, argument("the entry", newEntry), { signal: abortSignal, causes: true }],
+    read: { iterates: [null, rangeRules] },
+    watch: { iterates: [null, { ...rangeRules, key: text, heartbeatMs: amount }] },
 };
 export function createVerifiedClient(client, options) {
-    warnOfUnknownOptions("createVerifiedClient", options, verifiedNames);
+    checkOptions("createVerifiedClient", options, verifiedRules);
     const { keys, hasher, checkpointEvery = checkpointEveryDefault } = options;
     const store = options.checkpoints ?? memoryCheckpoints();
     const checksOf = (contextId, after, signal) => {
@@ -74,7 +76,7 @@ export function createVerifiedClient(client, options) {
             return client.watch(contextId, { ...rest, after: BigInt(after.size), verifier });
         },
     };
-    return withOptionWarnings(calls, optionTable, "the verified client's ");
+    return checkedCalls(calls, callTable, "the verified client's ");
 }
 function watchVerifier({ history, erasures, confirm }, checkpointEvery) {
     let hasFrontier = false;

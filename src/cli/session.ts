@@ -68,7 +68,7 @@ export async function withSession<Result>(
   const target = known ?? (await loadTarget(io, options));
   const { url, timeoutMs, credentials } = target;
   // Loaded here, and not at the start, because help, serve and version need none of it.
-  const [{ createLedgerClient }, { readFailure }, schemas] = await Promise.all([
+  const [{ uncheckedClient }, { readFailure }, schemas] = await Promise.all([
     import("../client/ledger-client.ts"),
     import("../client/failure.ts"),
     import("./schemas.ts"),
@@ -82,7 +82,7 @@ export async function withSession<Result>(
   const { json = false } = options;
   const onRetry = tellRateLimit({ io, json });
   const { token, fetch } = credentials;
-  const client = createLedgerClient({
+  const client = uncheckedClient({
     url,
     token,
     fetch,

@@ -86,9 +86,3 @@ export function causeMessages(...lists: (readonly EntryReference[] | undefined)[
     contentHash,
   }));
 }
-
-/** Throws TypeError for the option `cause`: the command line and plain HTTP have that name, and nothing would be linked. */
-export function checkedAppendOptions<Options extends object>(options: Options): Options {
-  if ("cause" in options) throw new TypeError("an append has no option cause: write causes: [entry]");
-  return options;
-}

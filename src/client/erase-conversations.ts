@@ -1,5 +1,5 @@
 /**
- * Erases a conversation, or those of a user. An argument that is undefined by mistake, or misspelt, must not erase more.
+ * Erases a conversation, or those of a user.
  *
  * @module
  */
@@ -23,11 +23,9 @@ import type { RetryPolicy } from "./retry.ts";
 import {
   type Applications,
   checkedNamespaces,
-  checkTypes,
-  type OptionTypes,
   requireApplications,
   withApplications,
-} from "./strict-options.ts";
+} from "./applications.ts";
 
 type ErasureRequest = MessageInitShape<typeof EraseConversationsRequestSchema>;
 
@@ -80,29 +78,6 @@ export class IncompleteErasureError extends LedgerError {
   }
 }
 
-const commonTypes: OptionTypes = {
-  dryRun: ["boolean"],
-  reason: ["string", "undefined"],
-  wholeTraces: ["boolean", "undefined"],
-  onlyTraces: ["boolean"],
-  related: ["boolean", "undefined"],
-};
-const userTypes: OptionTypes = {
-  ...commonTypes,
-  prefix: ["string"],
-  allApplications: ["boolean"],
-  namespaces: ["object"],
-};
-const requestTypes: OptionTypes = {
-  ...userTypes,
-  $typeName: ["string"],
-  conversationId: ["string"],
-  user: ["string"],
-  keepDeniedHalves: ["boolean"],
-  also: ["object"],
-};
-const callTypes: OptionTypes = { signal: ["object", "undefined"] };
-
 export function conversationErasureCalls(
   service: Client<typeof ErasureService>,
   policy: RetryPolicy,
@@ -112,7 +87,6 @@ export function conversationErasureCalls(
     signal: AbortSignal | undefined,
     restarts: boolean,
   ): AsyncGenerator<ErasureEvent, void> {
-    checkTypes(request, requestTypes);
     // A server of 0.7.0 leaves the user's items unless it is told to take them.
     const isDefault =
       request.related === undefined && request.conversationId === undefined && request.onlyTraces !== true;
@@ -133,7 +107,6 @@ export function conversationErasureCalls(
 
   return {
     async eraseConversation(conversationId, options = {}) {
-      checkTypes(options, { ...commonTypes, ...callTypes, user: ["string"] });
       const { related, dryRun, reason, wholeTraces, onlyTraces, signal } = options;
       return await erase(
         {
@@ -146,14 +119,12 @@ export function conversationErasureCalls(
     },
     async eraseUser(user, options) {
       requireApplications("eraseUser", options);
-      checkTypes(options, { ...userTypes, ...callTypes });
       const { prefix, related, dryRun, reason, wholeTraces, onlyTraces, signal } = options;
       const namespaces = checkedNamespaces(options.namespaces);
       const given = defined({ prefix, related, namespaces, dryRun, reason, wholeTraces, onlyTraces });
       return await withApplications(options, (field) => erase({ user, ...given, ...field }, signal));
     },
     erasureEvents(request, options = {}) {
-      checkTypes(options, callTypes);
       return eventsOf(request, options.signal, false);
     },
   };

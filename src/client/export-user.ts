@@ -15,11 +15,9 @@ import { joinBytes } from "./split-value.ts";
 import {
   type Applications,
   checkedNamespaces,
-  checkTypes,
-  type OptionTypes,
   requireApplications,
   withApplications,
-} from "./strict-options.ts";
+} from "./applications.ts";
 
 /** With only `allApplications: false`, the copy is that of the one application that has the user. */
 export type ExportUserOptions = (
@@ -42,13 +40,6 @@ export interface ExportCalls {
 }
 
 type ExportRequest = Parameters<Client<typeof ErasureService>["exportUser"]>[0];
-
-const optionTypes: OptionTypes = {
-  prefix: ["string"],
-  allApplications: ["boolean"],
-  namespaces: ["object"],
-  signal: ["object", "undefined"],
-};
 
 const safePath = /^(?:[a-z\d][a-z\d-]{0,99}\/)?[a-z\d][a-z\d-]{0,99}\.[a-z\d]{1,8}$/i;
 const windowsDevice = /(?:^|\/)(?:con|prn|aux|nul|com\d|lpt\d)[./]/i;
@@ -85,7 +76,6 @@ export function exportCalls(service: Client<typeof ErasureService>, policy: Retr
       if (typeof user !== "string" || typeof write !== "function")
         throw new TypeError("exportUser needs the user's id as text, and a function that writes a file");
       if (options?.allApplications !== false) requireApplications("exportUser", options);
-      checkTypes(options, optionTypes);
       const namespaces = checkedNamespaces(options.namespaces);
       const request = { user, ...defined({ prefix: options.prefix, namespaces }) };
       return await withApplications(options, (field) =>

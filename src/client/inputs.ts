@@ -8,6 +8,7 @@ import type { MessageInitShape } from "@bufbuild/protobuf";
 import type { Client } from "@connectrpc/connect";
 import { defined } from "../core/defined.ts";
 import { listFilters } from "../core/filters/tables.ts";
+import { refused } from "../core/reasons.ts";
 import type * as wire from "../gen/converge/ledger/v1/conversations_pb.ts";
 import { type FlaggedAnswer, flaggedAnswerOf } from "./chat-request.ts";
 import {
@@ -34,7 +35,7 @@ export interface FlaggedAnswersOptions extends FilterOptions<typeof listFilters>
   readonly limit?: number | undefined;
   /** Awaited after each conversation, with the number of those that were read so far. */
   readonly onProgress?: ((conversations: number) => unknown) | undefined;
-  /** Takes each reason why answers may be lacking. Without it, a conversation that cannot be read ends the call with its error. */
+  /** Takes each reason why answers may be lacking. Without it, such a reason ends the call with an error. */
   readonly onGap?: ((gap: string) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -84,7 +85,7 @@ export function inputCalls(service: Service, call: SendCall, url: string): Input
           pageToken,
           limit: Math.min(pageSize, limit - read),
         });
-        for (const gap of page.gaps) onGap?.(gap);
+        for (const gap of page.gaps) (onGap ?? refuseGap)(gap);
         for (const { id } of page.conversations) {
           try {
             for await (const input of inputsOf(service, call, { contextId: id, flaggedIn }, options.signal))
@@ -102,6 +103,11 @@ export function inputCalls(service: Service, call: SendCall, url: string): Input
       } while (pageToken !== "" && read < limit);
     },
   };
+}
+
+function refuseGap(gap: string): never {
+  const remedy = "retry later, or pass onGap to accept that";
+  throw refused("SCAN_INCOMPLETE", `answers may be lacking: ${gap}`, { remedy });
 }
 
 /** The call is repeated only until its first response. */

@@ -37,8 +37,6 @@ export async function latest(
   options: LatestOptions,
   send: (request: MessageInitShape<typeof GetLatestRequestSchema>) => Promise<GetLatestResponse>,
 ): Promise<LatestPage> {
-  if (typeof options !== "object")
-    throw new TypeError('latest takes options, such as { context: "users/7" }');
   const { limit: wanted = Infinity, newestFirst = false, offset = 0, pageToken = "" } = options;
   if (!(wanted >= 1)) throw new RangeError(`limit is ${wanted}: give 1 or more, or leave it out for all`);
   const request = {

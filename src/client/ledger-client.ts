@@ -47,7 +47,8 @@ import { AcknowledgedSequences } from "./acknowledged-sequences.ts";
 import { AddressRotation, readAddresses } from "./addresses.ts";
 import { type AttributeCalls, attributeCalls } from "./attribute-calls.ts";
 import { defaultBackoff } from "./backoff.ts";
-import { checkedAppendOptions, type EntryReference } from "./causes.ts";
+import type { EntryReference } from "./causes.ts";
+import { checkedClient } from "./checked-client.ts";
 import { clusterCalls, type ClusterCalls } from "./cluster-calls.ts";
 import { consume, type ConsumeHandler, type ConsumeOptions } from "./consume.ts";
 import { consumerCalls, type ConsumerCalls } from "./consumer-calls.ts";
@@ -68,7 +69,8 @@ import { latest, type LatestOptions, type LatestPage } from "./latest.ts";
 import { listRecent, type ListRecentOptions, type RecentContexts } from "./list-recent.ts";
 import { membershipCalls, type MembershipCalls } from "./membership-calls.ts";
 import { entryMessage, type NewEntry } from "./new-entry.ts";
-import { appendNames, clientNames, clientOptionTable, entryNames, searchNames } from "./option-names.ts";
+import { clientRules } from "./option-rules.ts";
+import { checkOptions } from "./options.ts";
 import { priceCalls, type PriceCalls } from "./price-calls.ts";
 import { readNewest } from "./read-newest.ts";
 import { type PageRange, readPages } from "./read-pages.ts";
@@ -78,7 +80,6 @@ import { scan, type ScannedEntry, type ScanOptions } from "./scan.ts";
 import { tellWaits } from "./tell-waits.ts";
 import type { Token } from "./token.ts";
 import { ledgerTransport } from "./transport.ts";
-import { warnOfUnknownOptions, withOptionWarnings } from "./unknown-options.ts";
 import { usageCalls, type UsageCalls } from "./usage.ts";
 import { type Receipt, valueCalls, type ValueCalls } from "./value-calls.ts";
 import { watchAll, type WatchAllItem, type WatchAllOptions } from "./watch-all.ts";
@@ -159,7 +160,7 @@ export interface ListOptions extends CallOptions {
   readonly limit?: number;
   /** Also contexts that were erased as a whole. */
   readonly withErased?: boolean;
-  /** Called, at most once for each page, with the nodes that did not answer. Contexts stored only there are not listed. */
+  /** Takes the nodes that did not answer, at most once for each page; their contexts may be missing. Without it, the list fails. */
   readonly onUnanswered?: (nodes: readonly string[]) => void;
 }
 
@@ -249,14 +250,20 @@ export interface LedgerClient
   readonly groups: GroupCalls;
 }
 
-/** Returns a client; connections are made as needed, there is nothing to close. */
+/** Returns a client; connections are made as needed, there is nothing to close. Its calls refuse options that they do not have. */
 export function createLedgerClient(options: LedgerClientOptions): LedgerClient {
-  warnOfUnknownOptions("createLedgerClient", options, clientNames);
-  return clientWithRotation(options, new AddressRotation(readAddresses(options.url)));
+  checkOptions("createLedgerClient", options, clientRules);
+  return checkedClient(uncheckedClient(options));
 }
 
-/** Returns a client that shares its current node with the others of the same rotation. */
-export function clientWithRotation(options: LedgerClientOptions, rotation: AddressRotation): LedgerClient {
+/**
+ * Returns a client for the commands, the tools and the console, which check their own input and pass undefined or "" for no filter.
+ * Its `list` passes over a silent node. Clients of the same rotation share their current node.
+ */
+export function uncheckedClient(
+  options: LedgerClientOptions,
+  rotation = new AddressRotation(readAddresses(options?.url)),
+): LedgerClient {
   if (typeof Uint8Array.fromBase64 !== "function")
     throw new Error(
       "converge-ledger needs Node 26 or later, or another runtime that has Uint8Array.fromBase64",
@@ -319,7 +326,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
   const calls: Omit<LedgerClient, keyof ValueCalls> = {
     append: async (contextId: string, ...given: AppendArguments) => {
       const [added, appending] = readAppend(given);
-      const { signal, proof = false, minCopies = 0, salt = false, causes } = checkedAppendOptions(appending);
+      const { signal, proof = false, minCopies = 0, salt = false, causes } = appending;
       const request = { ...entryMessage(added, causes), contextId, proof, minCopies, salt };
       const answer = await call(signal, (how) => contexts.append(request, how));
       const entry = ledgerEntry(answer.entry ?? create(EntrySchema), contextId);
@@ -327,7 +334,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
       return { ...answer, entry };
     },
     appendBatch: async (contextId, entries, appending = {}) => {
-      const { signal, proof = false, minCopies = 0, salt = false, causes } = checkedAppendOptions(appending);
+      const { signal, proof = false, minCopies = 0, salt = false, causes } = appending;
       const sent = entries.map((entry) => entryMessage(entry, causes));
       const request = { contextId, entries: sent, proof, minCopies, salt };
       const answer = await call(signal, (how) => ledger.appendBatch(request, how));
@@ -339,11 +346,9 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
       return answer as AppendedBatch;
     },
     get: (contextId, range = {}) => get(contextId, range),
-    last: async (contextId, range = {}) => {
-      const newest: LedgerEntry[] = [];
-      for await (const entry of get(contextId, { limit: 10, ...range, newestFirst: true }))
-        newest.push(entry);
-      return newest.toReversed();
+    last: async (contextId, { limit = 10, newestFirst = false, ...range } = {}) => {
+      const newest = await Array.fromAsync(get(contextId, { ...range, limit, newestFirst: true }));
+      return newestFirst ? newest : newest.toReversed();
     },
     watch: (contextId, range = {}) => follow(contextId, range),
     entries: (contextId, range = {}) => entriesOf(follow(contextId, range)),
@@ -355,7 +360,6 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
       listRecent(range, (page) => call(range.signal, (how) => ledger.listRecentContexts(page, how))),
     search: (first?: string | SearchOptions, second?: SearchOptions) => {
       const asked = typeof first === "string" ? { ...second, text: first } : (first ?? {});
-      warnOfUnknownOptions("search", asked, searchNames);
       return search(asked, (request) => call(asked.signal, (how) => ledger.search(request, how)));
     },
     scan: (selected = {}) => scan(ledger, selected, policy),
@@ -399,7 +403,7 @@ export function clientWithRotation(options: LedgerClientOptions, rotation: Addre
     cluster: clusterCalls(createClient(ClusterService, transport), call),
     groups: groupCalls(createClient(DiscoveryService, transport), call, policy),
   };
-  return withOptionWarnings<LedgerClient>({ ...calls, ...valueCalls(calls) }, clientOptionTable);
+  return { ...calls, ...valueCalls(calls) };
 }
 
 async function* entriesOf(items: AsyncIterable<WatchItem>): AsyncGenerator<LedgerEntry, never> {
@@ -413,11 +417,7 @@ type AppendArguments =
 
 /** Returns the entry of either form of append, and how to append it. */
 function readAppend(given: AppendArguments): [NewEntry, AppendOptions] {
-  if (typeof given[0] !== "string") {
-    warnOfUnknownOptions("append(context, entry)", given[1], appendNames);
-    return [given[0], (given[1] as AppendOptions | undefined) ?? {}];
-  }
-  warnOfUnknownOptions("append", given[2], entryNames);
+  if (typeof given[0] !== "string") return [given[0], (given[1] as AppendOptions | undefined) ?? {}];
   const [key, value, { metadata = {}, idempotencyKey = "", ...options } = {}] = given as Extract<
     AppendArguments,
     readonly [string, ...unknown[]]

@@ -28,6 +28,7 @@ const synonyms = [
   "metadata meta",
   "attemptsmax attempts retries maxretries",
   "score value",
+  "payload value data body content",
   "vector embedding",
   "depth maxdepth",
   "url baseurl endpoint server address",

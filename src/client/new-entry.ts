@@ -4,7 +4,6 @@ import type { NewEntrySchema } from "../gen/converge/ledger/v1/ledger_pb.ts";
 import { type CauseMessage, causeMessages, type EntryReference } from "./causes.ts";
 import { type Payload, payloadOf } from "./entry.ts";
 import { randomKey } from "./random-id.ts";
-import { warnOfMisspeltFields } from "./unknown-options.ts";
 
 /** An entry as it is sent. */
 export type EntryMessage = Omit<MessageInitShape<typeof NewEntrySchema>, "$typeName" | "causes"> & {
@@ -18,20 +17,12 @@ export type NewEntry = Omit<EntryMessage, "payload" | "causes"> & {
   readonly causes?: readonly EntryReference[] | undefined;
 };
 
-const fieldNames = ["key", "payload", "metadata", "idempotencyKey", "causes"];
-
 /**
- * Returns an entry as it is sent, with `sharedCauses` after its own. Throws TypeError for a payload that is none or is in another
- * field, and for a cause that names no entry.
+ * Returns an entry as it is sent, with `sharedCauses` after its own. Throws TypeError for a payload that JSON cannot hold, and for a
+ * cause that names no entry.
  */
 export function entryMessage(entry: NewEntry, sharedCauses?: readonly EntryReference[]): EntryMessage {
   const { payload: value, metadata, idempotencyKey } = entry;
-  // `append --json-lines` and plain HTTP take these names, so programs in JavaScript try them here: nothing would be stored.
-  const misplaced = value === undefined ? ["text", "json"].find((name) => name in entry) : undefined;
-  if (misplaced !== undefined)
-    throw new TypeError(
-      `an entry has no field ${misplaced}: give text, bytes, or a JSON value as payload, as in append(context, key, payload)`,
-    );
   const { payload, metadata: type } = payloadOf(value === undefined ? new Uint8Array(0) : value);
   const message = {
     ...entry,
@@ -39,7 +30,6 @@ export function entryMessage(entry: NewEntry, sharedCauses?: readonly EntryRefer
     metadata: { ...type, ...metadata },
     idempotencyKey: idempotencyKey === undefined || idempotencyKey === "" ? randomKey() : idempotencyKey,
   };
-  warnOfMisspeltFields("an entry", message, fieldNames);
   // The causes of an entry that was read are a getter, and name entries of its own ledger: a copy does not take them.
   const ownCauses = Object.hasOwn(entry, "causes") ? entry.causes : undefined;
   if (ownCauses === undefined && sharedCauses === undefined && metadata?.[causesMetadataName] === undefined)

@@ -12,12 +12,15 @@ const interceptorFailed = "an interceptor failed: ";
 /** The texts of JavaScript engines and of fetch for a mistake in code. A failed connection is a TypeError too, with other texts. */
 const mistake =
   /is not (?:a function|a constructor|an object|iterable)|Cannot (?:read|set) propert|can't access property|Illegal invocation|(?:includes|embedded) credentials/;
+/** The client's own refusals of an argument. */
+const refusal = /: give |has no (?:option|field) "/;
 
 /** Tells if an error, or one of its causes, is a mistake in code. */
 export function isProgramError(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
   if (error instanceof ConnectError)
     return error.rawMessage.startsWith(interceptorFailed) || isProgramError(error.cause);
+  if (["TypeError", "RangeError"].includes(error.name) && refusal.test(error.message)) return true;
   return error.name === "ReferenceError" || (error.name === "TypeError" && mistake.test(error.message));
 }
 

@@ -14,7 +14,7 @@ import type { LedgerClient } from "./ledger-client.ts";
 import * as makeChain from "./make-chain.ts";
 import type { MadeEvidence } from "./make-evidence.ts";
 import * as single from "./prove-entry.ts";
-import { type OptionNames, warnOfUnknownOptions } from "./unknown-options.ts";
+import { callback, checkOptions, flag, object, type OptionRules, signal } from "./options.ts";
 import type { ProveOptions } from "./when-cosigned.ts";
 
 type WithOptionalHasher<Options> = Omit<Options, "hasher"> & { readonly hasher?: Hasher | undefined };
@@ -24,23 +24,23 @@ type WithAnyPayload<Options> = Omit<Options, "payload"> & {
   readonly payload?: Payload | undefined;
 };
 
-const proveNames: OptionNames<ProveOptions> = {
-  hasher: true,
-  unwitnessed: true,
-  cosignContext: true,
-  onWait: true,
-  signal: true,
+const proveRules: OptionRules<ProveOptions> = {
+  hasher: object,
+  unwitnessed: flag,
+  cosignContext: flag,
+  onWait: callback,
+  signal,
 };
-const proveChainNames: OptionNames<makeChain.ProveChainOptions> = { ...proveNames, depth: true, limit: true };
-const verifyNames: OptionNames<evidence.VerifyEvidenceOptions> = {
+const proveChainRules: OptionRules<makeChain.ProveChainOptions> = { ...proveRules, depth: true, limit: true };
+const verifyRules: OptionRules<evidence.VerifyEvidenceOptions> = {
   keys: true,
   policy: true,
   acceptGeneration: true,
-  requireCosignedContext: true,
+  requireCosignedContext: flag,
   payload: true,
-  hasher: true,
+  hasher: object,
 };
-const verifyChainNames: OptionNames<chain.VerifyChainOptions> = { ...verifyNames, acceptIncomplete: true };
+const verifyChainRules: OptionRules<chain.VerifyChainOptions> = { ...verifyRules, acceptIncomplete: flag };
 
 let sharedHasher: Promise<Hasher> | undefined;
 
@@ -53,7 +53,7 @@ export async function proveEntry(
   entry: EntryReference,
   options: WithOptionalHasher<ProveOptions> = {},
 ): Promise<MadeEvidence> {
-  warnOfUnknownOptions("proveEntry", options, proveNames);
+  checkOptions("proveEntry", options, proveRules);
   return await single.proveEntry(client, entry, { ...options, hasher: await hasherOf(options) });
 }
 
@@ -63,18 +63,19 @@ export async function proveChain(
   entry: EntryReference,
   options: WithOptionalHasher<makeChain.ProveChainOptions> = {},
 ): Promise<makeChain.MadeChain> {
-  warnOfUnknownOptions("proveChain", options, proveChainNames);
+  checkOptions("proveChain", options, proveChainRules);
   return await makeChain.proveChain(client, entry, { ...options, hasher: await hasherOf(options) });
 }
 
 /** Returns the facts that evidence proves, without a server. Rejects with LedgerError if the evidence is not valid. */
 export async function verifyEvidence(
   text: string,
-  { payload, ...options }: WithAnyPayload<WithOptionalHasher<evidence.VerifyEvidenceOptions>> = {},
+  options: WithAnyPayload<WithOptionalHasher<evidence.VerifyEvidenceOptions>> = {},
 ): Promise<evidence.ProvenEvidence> {
-  warnOfUnknownOptions("verifyEvidence", options, verifyNames);
+  checkOptions("verifyEvidence", options, verifyRules);
+  const { payload, ...rules } = options;
   return await evidence.verifyEvidence(text, {
-    ...options,
+    ...rules,
     ...inBytes(payload),
     hasher: await hasherOf(options),
   });
@@ -83,10 +84,11 @@ export async function verifyEvidence(
 /** Like {@link verifyEvidence}, for evidence of a chain. `payload` is compared with that of the chain's subject. */
 export async function verifyChain(
   text: string,
-  { payload, ...options }: WithAnyPayload<WithOptionalHasher<chain.VerifyChainOptions>> = {},
+  options: WithAnyPayload<WithOptionalHasher<chain.VerifyChainOptions>> = {},
 ): Promise<chain.ProvenChain> {
-  warnOfUnknownOptions("verifyChain", options, verifyChainNames);
-  return await chain.verifyChain(text, { ...options, ...inBytes(payload), hasher: await hasherOf(options) });
+  checkOptions("verifyChain", options, verifyChainRules);
+  const { payload, ...rules } = options;
+  return await chain.verifyChain(text, { ...rules, ...inBytes(payload), hasher: await hasherOf(options) });
 }
 
 async function hasherOf({ hasher }: { readonly hasher?: Hasher | undefined }): Promise<Hasher> {

@@ -6,6 +6,7 @@
 
 import type { MessageInitShape } from "@bufbuild/protobuf";
 import { referenceText } from "../core/causes.ts";
+import { defined } from "../core/defined.ts";
 import { LedgerError, quote } from "../core/errors.ts";
 import { isOperator, type Operator, operators } from "../core/filter-text.ts";
 import { labelFieldFilters, labelFieldPrefix } from "../core/label-filter.ts";
@@ -65,7 +66,10 @@ export function selectionMessage(
   options: SelectionOptions & CountedFields,
 ): MessageInitShape<typeof SelectionSchema> {
   const { context = "", prefix = "", text = "", key, by, where, label = [], timeField = "" } = options;
-  const fields: (readonly [string, unknown])[] = [["key", key], ["by", by], ...Object.entries(where ?? {})];
+  const fields: (readonly [string, unknown])[] = [
+    ...Object.entries(defined({ key, by })),
+    ...Object.entries(where ?? {}),
+  ];
   const { since, until } = boundsOf(options);
   return {
     contextId: context,
@@ -115,7 +119,7 @@ function filterMessages(field: string, given: unknown): MessageInitShape<typeof 
   if (comparisons.length === 0) throw new TypeError(`where has no operator for ${quote(field)}: ${advice}`);
   return comparisons.flatMap(([operator, operand]) => {
     if (!isOperator(operator)) throw new TypeError(`where has the operator ${quote(operator)}: ${advice}`);
-    if (operand === undefined) return [];
+    if (operand === undefined && operator !== "=") return [];
     const isFiniteBound = [operand].flat().every((each) => typeof each !== "number" || Number.isFinite(each));
     if (/[<>]/.test(operator) && !isFiniteBound)
       throw new RangeError(
@@ -128,9 +132,18 @@ function filterMessages(field: string, given: unknown): MessageInitShape<typeof 
 
 function valueText(field: string, value: unknown): string {
   if (value instanceof Date) return value.toISOString();
-  return field === "cause" && typeof value !== "string"
-    ? referenceText(readReference(value as EntryReference, "where.cause"))
-    : String(value);
+  if (field === "cause" && typeof value !== "string")
+    return referenceText(readReference(value as EntryReference, "where.cause"));
+  const text = String(value);
+  if (
+    value === undefined ||
+    typeof value === "function" ||
+    (typeof value === "object" && text.startsWith("[object "))
+  )
+    throw new TypeError(
+      `where has a value of type ${typeof value} for ${quote(field)}: give text, a number, a boolean or null, or leave the field out`,
+    );
+  return text;
 }
 
 export function boundOf(name: string, time: PointInTime | undefined): bigint {

@@ -10,17 +10,23 @@
 
 import type { CauseMessage } from "./causes.ts";
 import { CheckpointFollower, type CheckpointStore, memoryCheckpoints } from "./checkpoint-follower.ts";
+import { argument, type CallTable, checkedCalls } from "./checked-calls.ts";
 import type { LedgerEntry } from "./entry.ts";
 import type { AppendOptions, LedgerClient } from "./ledger-client.ts";
 import type { CallOptions } from "./call.ts";
 import { type EntryMessage, entryMessage, type NewEntry } from "./new-entry.ts";
 import { ProvenErasures } from "./proven-erasures.ts";
+import { newEntry } from "./option-rules.ts";
 import {
-  type OptionNames,
-  type OptionTable,
-  warnOfUnknownOptions,
-  withOptionWarnings,
-} from "./unknown-options.ts";
+  amount,
+  checkOptions,
+  object,
+  type OptionRules,
+  signal as abortSignal,
+  text,
+  textList,
+  whole,
+} from "./options.ts";
 import { VerificationError } from "./verification-error.ts";
 import { provenTree, receivedFrontier, verifiedHash, VerifiedHistory } from "./verified-history.ts";
 import type { WatchItem, WatchOptions, WatchVerifier } from "./watch.ts";
@@ -84,23 +90,23 @@ interface Checks {
 
 const checkpointEveryDefault = 1000;
 
-const verifiedNames: OptionNames<VerifiedClientOptions> = {
-  keys: true,
-  hasher: true,
-  checkpoints: true,
-  checkpointEvery: true,
+const verifiedRules: OptionRules<VerifiedClientOptions> = {
+  keys: textList,
+  hasher: object,
+  checkpoints: object,
+  checkpointEvery: whole,
 };
 
-const optionTable: OptionTable<VerifiedClient> = {
-  append: [null, null, { signal: true, causes: true }],
-  read: [null, { signal: true, after: true }],
-  // It passes its options on to the client's watch.
-  watch: "checks itself",
+const rangeRules: OptionRules<VerifiedRange> = { signal: abortSignal, after: object };
+const callTable: CallTable<VerifiedClient> = {
+  append: [null, argument("the entry", newEntry), { signal: abortSignal, causes: true }],
+  read: { iterates: [null, rangeRules] },
+  watch: { iterates: [null, { ...rangeRules, key: text, heartbeatMs: amount }] },
 };
 
 /** Returns a client that verifies what `client` brings. */
 export function createVerifiedClient(client: LedgerClient, options: VerifiedClientOptions): VerifiedClient {
-  warnOfUnknownOptions("createVerifiedClient", options, verifiedNames);
+  checkOptions("createVerifiedClient", options, verifiedRules);
   const { keys, hasher, checkpointEvery = checkpointEveryDefault } = options;
   const store = options.checkpoints ?? memoryCheckpoints();
   const checksOf = (contextId: string, after: Frontier, signal: AbortSignal | undefined): Checks => {
@@ -149,7 +155,7 @@ export function createVerifiedClient(client: LedgerClient, options: VerifiedClie
       return client.watch(contextId, { ...rest, after: BigInt(after.size), verifier });
     },
   };
-  return withOptionWarnings(calls, optionTable, "the verified client's ");
+  return checkedCalls(calls, callTable, "the verified client's ");
 }
 
 /** Verifies the events of one watch over all of its connections. */

@@ -167,8 +167,8 @@ test.each<[unknown, string]>([
 
 test("the option cause, which would link nothing, is a TypeError", async () => {
   const options = { cause: "facts@1", minCopies: 0 };
-  await expect(ledger.append("wrong", "k", "", options)).rejects.toThrow("write causes: [entry]");
-  await expect(ledger.put("wrong", "k", "", options)).rejects.toThrow("write causes: [entry]");
+  await expect(ledger.append("wrong", "k", "", options)).rejects.toThrow("did you mean causes?");
+  await expect(ledger.put("wrong", "k", "", options)).rejects.toThrow("did you mean causes?");
 });
 
 test("any context id can be written in a reference", async () => {

@@ -2,6 +2,7 @@ import { create } from "@bufbuild/protobuf";
 import { Code, ConnectError } from "@connectrpc/connect";
 import { describe, expect, test } from "bun:test";
 import { AcknowledgedSequences } from "../../src/client/acknowledged-sequences.ts";
+import { readFailure } from "../../src/client/failure.ts";
 import { createLedgerClient, type LedgerClientOptions } from "../../src/client/ledger-client.ts";
 import {
   type AppendRequest,
@@ -246,7 +247,9 @@ test("list() tells which nodes did not answer", async () => {
   });
   const told: (readonly string[])[] = [];
   const onUnanswered = (nodes: readonly string[]): void => void told.push(nodes);
-  await Array.fromAsync(createLedgerClient({ ...options, fetch }).list({ onUnanswered }));
+  const client = createLedgerClient({ ...options, fetch });
+  expect(await client.list().next().catch(readFailure)).toMatchObject({ reason: "SCAN_INCOMPLETE" });
+  await Array.fromAsync(client.list({ onUnanswered }));
   expect(told).toEqual([["n-2"]]);
 });
 

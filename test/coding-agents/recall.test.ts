@@ -5,7 +5,7 @@ import { afterAll, expect, test } from "bun:test";
 import { runCli } from "../../src/cli/cli.ts";
 import { recentOutput } from "../../src/cli/hook/recent.ts";
 import { localProject, pathsInWorktrees } from "../../src/cli/local-project.ts";
-import { createLedgerClient } from "../../src/client/index.ts";
+import { uncheckedClient } from "../../src/client/ledger-client.ts";
 import { projectPrefix } from "../../src/readers/files/project.ts";
 import { recalledIn } from "../../src/answers/causes/links-recall.ts";
 import { jsonOf } from "../../src/readers/message.ts";
@@ -30,7 +30,7 @@ const home = realpathSync(held.use(temporaryDirectory()).path);
 const server = held.use(
   await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url), { drainMs: "0" }),
 );
-const client = createLedgerClient({ url: server.url });
+const client = uncheckedClient({ url: server.url });
 const { signal } = new AbortController();
 
 await Bun.write(`${home}/shop/.git/worktrees/fix/gitdir`, `${home}/fix/.git\n`);

@@ -1,6 +1,6 @@
 /** What each interface makes of the tables of filters. */
 
-import { afterAll, beforeAll, expect, spyOn, test } from "bun:test";
+import { afterAll, beforeAll, expect, test } from "bun:test";
 import { runCli } from "../../src/cli/cli.ts";
 import { createLedgerClient, type LedgerClient } from "../../src/client/index.ts";
 import { clientTools } from "../cli/client-tools.ts";
@@ -28,19 +28,13 @@ async function cli(...args: string[]): Promise<string> {
 
 const get = async (path: string): Promise<string> => (await fetch(`${server.url}/v1/${path}`)).text();
 
-async function warningsOf(calls: () => Promise<unknown>): Promise<unknown[]> {
-  using warn = spyOn(console, "warn").mockImplementation(() => {});
-  await calls();
-  return warn.mock.calls.flat();
-}
-
-test("an empty agent is refused by the command, and lists everything elsewhere", async () => {
+test("an empty agent is refused by the command and the client, and lists everything elsewhere", async () => {
   expect(await cli("conversations", "--agent", "")).toContain(
     "--agent is empty; give a value, or leave it out",
   );
   expect(await get("conversations?agent=")).toContain("chats/user-8");
   expect(await callTool(server, "conversations", { agent: "" })).toContain("chats/user-8");
-  expect((await client.conversations({ agent: "" })).conversations).toHaveLength(2);
+  expect(await client.conversations({ agent: "" }).catch(String)).toContain("agent is empty");
 });
 
 test("conversations takes its prefix as an argument or as --prefix, but not two different ones", async () => {
@@ -65,28 +59,18 @@ test("usage refuses an empty agent, except in MCP", async () => {
   expect(await callTool(server, "usage", { agent: "" })).toContain('"conversations":2');
 });
 
-test("a misspelt filter warns once with the right name, and is still ignored", async () => {
-  const options = { userId: "user-7", signal: undefined };
-  const warnings = await warningsOf(async () => {
-    expect((await client.conversations(options)).conversations).toHaveLength(2);
-    await client.conversations(options);
-    await client.countConversations(options);
-    await client.usage(options);
-  });
-  expect(warnings).toEqual(
-    ["conversations", "countConversations", "usage"].map(
-      (call) => `converge-ledger: ${call} has no option "userId", so it is ignored; did you mean user?`,
-    ),
-  );
-});
-
-test("the commands and tools pass the client only options that it has", async () => {
-  const warnings = await warningsOf(async () => {
-    expect(await cli("conversations", "--flagged", "--sort", "cost")).toContain("no conversation matches");
-    expect(await cli("conversations", "--count", "--sort", "cost", "--json")).toContain('"count":2');
-    expect(await cli("usage", "--during", "2020-01")).toContain("nothing was said");
-    expect(await callTool(server, "conversations", { changed_file: "a.ts" })).toContain("caveat");
-    expect(await callTool(server, "usage", { time_zone: "Europe/Berlin" })).toContain("totals");
-  });
-  expect(warnings).toEqual([]);
-});
+test.each(["conversations", "usage"] as const)(
+  "no interface answers %s for everybody on userId",
+  async (name) => {
+    const misspelt = { userId: "user-7", signal: undefined };
+    expect(await client[name](misspelt).catch(String)).toContain("did you mean user?");
+    for (const answer of [
+      await get(`${name}?userId=user-7`),
+      await callTool(server, name, { userId: "user-7" }).catch(String),
+      await cli(name, "--userId", "user-7"),
+    ]) {
+      expect(answer).toContain("userId");
+      expect(answer).not.toMatch(/user-8|totals/);
+    }
+  },
+);

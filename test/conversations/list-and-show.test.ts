@@ -138,7 +138,7 @@ describe("the list", () => {
     const other = await fill(memory);
     damage(memory, "Both are dry.");
     for (const user of [undefined, "user-7"]) {
-      const { conversations, gaps } = await other.conversations({ user });
+      const { conversations, gaps } = await other.conversations(user === undefined ? {} : { user });
       expect(conversations.map(({ id }) => id)).toContain("otel/books/chat");
       expect(gaps).toEqual([expect.stringContaining("sessions/garden")]);
     }

@@ -68,7 +68,10 @@ describe("after a failover, a server", () => {
     await append(ledger, "team");
     await keeper.repeatLost(never);
     await append(ledger, "c");
-    expect([await shape(ledger, "c"), await shape(ledger, "team")]).toEqual(["- - - R payload", "payload payload"]);
+    expect([await shape(ledger, "c"), await shape(ledger, "team")]).toEqual([
+      "- - - R payload",
+      "payload payload",
+    ]);
   });
 
   test("does not take a new entry for the lost checkpoint at its sequence", async () => {

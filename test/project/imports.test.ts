@@ -67,7 +67,7 @@ const narrowFolders: Readonly<Record<string, readonly string[]>> = {
     "core/{backoff,errors,hex,json-scan,label-list,labels,limits,metadata-labels,parsed-sentences,same-bytes,tidying,title,unless-thrown,user-vote,utf8}.ts",
     "system/{in-lanes,tasks/or-aborted,tasks/serial}.ts",
     "core/ui-message",
-    "client/{addresses,entry,index,json-text,ledger-client,long-numbers,option-names,pause,read-pages,split-value,unknown-options}.ts",
+    "client/{addresses,checked-client,entry,index,json-text,ledger-client,long-numbers,option-rules,options,pause,read-pages,split-value}.ts",
   ],
   // The engines know the ports that they implement, and none of their callers.
   "record/store": [

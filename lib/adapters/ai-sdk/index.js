@@ -1,5 +1,5 @@
-import { warnOfUnknownOptions } from "../../client/unknown-options.js";
-import { adapterNames, connect } from "../connect.js";
+import { callback, checkOptions } from "../../client/options.js";
+import { adapterRules, connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
 import { KeyedSerialQueue } from "../../system/tasks/serial.js";
 import { givenLabels, labelsMetadata } from "../labels.js";
@@ -16,17 +16,17 @@ import { followMessage, readAll, startEventOf } from "./whole-message.js";
 export { createChatStore } from "./chats/index.js";
 export { ChatRefusal } from "./chats/refusal.js";
 export { uiMessageStreamOf } from "./chats/result-stream.js";
-const contextNames = {
-    ...adapterNames,
+const contextRules = {
+    ...adapterRules,
     waitUntil: true,
     flushMs: true,
     silenceMs: true,
-    onError: true,
+    onError: callback,
     userId: true,
     labels: true,
 };
-const recordNames = { messages: true, userId: true, labels: true };
-const resumeNames = { lastMessageId: true, lastPartCount: true };
+const recordRules = { messages: true, userId: true, labels: true };
+const resumeRules = { lastMessageId: true, lastPartCount: true };
 export function createResumableStreamContext(options) {
     const ledger = connect(options);
     // oxlint-disable-next-line no-console -- streams are stored in the background, where no caller can catch
@@ -36,7 +36,7 @@ export function createResumableStreamContext(options) {
     checkWhole("flushMs", flushMs, 1, flushMsMaxOf(silenceMs));
     if ("keyPrefix" in options)
         throw new TypeError('keyPrefix is not an option: give prefix, such as "streams/"');
-    warnOfUnknownOptions("createResumableStreamContext", options, contextNames);
+    checkOptions("createResumableStreamContext", options, contextRules);
     const userOf = userResolver(options.userId);
     const commonLabels = givenLabels(options.labels);
     const metadataOf = (id, { userId, labels } = {}) => ({
@@ -80,7 +80,7 @@ export function createResumableStreamContext(options) {
     return {
         contextOf,
         record(id, generation, given = {}) {
-            warnOfUnknownOptions("record", given, recordNames);
+            checkOptions("record", given, recordRules);
             const { messages } = given;
             const metadata = metadataOf(id, given);
             const request = messages === undefined ? undefined : requestOf(messages);
@@ -91,7 +91,7 @@ export function createResumableStreamContext(options) {
             };
         },
         async resumeResponse(id, page = {}) {
-            warnOfUnknownOptions("resumeResponse", page, resumeNames);
+            checkOptions("resumeResponse", page, resumeRules);
             return await respond(await openSettled(id), page);
         },
         stopStream: (id) => inOrder(id, stop),

@@ -1,7 +1,7 @@
-import { warnOfUnknownOptions } from "../../client/unknown-options.js";
+import { callback, checkOptions } from "../../client/options.js";
 import { inLanes } from "../../system/in-lanes.js";
 import { callsMax } from "../concurrently.js";
-import { adapterNames, connect } from "../connect.js";
+import { adapterRules, connect } from "../connect.js";
 import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.js";
 import { Fence, lateWriteReason } from "../fence.js";
 import { KeyedSerialQueue } from "../../system/tasks/serial.js";
@@ -11,10 +11,10 @@ import { userMetadata, userResolver } from "../user.js";
 import { continuesConversation, extentOf, isDeleted } from "./late-lines.js";
 import { staleSummaryReason, Summaries } from "./summaries.js";
 import { appendLines, isLine, readLine } from "./transcript.js";
-const optionNames = {
-    ...adapterNames,
-    foldSessionSummary: true,
-    onErased: true,
+const optionRules = {
+    ...adapterRules,
+    foldSessionSummary: callback,
+    onErased: callback,
     userId: true,
     labels: true,
 };
@@ -28,7 +28,7 @@ export class LedgerSessionStore {
     #labels;
     #writes = new KeyedSerialQueue();
     constructor(options) {
-        warnOfUnknownOptions("LedgerSessionStore", options, optionNames);
+        checkOptions("LedgerSessionStore", options, optionRules);
         this.#ledger = connect(options);
         this.#prefix = options.prefix ?? "claude/";
         this.#userOf = userResolver(options.userId);

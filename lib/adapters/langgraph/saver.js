@@ -1,6 +1,6 @@
 import { BaseCheckpointSaver, getCheckpointId, maxChannelVersion, TASKS, } from "@langchain/langgraph-checkpoint";
-import { warnOfUnknownOptions } from "../../client/unknown-options.js";
-import { adapterNames, connect } from "../connect.js";
+import { checkOptions, flag } from "../../client/options.js";
+import { adapterRules, connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
 import { nameOf, requiredNameOf } from "../names.js";
 import { userResolver } from "../user.js";
@@ -21,13 +21,13 @@ import { userOfCheckpoint } from "./user.js";
 import { nextVersion } from "./versions.js";
 import { CheckpointWriter, readStored } from "./writer.js";
 import { readWrites, serializeWrites } from "./writes.js";
-const optionNames = {
-    ...adapterNames,
+const optionRules = {
+    ...adapterRules,
     serde: true,
-    shareLists: true,
+    shareLists: flag,
     userId: true,
 };
-const pruneNames = { strategy: true };
+const pruneRules = { strategy: true };
 export class LedgerSaver extends BaseCheckpointSaver {
     #ledger;
     #prefix;
@@ -40,7 +40,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
     #writer;
     #userOf;
     constructor(options) {
-        warnOfUnknownOptions("LedgerSaver", options, optionNames);
+        checkOptions("LedgerSaver", options, optionRules);
         const ledger = connect(options);
         super(options.serde);
         this.#ledger = ledger;
@@ -148,7 +148,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
     async prune(threadIds, options = {}) {
         if (typeof options !== "object")
             throw new TypeError(`options is of type ${typeof options}: give an object such as { strategy: "delete" }`);
-        warnOfUnknownOptions("LedgerSaver.prune", options, pruneNames);
+        checkOptions("LedgerSaver.prune", options, pruneRules);
         const { strategy = "keep_latest" } = options;
         if (!Array.isArray(threadIds))
             throw new TypeError(`threadIds is of type ${typeof threadIds}: give an array of thread ids`);

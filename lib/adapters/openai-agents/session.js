@@ -1,6 +1,6 @@
-import { warnOfUnknownOptions } from "../../client/unknown-options.js";
+import { checkOptions } from "../../client/options.js";
 import { SerialQueue } from "../../system/tasks/serial.js";
-import { adapterNames, connect } from "../connect.js";
+import { adapterRules, connect } from "../connect.js";
 import { eraseContexts } from "../erase.js";
 import { Fence } from "../fence.js";
 import { givenLabels, labelsMetadata } from "../labels.js";
@@ -11,8 +11,8 @@ import { encodeItems } from "./layout.js";
 import { planMutations, planTransaction } from "./rewrites.js";
 import { RunFences } from "./run-fences.js";
 import { addItems, changeAtEnd, changeHistory } from "./writer.js";
-const optionNames = {
-    ...adapterNames,
+const optionRules = {
+    ...adapterRules,
     sessionId: true,
     userId: true,
     labels: true,
@@ -29,7 +29,7 @@ export class LedgerSession {
     #fences = new RunFences();
     #lastFences = {};
     constructor(options) {
-        warnOfUnknownOptions("LedgerSession", options, optionNames);
+        checkOptions("LedgerSession", options, optionRules);
         this.#ledger = connect(options);
         const { prefix = "openai/", sessionId = crypto.randomUUID() } = options;
         this.#prefix = prefix;

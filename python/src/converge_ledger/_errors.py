@@ -34,3 +34,9 @@ class LedgerError(Exception):
 def client_error(code: str, cause: str, remedy: str, *, reason: str = "", transient: bool = False) -> LedgerError:
     """Returns an error that the client has found itself."""
     return LedgerError(f"{cause}; {remedy}", code=code, reason=reason or code, remedy=remedy, transient=transient)
+
+
+def incomplete_list(cause: str, option: str) -> LedgerError:
+    """Returns the error of a list that may lack a part. `option` is the argument that accepts such a list."""
+    remedy = f"retry later, or pass {option} to accept that"
+    return client_error("UNAVAILABLE", cause, remedy, reason="SCAN_INCOMPLETE", transient=True)

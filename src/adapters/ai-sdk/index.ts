@@ -4,8 +4,8 @@
  * @module
  */
 
-import { type OptionNames, warnOfUnknownOptions } from "../../client/unknown-options.ts";
-import { adapterNames, type AdapterOptions, connect } from "../connect.ts";
+import { callback, checkOptions, type OptionRules } from "../../client/options.ts";
+import { adapterRules, type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
 import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
 import { givenLabels, labelsMetadata, type LabelsOption } from "../labels.ts";
@@ -95,17 +95,17 @@ export interface ResumableStreamContext {
   hasExistingStream(id: string): Promise<true | "DONE" | null>;
 }
 
-const contextNames: OptionNames<ResumableStreamOptions> = {
-  ...adapterNames,
+const contextRules: OptionRules<ResumableStreamOptions> = {
+  ...adapterRules,
   waitUntil: true,
   flushMs: true,
   silenceMs: true,
-  onError: true,
+  onError: callback,
   userId: true,
   labels: true,
 };
-const recordNames: OptionNames<RecordOptions> = { messages: true, userId: true, labels: true };
-const resumeNames: OptionNames<ResumeOptions> = { lastMessageId: true, lastPartCount: true };
+const recordRules: OptionRules<RecordOptions> = { messages: true, userId: true, labels: true };
+const resumeRules: OptionRules<ResumeOptions> = { lastMessageId: true, lastPartCount: true };
 
 export function createResumableStreamContext(options: ResumableStreamOptions): ResumableStreamContext {
   const ledger = connect(options);
@@ -116,7 +116,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
   checkWhole("flushMs", flushMs, 1, flushMsMaxOf(silenceMs));
   if ("keyPrefix" in options)
     throw new TypeError('keyPrefix is not an option: give prefix, such as "streams/"');
-  warnOfUnknownOptions("createResumableStreamContext", options, contextNames);
+  checkOptions("createResumableStreamContext", options, contextRules);
   const userOf = userResolver(options.userId);
   const commonLabels = givenLabels(options.labels);
   const metadataOf = (id: string, { userId, labels }: RecordOptions = {}): Record<string, string> => ({
@@ -169,7 +169,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
   return {
     contextOf,
     record(id, generation, given = {}) {
-      warnOfUnknownOptions("record", given, recordNames);
+      checkOptions("record", given, recordRules);
       const { messages } = given;
       const metadata = metadataOf(id, given);
       const request = messages === undefined ? undefined : requestOf(messages);
@@ -180,7 +180,7 @@ export function createResumableStreamContext(options: ResumableStreamOptions): R
       };
     },
     async resumeResponse(id, page = {}) {
-      warnOfUnknownOptions("resumeResponse", page, resumeNames);
+      checkOptions("resumeResponse", page, resumeRules);
       return await respond(await openSettled(id), page);
     },
     stopStream: (id) => inOrder(id, stop),

@@ -5,10 +5,10 @@
  */
 
 import type { LedgerClient, ListOptions } from "../../client/index.ts";
-import { type OptionNames, warnOfUnknownOptions } from "../../client/unknown-options.ts";
+import { callback, checkOptions, type OptionRules } from "../../client/options.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { callsMax } from "../concurrently.ts";
-import { adapterNames, type AdapterOptions, connect } from "../connect.ts";
+import { adapterRules, type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts, erasedRangeOf, isErasureRecord } from "../erase.ts";
 import { Fence, lateWriteReason } from "../fence.ts";
 import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
@@ -31,10 +31,10 @@ export type LedgerSessionStoreOptions = AdapterOptions & {
   readonly labels?: LabelsOption;
 };
 
-const optionNames: OptionNames<LedgerSessionStoreOptions> = {
-  ...adapterNames,
-  foldSessionSummary: true,
-  onErased: true,
+const optionRules: OptionRules<LedgerSessionStoreOptions> = {
+  ...adapterRules,
+  foldSessionSummary: callback,
+  onErased: callback,
   userId: true,
   labels: true,
 };
@@ -51,7 +51,7 @@ export class LedgerSessionStore {
   readonly #writes = new KeyedSerialQueue();
 
   constructor(options: LedgerSessionStoreOptions) {
-    warnOfUnknownOptions("LedgerSessionStore", options, optionNames);
+    checkOptions("LedgerSessionStore", options, optionRules);
     this.#ledger = connect(options);
     this.#prefix = options.prefix ?? "claude/";
     this.#userOf = userResolver(options.userId);

@@ -21,8 +21,8 @@ import {
   TASKS,
 } from "@langchain/langgraph-checkpoint";
 import type { LedgerClient, LedgerEntry } from "../../client/index.ts";
-import { type OptionNames, warnOfUnknownOptions } from "../../client/unknown-options.ts";
-import { adapterNames, type AdapterOptions, connect } from "../connect.ts";
+import { checkOptions, flag, type OptionRules } from "../../client/options.ts";
+import { adapterRules, type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
 import { nameOf, requiredNameOf } from "../names.ts";
 import { type UserOption, userResolver } from "../user.ts";
@@ -60,13 +60,13 @@ export interface PruneOptions {
   readonly strategy?: "keep_latest" | "delete";
 }
 
-const optionNames: OptionNames<LedgerSaverOptions> = {
-  ...adapterNames,
+const optionRules: OptionRules<LedgerSaverOptions> = {
+  ...adapterRules,
   serde: true,
-  shareLists: true,
+  shareLists: flag,
   userId: true,
 };
-const pruneNames: OptionNames<PruneOptions> = { strategy: true };
+const pruneRules: OptionRules<PruneOptions> = { strategy: true };
 
 export class LedgerSaver extends BaseCheckpointSaver {
   readonly #ledger: LedgerClient;
@@ -82,7 +82,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
   readonly #userOf: (config: RunConfig) => string | undefined;
 
   constructor(options: LedgerSaverOptions) {
-    warnOfUnknownOptions("LedgerSaver", options, optionNames);
+    checkOptions("LedgerSaver", options, optionRules);
     const ledger = connect(options);
     super(options.serde);
     this.#ledger = ledger;
@@ -214,7 +214,7 @@ export class LedgerSaver extends BaseCheckpointSaver {
       throw new TypeError(
         `options is of type ${typeof options}: give an object such as { strategy: "delete" }`,
       );
-    warnOfUnknownOptions("LedgerSaver.prune", options, pruneNames);
+    checkOptions("LedgerSaver.prune", options, pruneRules);
     const { strategy = "keep_latest" } = options;
     if (!Array.isArray(threadIds))
       throw new TypeError(`threadIds is of type ${typeof threadIds}: give an array of thread ids`);

@@ -1,7 +1,7 @@
 import type { LedgerClient } from "../../client/index.ts";
-import { type OptionNames, warnOfUnknownOptions } from "../../client/unknown-options.ts";
+import { checkOptions, type OptionRules } from "../../client/options.ts";
 import { SerialQueue } from "../../system/tasks/serial.ts";
-import { adapterNames, type AdapterOptions, connect } from "../connect.ts";
+import { adapterRules, type AdapterOptions, connect } from "../connect.ts";
 import { eraseContexts } from "../erase.ts";
 import { Fence } from "../fence.ts";
 import { givenLabels, labelsMetadata, type LabelsOption } from "../labels.ts";
@@ -23,8 +23,8 @@ export type LedgerSessionOptions = AdapterOptions & {
   readonly labels?: LabelsOption;
 };
 
-const optionNames: OptionNames<LedgerSessionOptions> = {
-  ...adapterNames,
+const optionRules: OptionRules<LedgerSessionOptions> = {
+  ...adapterRules,
   sessionId: true,
   userId: true,
   labels: true,
@@ -49,7 +49,7 @@ export class LedgerSession<Item = any> {
   readonly #lastFences: Partial<Record<Basis, Fence | undefined>> = {};
 
   constructor(options: LedgerSessionOptions) {
-    warnOfUnknownOptions("LedgerSession", options, optionNames);
+    checkOptions("LedgerSession", options, optionRules);
     this.#ledger = connect(options);
     const { prefix = "openai/", sessionId = crypto.randomUUID() } = options;
     this.#prefix = prefix;

@@ -13,6 +13,8 @@ const unused = [
   /protobuf[\\/]dist[\\/]esm[\\/](?:from|to)-json\.js$/,
   // Only calls that send a stream use a WebSocket, and the client has none.
   /connect-web[\\/]dist[\\/]esm[\\/]connect-websocket\.js$/,
+  // Types check the console's options.
+  /src[\\/]client[\\/](?:checked-client|options|option-rules)\.ts$/,
   // The page has one address.
   /src[\\/]client[\\/](?:node-transport|failover)\.ts$/,
   /src[\\/]client[\\/](?:consume|group-calls|erasure-calls|export-user|latest|watch-all|member-watch|price-calls|tell-waits|value-calls)\.ts$/,
@@ -33,10 +35,6 @@ export const smallerClient: Bun.BunPlugin = {
   name: "smaller client",
   setup(build) {
     for (const filter of unused) build.onLoad({ filter }, ({ path }) => exporting(path, "() => {}"));
-    // Types check the console's options. Of these functions only `withOptionWarnings` has a result: the calls that it is given.
-    build.onLoad({ filter: /client[\\/](?:unknown-options|option-names)\.ts$/ }, ({ path }) =>
-      exporting(path, "(calls) => calls"),
-    );
     // The page writes only payloads of its own making, and parses only the ledger's records.
     build.onLoad({ filter: /client[\\/]json-text\.ts$/ }, ({ path }) =>
       exporting(path, "(value) => JSON.stringify(value)"),

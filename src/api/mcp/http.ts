@@ -10,7 +10,7 @@ import {
   type JSONRPCMessage,
   type RequestId,
 } from "@modelcontextprotocol/server";
-import { createLedgerClient, type LedgerClient } from "../../client/index.ts";
+import { uncheckedClient, type LedgerClient } from "../../client/ledger-client.ts";
 import { limits } from "../../core/limits.ts";
 import { shares } from "../../core/memory-shares.ts";
 import type { Holder } from "../../core/shared-pool.ts";
@@ -124,7 +124,7 @@ function innerClient({ callLedger }: McpHttpParts, account: ByteAccount, over: A
     }
     out.enqueue(piece);
   };
-  return createLedgerClient({
+  return uncheckedClient({
     url: "http://localhost",
     retryMs: 10_000,
     timeoutMs: 30_000,

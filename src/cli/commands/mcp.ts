@@ -31,13 +31,13 @@ export const mcpCommand = defineCommand(grammar, async ({ io, tools }, flags) =>
     return await printHostConfig(io, flags, isLocal);
   }
   await using memory = isLocal ? await tools.localMemory() : undefined;
-  const [{ url, timeoutMs, credentials }, { createLedgerClient }, { serveLines }] = await Promise.all([
+  const [{ url, timeoutMs, credentials }, { uncheckedClient }, { serveLines }] = await Promise.all([
     loadTarget({ ...io, ...(memory && { memory }) }, flags),
     import("../../client/ledger-client.ts"),
     import("../../api/mcp/stdio.ts"),
   ]);
   const { token, fetch } = credentials;
-  const client = createLedgerClient({ url, token, fetch, timeoutMs, retryMs: 10_000, onRetry() {} });
+  const client = uncheckedClient({ url, token, fetch, timeoutMs, retryMs: 10_000, onRetry() {} });
   if (io.stdin.isTerminal) await io.stderr.write("waiting for an MCP host on standard input; Ctrl-C ends\n");
   const { localProject, pathsInWorktrees } = await import("../local-project.ts");
   const { projectPrefix } = await import("../../readers/files/project.ts");

@@ -89,8 +89,8 @@ function runOn({ url, credentials, timeoutMs }: Target, hook: Hook, lateMs: numb
       return await response.json();
     },
     async loadClient() {
-      const { createLedgerClient } = await import("../../client/ledger-client.ts");
-      return createLedgerClient({ url, token, fetch, timeoutMs, attemptsMax, onRetry() {} });
+      const { uncheckedClient } = await import("../../client/ledger-client.ts");
+      return uncheckedClient({ url, token, fetch, timeoutMs, attemptsMax, onRetry() {} });
     },
   };
 }

@@ -1,14 +1,14 @@
 /** Calls of hosts that fill in every argument, searches in JSON, and patterns. */
 
 import { afterAll, expect, test } from "bun:test";
-import { createLedgerClient } from "../../../src/client/index.ts";
+import { uncheckedClient } from "../../../src/client/ledger-client.ts";
 import { tools } from "../../../src/api/mcp/tools.ts";
 import { startListeners } from "../../support/ledger-listeners.ts";
 import type { Answer } from "./hosts.ts";
 
 const server = await startListeners();
 afterAll(() => server[Symbol.asyncDispose]());
-const client = createLedgerClient({ url: `http://127.0.0.1:${server.httpPort}` });
+const client = uncheckedClient({ url: `http://127.0.0.1:${server.httpPort}` });
 const { signal } = new AbortController();
 
 async function call(name: string, given: object, stopping = signal): Promise<Answer> {

@@ -1,4 +1,5 @@
 import { readFailure } from "../../../client/index.js";
+import { checkOptions } from "../../../client/options.js";
 import { limits } from "../../../core/limits.js";
 import { faultOfTitle, normalizedTitle } from "../../../core/title.js";
 import { userVoteName } from "../../../core/user-vote.js";
@@ -41,6 +42,7 @@ export function checkedTitle(given) {
     return title;
 }
 async function listChats({ ledger, userPrefix, onError }, options) {
+    checkOptions("list", options, { text: true, pageToken: true, limit: true });
     const { text = "", pageToken = "", limit = limits.conversationsDefault } = options;
     for (const [name, value] of Object.entries({ text, pageToken }))
         if (typeof value !== "string")

@@ -1,3 +1,4 @@
+import { checkOptions, signal } from "../../../client/options.js";
 import { connect } from "../../connect.js";
 import { nameOf } from "../../names.js";
 import { unlessRefused } from "../follow.js";
@@ -31,8 +32,9 @@ export function createChatStore(options) {
         metadata: settings.metadata,
     });
     const state = async (id) => stateOf((await (await open(id)).read()).history);
-    async function* followState(id, { signal } = {}) {
-        yield* statesOf(await open(id), signal);
+    async function* followState(id, how = {}) {
+        checkOptions("follow", how, { signal });
+        yield* statesOf(await open(id), how.signal);
     }
     const reply = async (body, generate) => {
         try {
@@ -66,7 +68,9 @@ export function createChatStore(options) {
         state,
         followState,
         switchBranch: async (id, messageId, index) => await switchBranch(await open(id), checkedId("messageId", messageId), index),
-        async save(id, messages, { title: given } = {}) {
+        async save(id, messages, how = {}) {
+            checkOptions("save", how, { title: true });
+            const { title: given } = how;
             const title = given === undefined || given === null ? undefined : checkedTitle(given);
             await save(await open(id), messages, settings);
             // An empty list makes no chat.

@@ -1,25 +1,25 @@
-import { warnOfUnknownOptions } from "../../../client/unknown-options.js";
+import { callback, checkOptions, flag } from "../../../client/options.js";
 import { unlessThrown } from "../../../core/unless-thrown.js";
-import { adapterNames } from "../../connect.js";
+import { adapterRules } from "../../connect.js";
 import { givenLabels, labelsMetadata } from "../../labels.js";
 import { givenUser, userMetadata } from "../../user.js";
 import { checkWhole } from "../check-whole.js";
 import { randomName } from "./layout.js";
-const names = {
-    ...adapterNames,
+const rules = {
+    ...adapterRules,
     userId: true,
     waitUntil: true,
     labels: true,
-    onError: true,
-    generateId: true,
+    onError: callback,
+    generateId: callback,
     flushMs: true,
     silenceMs: true,
     maxRequests: true,
     maxMessageBytes: true,
-    nameTraces: true,
+    nameTraces: flag,
 };
 export function settingsOf(options) {
-    warnOfUnknownOptions("createChatStore", options, names);
+    checkOptions("createChatStore", options, rules);
     const { prefix = "chats/", flushMs = 250, silenceMs = 15_000, maxRequests = Infinity, maxMessageBytes = 16 * 1024 * 1024, } = options;
     // oxlint-disable-next-line no-console -- answers are stored in the background, where no caller can catch
     const { waitUntil, onError = console.error, generateId = randomName } = options;

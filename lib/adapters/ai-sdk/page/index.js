@@ -1,9 +1,9 @@
-import { warnOfUnknownOptions } from "../../../client/unknown-options.js";
+import { checkOptions } from "../../../client/options.js";
 import { ChatApi, ChatRequestError, pathOf } from "./api.js";
 import { ChatSync } from "./chat-sync.js";
 import { Turn } from "./turn.js";
 export { ChatRequestError };
-const clientNames = {
+const clientRules = {
     api: true,
     headers: true,
     credentials: true,
@@ -11,7 +11,7 @@ const clientNames = {
     fetch: true,
 };
 export function createChatClient(options = {}) {
-    warnOfUnknownOptions("createChatClient", options, clientNames);
+    checkOptions("createChatClient", options, clientRules);
     const api = new ChatApi(options);
     const turns = new Map();
     const turnOf = (id) => {
@@ -25,9 +25,10 @@ export function createChatClient(options = {}) {
     return {
         open: (Chat, init) => openChat(Chat, init, api, turnOf),
         load: async (id) => (await api.read(pathOf(id))).messages,
-        async list({ text, pageToken, limit } = {}) {
+        async list(asked = {}) {
+            checkOptions("list", asked, { text: true, pageToken: true, limit: true });
             const query = new URLSearchParams();
-            for (const [name, value] of Object.entries({ text, pageToken, limit }))
+            for (const [name, value] of Object.entries(asked))
                 if (value !== undefined)
                     query.set(name, `${value}`);
             const page = await api.read(`?${query.toString()}`);

@@ -1,13 +1,13 @@
 import { readFailure } from "../../../client/index.js";
-import { warnOfUnknownOptions } from "../../../client/unknown-options.js";
+import { checkOptions } from "../../../client/options.js";
 import { quote } from "../../../core/errors.js";
 import { ChatRefusal } from "../chats/refusal.js";
 import { fieldsOf } from "./request-body.js";
 import { routesAt } from "./routes.js";
-const handleNames = { api: true, maxBodyBytes: true };
+const handleRules = { api: true, maxBodyBytes: true };
 export async function handle(handling, options = {}) {
     const { api = "/api/chat", maxBodyBytes = 32 * 2 ** 20 } = options;
-    warnOfUnknownOptions("handle", options, handleNames);
+    checkOptions("handle", options, handleRules);
     if (!api.startsWith("/"))
         throw new TypeError(`api is ${quote(api)}: give a path, such as "/api/chat"`);
     if (!Number.isSafeInteger(maxBodyBytes) || maxBodyBytes < 1)

@@ -1,8 +1,8 @@
 import { BaseStore, validateNamespace, } from "@langchain/langgraph-checkpoint";
 import { readFailure } from "../../../client/index.js";
-import { warnOfUnknownOptions } from "../../../client/unknown-options.js";
+import { checkOptions, flag, nested, text } from "../../../client/options.js";
 import { quote } from "../../../core/errors.js";
-import { adapterNames, connect } from "../../connect.js";
+import { adapterRules, connect } from "../../connect.js";
 import { requireConfirmed } from "../../erase.js";
 import { eraseLateWrites } from "../../fence.js";
 import { currentFence } from "../run-fence.js";
@@ -17,21 +17,21 @@ import { listNamespaces } from "./namespaces.js";
 import { rankingByWords, searchItems } from "./search.js";
 import { sweep } from "./sweep.js";
 import { hasDirection, Version } from "./version.js";
-const optionNames = {
-    ...adapterNames,
-    index: true,
-    vectorModel: true,
-    erase: true,
+const optionRules = {
+    ...adapterRules,
+    index: nested({ dims: true, embeddings: true, fields: true }),
+    vectorModel: text,
+    erase: flag,
     indexWaitMs: true,
     ttl: true,
     filterRules: true,
 };
-const ttlNames = {
+const ttlRules = {
     defaultTtl: true,
-    refreshOnRead: true,
+    refreshOnRead: flag,
     sweepIntervalMinutes: true,
 };
-const putNames = { ttl: true };
+const putRules = { ttl: true };
 const delayMsMax = 2 ** 31 - 1;
 export class LedgerStore extends BaseStore {
     #ledger;
@@ -47,7 +47,7 @@ export class LedgerStore extends BaseStore {
     #runningSweep;
     constructor(options) {
         super();
-        warnOfUnknownOptions("LedgerStore", options, optionNames);
+        checkOptions("LedgerStore", options, optionRules);
         this.#ledger = connect(options);
         this.#prefix = options.prefix ?? "langgraph-store/";
         if (!this.#prefix.endsWith("/"))
@@ -55,7 +55,7 @@ export class LedgerStore extends BaseStore {
         this.#ttl = options.ttl ?? {};
         if (typeof this.#ttl !== "object")
             throw new TypeError(`ttl is of type ${typeof this.#ttl}: give an object, such as { defaultTtl: 60 }`);
-        warnOfUnknownOptions("the ttl of LedgerStore", this.#ttl, ttlNames);
+        checkOptions("the ttl of LedgerStore", this.#ttl, ttlRules);
         checkMinutes("ttl.defaultTtl", this.#ttl.defaultTtl);
         checkMinutes("ttl.sweepIntervalMinutes", this.#ttl.sweepIntervalMinutes, 0);
         this.#filterRules = options.filterRules ?? "postgres";
@@ -93,7 +93,7 @@ export class LedgerStore extends BaseStore {
         return this.#erases ? await sweep(this.#ledger, this.#prefix) : 0;
     }
     async put(namespace, key, value, index, options) {
-        warnOfUnknownOptions("LedgerStore.put", options, putNames);
+        checkOptions("LedgerStore.put", options, putRules);
         validateNamespace(namespace);
         const put = {
             namespace,

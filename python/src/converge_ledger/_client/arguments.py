@@ -16,6 +16,13 @@ def optional_text(name: str, value: object) -> str:
     return "" if value is None else checked_text(name, value)
 
 
+def filter_text(name: str, value: object) -> str:
+    """The server would take an empty filter for none, and answer with everything."""
+    if value == "":
+        raise ValueError(f"{name} is empty: give a value, or leave it out")
+    return optional_text(name, value)
+
+
 def checked_flag(name: str, value: object) -> bool:
     if not isinstance(value, bool):
         raise TypeError(f"{name} is of type {type(value).__name__}: give True or False")

@@ -18,7 +18,7 @@ from .._wire.transport import Settings, Transport
 from . import consumers, contexts, erasure, values
 from .acknowledged import AcknowledgedSequences
 from .appends import Appender
-from .arguments import checked_flag, checked_number, checked_seconds, checked_text, optional_text
+from .arguments import checked_flag, checked_number, checked_seconds, checked_text, filter_text, optional_text
 from .attributes import (
     AttributeName,
     RegroupedTraces,
@@ -60,6 +60,7 @@ from .local_memory import LocalMemory
 from .named_causes import Causes, EntryLike, cause_of
 from .new_entry import NewEntry, encode_entry
 from .notice import OnNotice, erasure_warnings
+from .options import checks_options
 from .prices import (
     LoadedPriceList,
     Price,
@@ -75,7 +76,7 @@ from .prove import WITNESS_WAIT_SECONDS, prove, verifier_keys
 from .prove_chain import ChainEvidence, prove_chain
 from .reads import Range, Reader
 from .scan import GapTeller, scan
-from .search import SearchResult, checked_id, read_result
+from .search import SearchResult, read_result
 from .selection import PointInTime, Selection, labels_of, selection_message
 from .senders import SenderList, list_senders
 from .split_value import part_list_of
@@ -86,6 +87,7 @@ from .watch_all import PrefixPosition, watch_all
 from .why import why
 
 
+@checks_options
 class AsyncLedger:
     """A client of a ledger. One object may serve many tasks, event loops, threads and forked processes.
 
@@ -251,11 +253,11 @@ class AsyncLedger:
         with_erased: bool = False,
         on_unanswered: contexts.OnUnanswered | None = None,
     ) -> AsyncGenerator[contexts.ContextInfo]:
-        """Yields contexts in the byte order of their ids. A node that does not answer is logged, or passed on."""
+        """Yields contexts in the byte order of their ids. A silent node raises, unless `on_unanswered` is given."""
         return contexts.list_contexts(self._transport, prefix, start_after, limit, with_erased, on_unanswered)
 
     def list_recent(
-        self, prefix: str = "", *, limit: int | None = 100, on_unanswered: contexts.OnUnanswered | None = None
+        self, prefix: str = "", *, limit: int | None = None, on_unanswered: contexts.OnUnanswered | None = None
     ) -> AsyncGenerator[contexts.ContextInfo]:
         """Yields contexts by their last change, the newest first."""
         return contexts.list_recent(self._transport, prefix, limit, on_unanswered)
@@ -299,8 +301,8 @@ class AsyncLedger:
             selection["time_field"] = "step.time"
         request = {
             "selection": selection_message(text, selection),
-            "conversation": checked_id("conversation", conversation),
-            "user": checked_id("user", user),
+            "conversation": filter_text("conversation", conversation),
+            "user": filter_text("user", user),
             "groupBy": optional_text("group_by", group_by),
             "limit": checked_number("limit", limit, least=1, most=100),
             "around": checked_number("around", around, most=5),
@@ -410,7 +412,7 @@ class AsyncLedger:
         allow_stale: bool = False,
         sort: str | None = None,
         by_id: bool = False,
-        limit: int | None = 20,
+        limit: int | None = None,
         on_gap: Callable[[str], object] | None = None,
     ) -> AsyncGenerator[ConversationSummary]:
         """Yields the conversations that adapters, traces and imports have stored, the newest first.
@@ -432,15 +434,16 @@ class AsyncLedger:
             allow_stale: For polls: accepts figures of running chats that are a few seconds old, and tells `on_gap`.
             sort: The highest first: `changed` (the default), `time` of the last message, `duration`, `tokens`, `cost`.
             by_id: Lists in the order of ids, which misses no conversation that grows meanwhile.
-            limit: None lists all.
-            on_gap: Takes each reason why conversations may be lacking. Default: a warning.
+            limit: All unless given.
+            on_gap: Takes each reason why conversations may be lacking. Without it, such a reason raises.
         """
         filters = {
             **filters_of(prefix, user, source, since, until),
             **period_of(during, time_zone),
-            **texts_of(feedback=feedback, agent=agent, tool=tool, model=model, error=error, finish=finish, text=text),
+            **texts_of(feedback=feedback, agent=agent, tool=tool, model=model, error=error, finish=finish),
+            "text": optional_text("text", text),
             "labels": labels_of(label),
-            "changedFiles": [] if changed_file is None else [optional_text("changed_file", changed_file)],
+            "changedFiles": [] if changed_file is None else [filter_text("changed_file", changed_file)],
             "failed": bool(failed),
             "waiting": bool(waiting),
             "sort": optional_text("sort", sort),
@@ -474,9 +477,10 @@ class AsyncLedger:
         filters = {
             **filters_of(prefix, user, source, since, until),
             **period_of(during, time_zone),
-            **texts_of(agent=agent, tool=tool, model=model, error=error, finish=finish, text=text),
+            **texts_of(agent=agent, tool=tool, model=model, error=error, finish=finish),
+            "text": optional_text("text", text),
             "labels": labels_of(label),
-            "changedFiles": [] if changed_file is None else [optional_text("changed_file", changed_file)],
+            "changedFiles": [] if changed_file is None else [filter_text("changed_file", changed_file)],
             "joinTwins": True,
             "allowStale": bool(allow_stale),
         }

@@ -4,9 +4,9 @@ from collections.abc import AsyncGenerator, Callable
 from dataclasses import dataclass
 from datetime import datetime
 
+from .._errors import incomplete_list
 from .._runtime import resolved
 from .._wire.protobuf import Message
-from .._wire.retry import logger
 from .._wire.schemas import LEDGER_SERVICE
 from .._wire.transport import Transport
 from .arguments import checked_number, checked_text
@@ -86,5 +86,5 @@ async def _page(
     if nodes and on_unanswered is not None:
         await resolved(on_unanswered(nodes))
     elif nodes:
-        logger.warning("%s did not answer; contexts stored only there are not listed", ", ".join(nodes))
+        raise incomplete_list(f"node {', '.join(nodes)} did not answer, so contexts may be missing", "on_unanswered")
     return page

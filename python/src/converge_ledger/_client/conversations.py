@@ -5,11 +5,12 @@ from contextlib import aclosing
 from dataclasses import KW_ONLY, dataclass, field
 from datetime import datetime
 
+from .._errors import incomplete_list
 from .._wire.connection import Patience
 from .._wire.protobuf import Message
 from .._wire.retry import logger
 from .._wire.transport import Transport, encode_request
-from .arguments import checked_number, checked_text, optional_text
+from .arguments import checked_number, checked_text, filter_text, optional_text
 from .decode import decode
 from .feedback import Feedback
 from .feedback_summary import FeedbackSummary
@@ -173,7 +174,7 @@ def filters_of(
     return {
         "prefix": checked_text("prefix", prefix),
         "user": optional_text("user", user),
-        "source": optional_text("source", source),
+        "source": filter_text("source", source),
         "sinceNs": str(bound_of("since", since)),
         "untilNs": str(bound_of("until", until)),
     }
@@ -186,13 +187,13 @@ def period_of(during: str | None, time_zone: str | None) -> Message:
 
 
 def texts_of(**filters: str | None) -> Message:
-    return {name: optional_text(name, value) for name, value in filters.items()}
+    return {name: filter_text(name, value) for name, value in filters.items()}
 
 
 async def list_conversations(
     transport: Transport, filters: Message, limit: int | None, on_gap: Callable[[str], object] | None
 ) -> AsyncGenerator[ConversationSummary]:
-    gaps = GapTeller(on_gap or _log_gap)
+    gaps = GapTeller(on_gap or _refuse_gap)
     left = 2**63 if limit is None else checked_number("limit", limit)
     token = notice = ""
     while left > 0:
@@ -222,5 +223,5 @@ async def read_conversation(transport: Transport, context: str) -> Transcript:
     return decode(Transcript, {**whole["summary"], **whole})
 
 
-def _log_gap(gap: str) -> None:
-    logger.warning("conversations may be lacking: %s", gap)
+def _refuse_gap(gap: str) -> None:
+    raise incomplete_list(f"conversations may be lacking: {gap}", "on_gap")

@@ -10,12 +10,13 @@ from .._runtime import iterate_blocking, run_blocking
 from .._wire.credentials import Token
 from .async_ledger import AsyncLedger
 from .local_memory import LocalMemory
+from .options import checked_call
 
 
 def _call[**P, T](
     method: Callable[Concatenate[AsyncLedger, P], Coroutine[Any, Any, T]],
 ) -> Callable[Concatenate[Ledger, P], T]:
-    @functools.wraps(method)
+    @functools.wraps(method, updated=())  # The attributes of the method mark it as a coroutine function.
     def call(self: Ledger, /, *arguments: P.args, **options: P.kwargs) -> T:
         return run_blocking(method(self.aio, *arguments, **options))
 
@@ -38,6 +39,7 @@ class Ledger:
     One object may serve many threads and forked processes. It also works where an event loop runs, as in a notebook.
     """
 
+    @checked_call
     def __init__(
         self,
         url: str | Sequence[str] | LocalMemory | None = None,

@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from .._wire.protobuf import Message
-from .arguments import optional_text
 from .entry import Entry, read_entry
 
 
@@ -60,13 +59,6 @@ class SearchResult:
 
     def __getitem__(self, index: int) -> SearchHit:
         return self.hits[index]
-
-
-def checked_id(name: str, value: str | None) -> str:
-    """The server would take an empty id for none, and search everybody's conversations."""
-    if value == "":
-        raise ValueError(f"{name} is empty: give an id, or None")
-    return optional_text(name, value)
 
 
 def read_result(answer: Message) -> SearchResult:

@@ -9,7 +9,7 @@ from decimal import Decimal
 from typing import TypedDict
 
 from .._wire.protobuf import Message
-from .arguments import checked_number, checked_text, optional_text
+from .arguments import checked_number, checked_text, filter_text, optional_text
 from .entry import time_of
 from .named_causes import EntryLike, cause_of
 from .period import parse_period
@@ -53,10 +53,12 @@ class Selection(TypedDict, total=False):
 
 def selection_message(text: str | None, selection: Selection, counted: Sequence[str] = ()) -> Message:
     """`counted` has the fields of a count's groups, sums and percentiles."""
-    if unknown := selection.keys() - Selection.__annotations__.keys():
-        raise TypeError(f"unexpected keyword argument {min(unknown)!r}")
     own = [(name, given) for name in ("key", "by") if (given := selection.get(name)) is not None]
-    where = selection.get("where") or {}
+    for name, given in own:
+        if not given:
+            raise ValueError(f"{name} is empty: give a value, or leave it out")
+    if (where := selection.get("where")) is None:
+        where = {}
     if not hasattr(where, "items"):
         raise TypeError(f"where is of type {type(where).__name__}: give a dict, such as {{'json.total': {{'>': 5}}}}")
     labels = [(f"step.label.{name}", value) for name, value in _split_labels(selection.get("label"))]
@@ -64,7 +66,7 @@ def selection_message(text: str | None, selection: Selection, counted: Sequence[
     filters = [each for name, given in fields for each in _filters(checked_text("a field", name), given)]
     since_ns, until_ns = _bounds_of(selection, [*where, *dict(labels), *counted])
     return {
-        "contextId": optional_text("context", selection.get("context")),
+        "contextId": filter_text("context", selection.get("context")),
         "prefix": optional_text("prefix", selection.get("prefix")),
         "text": optional_text("text", text),
         "filters": filters,

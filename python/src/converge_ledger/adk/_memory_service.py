@@ -20,6 +20,7 @@ from .._adapters.erase import Confirmations
 from .._adapters.fence import erase_late_writes
 from .._adapters.generation import deletion_of, generation_of
 from .._adapters.surrogates import model_json, parse_json, without_surrogates
+from .._client.options import checked_call
 from ._layout import DELETION_REASON, Layout
 from ._memory_search import TEXT_MARK, search_texts
 from ._state_log import is_key_reused
@@ -38,6 +39,7 @@ class LedgerMemoryService(BaseMemoryService):
     JSON such as "role" would match every memory. Keys and metadata are hashes, which match no word.
     """
 
+    @checked_call
     def __init__(
         self, url: Target = None, *, token: Token | None = None, prefix: str = "adk/", limit: int = 10
     ) -> None:

@@ -19,6 +19,7 @@ from .._adapters.connect import Target, connect
 from .._adapters.erase import erase_contexts
 from .._adapters.moved import MOVED
 from .._adapters.names import id_of
+from .._client.options import checked_call
 from ._events import CREATED, Change, change_in, encode_created, encode_events, events_in
 from ._layout import DELETION_REASON, Layout
 from ._session_log import ConflictError, ErasedError, Head, Position, SessionLog
@@ -29,6 +30,7 @@ from ._state_log import SNAPSHOT_BYTES, SNAPSHOT_INTERVAL, Extent, best_effort
 class LedgerSessionService(BaseSessionService):
     """Stores ADK sessions in the ledger: a context for each session, and one each for app and user state."""
 
+    @checked_call
     def __init__(self, url: Target = None, *, token: Token | None = None, prefix: str = "adk/") -> None:
         self._ledger = connect(url, token=token)
         self._layout = Layout(prefix)

@@ -25,6 +25,7 @@ from converge_ledger._adapters.generation import generation_of
 from converge_ledger._adapters.labels import Labels, given_labels
 from converge_ledger._adapters.names import encode_name, id_of, name_of, required_name_of
 from converge_ledger._adapters.user import UserId, UserOption, user_metadata
+from converge_ledger._client.options import checked_call
 
 from ._late_lines import continues_conversation, is_deleted
 from ._summaries import STALE_SUMMARY_REASON, read_summary, update_summary
@@ -48,6 +49,7 @@ class LedgerSessionStore(SessionStore):
     `labels` are those of the turns that this object stores, such as `{"environment": "staging", "release": "1.5"}`.
     """
 
+    @checked_call
     def __init__(
         self,
         url: Target = None,

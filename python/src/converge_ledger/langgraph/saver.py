@@ -24,6 +24,7 @@ from converge_ledger._adapters.erase import erase_contexts
 from converge_ledger._adapters.labels import tags_metadata
 from converge_ledger._adapters.names import name_of, required_name_of
 from converge_ledger._adapters.user import UserId, UserOption
+from converge_ledger._client.options import checked_call
 from converge_ledger._runtime import iterate_blocking, run_blocking
 
 from ._channel_values import ChannelValues
@@ -55,6 +56,7 @@ class LedgerSaver(BaseCheckpointSaver[Any]):
     `share_lists=False` stores a list again where a write or a subgraph repeats it.
     """
 
+    @checked_call
     def __init__(
         self,
         url: Target = None,

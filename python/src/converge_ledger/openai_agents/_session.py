@@ -23,6 +23,7 @@ from converge_ledger._adapters.fence import Fence
 from converge_ledger._adapters.labels import Labels, given_labels
 from converge_ledger._adapters.names import required_name_of
 from converge_ledger._adapters.user import UserId, given_user, member_of, user_of_run_context
+from converge_ledger._client.options import checked_call
 from converge_ledger.openai_agents._history import Head, History
 from converge_ledger.openai_agents._layout import encode_items
 from converge_ledger.openai_agents._run_fences import RunFences
@@ -40,6 +41,7 @@ class LedgerSession(SessionABC):
     `labels` are those of the turns that this object stores, such as `{"environment": "staging", "release": "1.5"}`.
     """
 
+    @checked_call
     def __init__(
         self,
         session_id: str,

@@ -19,6 +19,7 @@ from converge_ledger._adapters.connect import Target, connect
 from converge_ledger._adapters.erase import Confirmations
 from converge_ledger._adapters.names import name_of
 from converge_ledger._adapters.user import UserId, UserOption, user_id_in
+from converge_ledger._client.options import checked_call
 
 from ._conversation_index import ConversationIndex
 from ._conversation_log import Version, read_stored_record, read_version, replace_version
@@ -33,6 +34,7 @@ _user_of_result: ContextVar[str | None] = ContextVar("user_of_result", default=N
 class LedgerConversationStore(ConversationStore):
     """Keeps each conversation in a context. A fork gets a copy of its messages, so `delete` erases all of them."""
 
+    @checked_call
     def __init__(
         self,
         url: Target = None,

@@ -20,6 +20,7 @@ from converge_ledger._adapters.generation import Generation, deletion_of, genera
 from converge_ledger._adapters.names import name_of
 from converge_ledger._adapters.surrogates import json_value
 from converge_ledger._adapters.user import UserId, UserOption, user_metadata
+from converge_ledger._client.options import checked_call
 
 from ._entries import newest, read_json
 from ._erasure import erase_entries
@@ -43,6 +44,7 @@ _logger = logging.getLogger("converge_ledger.pydantic_ai")
 class LedgerStepStore:
     """Keeps each run in a context, and the messages of its snapshots in a context of its conversation."""
 
+    @checked_call
     def __init__(
         self,
         url: Target = None,

@@ -5,6 +5,7 @@
  */
 
 import { type ConversationSummary, type LedgerClient, readFailure } from "../../../client/index.ts";
+import { checkOptions } from "../../../client/options.ts";
 import { limits } from "../../../core/limits.ts";
 import { faultOfTitle, normalizedTitle } from "../../../core/title.ts";
 import { userVoteName } from "../../../core/user-vote.ts";
@@ -99,6 +100,7 @@ async function listChats(
   { ledger, userPrefix, onError }: DirectoryParts,
   options: ChatListOptions,
 ): Promise<ChatList> {
+  checkOptions("list", options, { text: true, pageToken: true, limit: true });
   const { text = "", pageToken = "", limit = limits.conversationsDefault } = options;
   for (const [name, value] of Object.entries({ text, pageToken }))
     if (typeof value !== "string")

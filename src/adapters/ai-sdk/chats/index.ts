@@ -4,6 +4,7 @@
  * @module
  */
 
+import { checkOptions, signal } from "../../../client/options.ts";
 import { connect } from "../../connect.ts";
 import { nameOf } from "../../names.ts";
 import { unlessRefused } from "../follow.ts";
@@ -95,11 +96,9 @@ export function createChatStore<Message = ChatMessage>(options: ChatStoreOptions
   });
   const state = async (id: string): Promise<ChatState<Message>> =>
     stateOf((await (await open(id)).read()).history) as ChatState<Message>;
-  async function* followState(
-    id: string,
-    { signal }: FollowOptions = {},
-  ): AsyncGenerator<ChatState<Message>, void> {
-    yield* statesOf(await open(id), signal) as AsyncGenerator<ChatState<Message>, void>;
+  async function* followState(id: string, how: FollowOptions = {}): AsyncGenerator<ChatState<Message>, void> {
+    checkOptions("follow", how, { signal });
+    yield* statesOf(await open(id), how.signal) as AsyncGenerator<ChatState<Message>, void>;
   }
   const reply = async (body: unknown, generate: Generate): Promise<Reply> => {
     try {
@@ -136,7 +135,9 @@ export function createChatStore<Message = ChatMessage>(options: ChatStoreOptions
     followState,
     switchBranch: async (id, messageId, index) =>
       await switchBranch(await open(id), checkedId("messageId", messageId), index),
-    async save(id, messages, { title: given } = {}) {
+    async save(id, messages, how = {}) {
+      checkOptions("save", how, { title: true });
+      const { title: given } = how;
       const title = given === undefined || given === null ? undefined : checkedTitle(given);
       await save(await open(id), messages, settings);
       // An empty list makes no chat.

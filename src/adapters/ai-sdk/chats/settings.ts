@@ -4,9 +4,9 @@
  * @module
  */
 
-import { type OptionNames, warnOfUnknownOptions } from "../../../client/unknown-options.ts";
+import { callback, checkOptions, flag, type OptionRules } from "../../../client/options.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
-import { adapterNames, type AdapterOptions } from "../../connect.ts";
+import { adapterRules, type AdapterOptions } from "../../connect.ts";
 import { givenLabels, labelsMetadata, type LabelsOption } from "../../labels.ts";
 import { givenUser, userMetadata } from "../../user.ts";
 import { checkWhole } from "../check-whole.ts";
@@ -50,22 +50,22 @@ export interface Settings {
   readonly nameTraces: boolean;
 }
 
-const names: OptionNames<ChatStoreOptions> = {
-  ...adapterNames,
+const rules: OptionRules<ChatStoreOptions> = {
+  ...adapterRules,
   userId: true,
   waitUntil: true,
   labels: true,
-  onError: true,
-  generateId: true,
+  onError: callback,
+  generateId: callback,
   flushMs: true,
   silenceMs: true,
   maxRequests: true,
   maxMessageBytes: true,
-  nameTraces: true,
+  nameTraces: flag,
 };
 
 export function settingsOf(options: ChatStoreOptions): Settings {
-  warnOfUnknownOptions("createChatStore", options, names);
+  checkOptions("createChatStore", options, rules);
   const {
     prefix = "chats/",
     flushMs = 250,

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { type OptionNames, warnOfUnknownOptions } from "../../../client/unknown-options.ts";
+import { checkOptions, type OptionRules } from "../../../client/options.ts";
 import { ChatApi, type ChatClientOptions, ChatRequestError, pathOf } from "./api.ts";
 import { ChatSync, type ChatView } from "./chat-sync.ts";
 import type { Branches, StoredState } from "./feed.ts";
@@ -51,7 +51,7 @@ export interface ChatClient {
   delete(id: string): Promise<void>;
 }
 
-const clientNames: OptionNames<ChatClientOptions> = {
+const clientRules: OptionRules<ChatClientOptions> = {
   api: true,
   headers: true,
   credentials: true,
@@ -60,7 +60,7 @@ const clientNames: OptionNames<ChatClientOptions> = {
 };
 
 export function createChatClient(options: ChatClientOptions = {}): ChatClient {
-  warnOfUnknownOptions("createChatClient", options, clientNames);
+  checkOptions("createChatClient", options, clientRules);
   const api = new ChatApi(options);
   const turns = new Map<string, Turn>();
   const turnOf = (id: string): Turn => {
@@ -74,10 +74,10 @@ export function createChatClient(options: ChatClientOptions = {}): ChatClient {
   return {
     open: (Chat, init) => openChat(Chat as never, init, api, turnOf) as never,
     load: async (id) => (await api.read<StoredState>(pathOf(id))).messages as never,
-    async list({ text, pageToken, limit } = {}) {
+    async list(asked = {}) {
+      checkOptions("list", asked, { text: true, pageToken: true, limit: true });
       const query = new URLSearchParams();
-      for (const [name, value] of Object.entries({ text, pageToken, limit }))
-        if (value !== undefined) query.set(name, `${value}`);
+      for (const [name, value] of Object.entries(asked)) if (value !== undefined) query.set(name, `${value}`);
       const page = await api.read<ChatList>(`?${query.toString()}`);
       return { ...page, chats: page.chats.map((chat) => ({ ...chat, updatedAt: new Date(chat.updatedAt) })) };
     },

@@ -5,7 +5,7 @@
  */
 
 import { readFailure } from "../../../client/index.ts";
-import { type OptionNames, warnOfUnknownOptions } from "../../../client/unknown-options.ts";
+import { checkOptions, type OptionRules } from "../../../client/options.ts";
 import { quote } from "../../../core/errors.ts";
 import type { ChatMessage } from "../chats/index.ts";
 import { ChatRefusal } from "../chats/refusal.ts";
@@ -19,7 +19,7 @@ export interface HandleOptions {
   readonly maxBodyBytes?: number;
 }
 
-const handleNames: OptionNames<HandleOptions> = { api: true, maxBodyBytes: true };
+const handleRules: OptionRules<HandleOptions> = { api: true, maxBodyBytes: true };
 
 /** Throws only for wrong arguments. The page learns nothing about a failure except its kind; `onError` gets the rest. */
 export async function handle<Message>(
@@ -27,7 +27,7 @@ export async function handle<Message>(
   options: HandleOptions = {},
 ): Promise<Response> {
   const { api = "/api/chat", maxBodyBytes = 32 * 2 ** 20 } = options;
-  warnOfUnknownOptions("handle", options, handleNames);
+  checkOptions("handle", options, handleRules);
   if (!api.startsWith("/")) throw new TypeError(`api is ${quote(api)}: give a path, such as "/api/chat"`);
   if (!Number.isSafeInteger(maxBodyBytes) || maxBodyBytes < 1)
     throw new RangeError(`maxBodyBytes is ${maxBodyBytes}: give a whole number of at least 1`);

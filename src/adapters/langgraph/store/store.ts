@@ -14,9 +14,9 @@ import {
   validateNamespace,
 } from "@langchain/langgraph-checkpoint";
 import { type LedgerClient, type NewValue, readFailure } from "../../../client/index.ts";
-import { type OptionNames, warnOfUnknownOptions } from "../../../client/unknown-options.ts";
+import { checkOptions, flag, nested, text, type OptionRules } from "../../../client/options.ts";
 import { quote } from "../../../core/errors.ts";
-import { adapterNames, type AdapterOptions, connect } from "../../connect.ts";
+import { adapterRules, type AdapterOptions, connect } from "../../connect.ts";
 import { requireConfirmed } from "../../erase.ts";
 import { eraseLateWrites, type Fence } from "../../fence.ts";
 import { currentFence } from "../run-fence.ts";
@@ -60,21 +60,21 @@ interface TtlOptions {
 /** `ttl` is in minutes. */
 type Put = PutOperation & { readonly options?: { readonly ttl?: number } };
 
-const optionNames: OptionNames<LedgerStoreOptions> = {
-  ...adapterNames,
-  index: true,
-  vectorModel: true,
-  erase: true,
+const optionRules: OptionRules<LedgerStoreOptions> = {
+  ...adapterRules,
+  index: nested({ dims: true, embeddings: true, fields: true }),
+  vectorModel: text,
+  erase: flag,
   indexWaitMs: true,
   ttl: true,
   filterRules: true,
 };
-const ttlNames: OptionNames<TtlOptions> = {
+const ttlRules: OptionRules<TtlOptions> = {
   defaultTtl: true,
-  refreshOnRead: true,
+  refreshOnRead: flag,
   sweepIntervalMinutes: true,
 };
-const putNames: OptionNames<Put["options"]> = { ttl: true };
+const putRules: OptionRules<Put["options"]> = { ttl: true };
 
 /** Timers fire at once for a longer delay. */
 const delayMsMax = 2 ** 31 - 1;
@@ -101,7 +101,7 @@ export class LedgerStore extends BaseStore {
 
   constructor(options: LedgerStoreOptions) {
     super();
-    warnOfUnknownOptions("LedgerStore", options, optionNames);
+    checkOptions("LedgerStore", options, optionRules);
     this.#ledger = connect(options);
     this.#prefix = options.prefix ?? "langgraph-store/";
     if (!this.#prefix.endsWith("/"))
@@ -111,7 +111,7 @@ export class LedgerStore extends BaseStore {
     this.#ttl = options.ttl ?? {};
     if (typeof this.#ttl !== "object")
       throw new TypeError(`ttl is of type ${typeof this.#ttl}: give an object, such as { defaultTtl: 60 }`);
-    warnOfUnknownOptions("the ttl of LedgerStore", this.#ttl, ttlNames);
+    checkOptions("the ttl of LedgerStore", this.#ttl, ttlRules);
     checkMinutes("ttl.defaultTtl", this.#ttl.defaultTtl);
     checkMinutes("ttl.sweepIntervalMinutes", this.#ttl.sweepIntervalMinutes, 0);
     this.#filterRules = options.filterRules ?? "postgres";
@@ -164,7 +164,7 @@ export class LedgerStore extends BaseStore {
     index?: Put["index"],
     options?: Put["options"],
   ): Promise<void> {
-    warnOfUnknownOptions("LedgerStore.put", options, putNames);
+    checkOptions("LedgerStore.put", options, putRules);
     validateNamespace(namespace);
     const put: Put = {
       namespace,

@@ -53,7 +53,12 @@ export function endpointsOf({ url, passwordFile, env }: PostgresAddress): Endpoi
   if ("remedy" in reading) throw new StoreOpenError("io", `Cannot use the database: ${reading.remedy}`);
   const given = reading.value;
   const { username, database } = loginOf(given, env);
-  const { options, application_name = "converge-ledger", sslmode = "prefer", channel_binding = "disable" } = given;
+  const {
+    options,
+    application_name = "converge-ledger",
+    sslmode = "prefer",
+    channel_binding = "disable",
+  } = given;
   const passfile = given.passfile ?? join(env["HOME"] ?? "/", ".pgpass");
   const connectionTimeout = Number(given.connect_timeout ?? 5);
   const ports = (given.port ?? "").split(",");

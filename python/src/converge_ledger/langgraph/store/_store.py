@@ -8,6 +8,7 @@ from langgraph.store.base import BaseStore, IndexConfig, Op, Result, TTLConfig, 
 from converge_ledger import Token
 from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._adapters.connect import Target, connect
+from converge_ledger._client.options import checked_call
 from converge_ledger._runtime import run_blocking
 
 from ._batch import Batch, Settings
@@ -35,6 +36,7 @@ class LedgerStore(BaseStore):
 
     supports_ttl = True
 
+    @checked_call
     def __init__(
         self,
         url: Target = None,

@@ -1,5 +1,5 @@
 /**
- * The options of erasures and exports. One that is undefined by mistake, or misspelt, must not widen the call.
+ * The options that say in which applications and namespaces a user's data is erased or exported.
  *
  * @module
  */
@@ -11,8 +11,6 @@ export type Applications = {
     readonly prefix?: never;
     readonly allApplications: true;
 };
-/** The results of `typeof` that each name may have. */
-export type OptionTypes = Readonly<Record<string, readonly string[]>>;
 export declare function requireApplications(method: string, options?: {
     readonly prefix?: string;
     readonly allApplications?: boolean;
@@ -23,4 +21,3 @@ export declare function withApplications<Result>({ allApplications }: Pick<Appli
 }) => Promise<Result>): Promise<Result>;
 /** An empty list would bring the guess back. */
 export declare function checkedNamespaces(namespaces: readonly string[] | undefined): string[] | undefined;
-export declare function checkTypes(options: unknown, types: OptionTypes): void;
