@@ -61,7 +61,7 @@ export function ChatMessage(props: Props): JSX.Element {
         result={answer?.result}
         state={callStates?.get(part)}
         lastPause={paused?.at(-1)?.notice.pause}
-        durationMs={answer && toolDurationOf(answer.message)}
+        durationMs={answer && toolDurationOf(answer.message, answer.result)}
         opens={opensCalls}
         source={
           answer && answer.message.sequence !== message.sequence && source(answer.message as ViewMessage)

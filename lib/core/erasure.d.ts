@@ -68,10 +68,12 @@ export declare function erasureIn(row: Pick<Row, "wire">): RecordedErasure | und
 /** Tells a tombstone by its first byte: every other entry begins with its id. */
 export declare function isTombstone({ wire }: Pick<Row, "wire">): boolean;
 /** Returns what takes the place of a row, also of a damaged one; undefined for tombstones and erasure records, which stay. */
-export declare function tombstone(row: Row, { erasedAtNs, by, reason, sequence: record }: RecordedErasure, hasher: Pick<Hasher, "sha256">): (Row & {
+export declare function tombstone(row: Row, erasure: RecordedErasure, hasher: Pick<Hasher, "sha256">): (Row & {
     readonly findableId: string | undefined;
     readonly freedBytes: number;
 }) | undefined;
+/** Returns the row of an erased entry. */
+export declare function tombstoneAt(stamp: Pick<Entry, "sequence" | "appendedAtNs" | "lamport">, contentHash: Uint8Array, { erasedAtNs, by, reason, sequence: record }: RecordedErasure, hasher: Pick<Hasher, "sha256">, retryHash?: Uint8Array): Row;
 /** Tells if a tombstone and its content hash are as they were written. The hash cannot be computed any more. */
 export declare function hasChecksum(row: Omit<Row, "sequence">, hasher: Pick<Hasher, "sha256">): boolean;
 /** Returns the id that an entry is stored under; empty for a tombstone that no retry looks for. */

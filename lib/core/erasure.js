@@ -73,18 +73,29 @@ export function isTombstone({ wire }) {
 const checksumBytes = 8;
 const nothing = new Uint8Array(0);
 const scratch = new ByteWriter(512);
-export function tombstone(row, { erasedAtNs, by, reason, sequence: record }, hasher) {
+export function tombstone(row, erasure, hasher) {
     const { sequence, contentHash } = row;
     const entry = entryOf(row);
     if (entry !== undefined && (entry.erased ?? recordedErasure(entry)) !== undefined)
         return undefined;
     const { id = "", appendedAtNs = 0n, lamport = 0n } = entry ?? {};
     const findableId = id === "" || isTimeBased(id, appendedAtNs) ? undefined : erasedId(id, hasher);
-    const retryHash = (findableId === undefined ? undefined : unhex(findableId)) ?? nothing;
-    const checksum = new Uint8Array(checksumBytes);
-    const wire = encodeErased({ sequence, appendedAtNs, lamport }, { erasedAtNs, by, reason, recordSequence: BigInt(record), retryHash, checksum });
-    wire.set(checksumOf({ contentHash, wire }, hasher), wire.length - checksumBytes);
+    const retryHash = findableId === undefined ? undefined : unhex(findableId);
+    const { wire } = tombstoneAt({ sequence, appendedAtNs, lamport }, contentHash, erasure, hasher, retryHash);
     return { sequence, contentHash, wire, findableId, freedBytes: entry === undefined ? 0 : entryBytes(entry) };
+}
+export function tombstoneAt(stamp, contentHash, { erasedAtNs, by, reason, sequence: record }, hasher, retryHash = nothing) {
+    const checksum = new Uint8Array(checksumBytes);
+    const wire = encodeErased(stamp, {
+        erasedAtNs,
+        by,
+        reason,
+        recordSequence: BigInt(record),
+        retryHash,
+        checksum,
+    });
+    wire.set(checksumOf({ contentHash, wire }, hasher), wire.length - checksumBytes);
+    return { sequence: stamp.sequence, contentHash, wire };
 }
 export function hasChecksum(row, hasher) {
     return sameBytes(row.wire.subarray(-checksumBytes), checksumOf(row, hasher));

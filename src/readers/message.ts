@@ -164,6 +164,8 @@ export interface ToolResult {
   readonly isRejected?: boolean | undefined;
   /** With `isError`: a part of a coding agent's usual work, such as a failing test. It does not make the conversation a failed one. */
   readonly isRoutine?: boolean | undefined;
+  /** Of the tool's run, where the result is no message of its own. */
+  readonly durationMs?: number | undefined;
 }
 
 /** An image or another file. An address is shown as text and never loaded. */
@@ -222,9 +224,9 @@ export function storedMessage(message: Message, { sequence, alsoIn, timeNs }: So
   return { ...message, sequence, alsoIn, timeNs: message.timeNs ?? timeNs };
 }
 
-/** A result within a model's answer has no duration of its own. */
-export function toolDurationOf({ role, durationMs }: Message): number | undefined {
-  return role === "assistant" ? undefined : durationMs;
+/** The duration of a model's answer is not that of a result within it. */
+export function toolDurationOf({ role, durationMs }: Message, result: ToolResult): number | undefined {
+  return result.durationMs ?? (role === "assistant" ? undefined : durationMs);
 }
 
 export function noticeOf(text: string, isError = false, pause?: Notice["pause"]): Message {

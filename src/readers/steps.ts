@@ -208,7 +208,7 @@ function resultStep(
     ...called,
     kind: "tool",
     status: result.isError ? "error" : result.isRejected === true ? "rejected" : "ok",
-    durationMs: toolDurationOf(message),
+    durationMs: toolDurationOf(message, result),
     isRoutine: isRoutineError(source, result, called?.tool),
     message,
     result,

@@ -8,6 +8,7 @@ import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { textOf } from "../core/json-view.ts";
 import { messageIdOf, messageIndexer, placedFeedback } from "./feedback/targets.ts";
 import {
+  type BillingSchema,
   type ConversationMessage,
   ConversationMessageSchema,
   type ConversationSummary,
@@ -21,7 +22,7 @@ import { spendOf } from "./prices/spend-sum.ts";
 import type { Conversation, PlacedMessage, ReadMember } from "./conversation.ts";
 import { withTrueSpeaker } from "./formats/speakers.ts";
 import { type MessageSpends, messageSpends, pricedStepOf } from "./message-spends.ts";
-import { type Message, type Part, toolDurationOf } from "./message.ts";
+import { type Message, type Part, type Tokens, toolDurationOf } from "./message.ts";
 import { stepsOf } from "./steps.ts";
 import { joinedSummary, lineOf, unsigned } from "./summary.ts";
 import { messagesOfTurn, type Turn, turnsOf } from "./turns.ts";
@@ -165,6 +166,7 @@ export function wireMessage(turn: Turn): ConversationMessage {
     durationMs: message.durationMs,
     finish: message.finish ?? "",
     tier: message.tokens?.tier ?? "",
+    billing: billingOf(message.tokens),
     fromHistory: message.fromHistory ?? "",
     labels: [...(message.labels ?? [])],
     sideCall: message.isSideCall === true,
@@ -174,6 +176,13 @@ export function wireMessage(turn: Turn): ConversationMessage {
       parts: parts.map((part) => wirePart(part)),
     })),
   });
+}
+
+function billingOf(tokens: Tokens | undefined): MessageInitShape<typeof BillingSchema> | undefined {
+  if ((tokens?.provider ?? tokens?.extras) === undefined) return undefined;
+  const { visual, ...others } = tokens?.extras ?? {};
+  const counts = Object.entries<number>({ ...others, ...visual }).filter(([, count]) => count > 0);
+  return { provider: tokens?.provider ?? "", counts: Object.fromEntries(counts) };
 }
 
 /** Also those of the results that stand beside the message's calls. */
@@ -192,7 +201,12 @@ function wirePart(part: Part, answers?: Turn["answers"]): MessageInitShape<typeo
       if (answer === undefined) return call;
       const { contextId, sequence } = answer.message as PlacedMessage;
       const { value, isError, isRejected = false } = answer.result;
-      const result = { contextId, sequence, text: textOf(value), durationMs: toolDurationOf(answer.message) };
+      const result = {
+        contextId,
+        sequence,
+        text: textOf(value),
+        durationMs: toolDurationOf(answer.message, answer.result),
+      };
       return { ...call, failed: isError, rejected: isRejected, result };
     }
     case "result":

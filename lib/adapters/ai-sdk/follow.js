@@ -42,7 +42,8 @@ async function* batchesIn(log, stream, entriesOf) {
         const batch = await log.ledger.read(log.contextId, entry).json();
         if (batch.at(-1) === doneEvent)
             ifSilent = "finished";
-        yield batch;
+        const { begunAt = "" } = entry.metadata;
+        yield /^\d+$/.test(begunAt) ? Object.assign(batch, { begunAt: BigInt(begunAt) }) : batch;
     }
     return mayLackEnd ? "deleted" : ifSilent;
 }

@@ -1,7 +1,7 @@
 import { atMost } from "./at-most.js";
 import { batchesOf } from "./batches.js";
 import { doneEvent } from "./chunks.js";
-import { changeIn, chunksKey } from "./stream-log.js";
+import { changeIn } from "./stream-log.js";
 const heartbeatsPerSilence = 5;
 const lastBatchMs = 100;
 export function flushMsMaxOf(silenceMs) {
@@ -45,8 +45,7 @@ async function store(log, stream, batches, stop) {
     let [after, count] = [stream.since, 0];
     const put = async (batch) => {
         count += 1;
-        const metadata = { producer: String(stream.since), batch: String(count) };
-        const { sequence } = await ledger.put(contextId, chunksKey, JSON.stringify(batch), { metadata });
+        const sequence = await log.putBatch(stream, batch, count);
         const changes = [];
         if (sequence > after + 1n)
             for await (const entry of ledger.get(contextId, { after, before: sequence })) {

@@ -5,6 +5,7 @@
  * @module
  */
 import { type LedgerClient, type LedgerEntry } from "../../client/index.js";
+import { type Chunk } from "./chunks.js";
 import type { ChatRequest, Message } from "./message.js";
 export type State = "running" | "finished" | "stopped" | "failed" | "interrupted";
 /** A state, or what has happened to the stream as a whole. */
@@ -42,6 +43,11 @@ export declare class StreamLog {
     message({ sequence }: ContinuedMessage): Promise<Message | undefined>;
     /** Starts a stream that replaces the current one. The metadata has its user and labels. */
     start(silenceMs: number, request?: ChatRequest, metadata?: Record<string, string>): Promise<Stream>;
+    /**
+     * Returns the sequence of the batch. The first one that starts a message has an idempotency key of its id, which outlasts an erasure.
+     * So a later one learns that it continues a message, and names that first batch in the metadata `begunAt`.
+     */
+    putBatch(stream: Stream, batch: readonly Chunk[], count: number): Promise<bigint>;
     /** Starts a stream unless there is one. */
     startFirst(silenceMs: number, metadata?: Record<string, string>): Promise<Stream | undefined>;
     /** Returns undefined if another change came first. */

@@ -1,5 +1,7 @@
 import { readFailure } from "../../client/index.js";
 import { erasedRangeOf, isErasureRecord } from "../erase.js";
+import { nameOf } from "../names.js";
+import { isStartEvent } from "./chunks.js";
 const startKey = "start";
 const messageKey = "message";
 export const chunksKey = "chunks";
@@ -64,6 +66,29 @@ export class StreamLog {
             metadata,
         });
         return { sequence: Number(sequence), partCount: message.parts.length };
+    }
+    async putBatch(stream, batch, count) {
+        const put = (more, idempotencyKey) => this.ledger.put(this.contextId, chunksKey, JSON.stringify(batch), {
+            metadata: { producer: String(stream.since), batch: String(count), ...more },
+            ...(idempotencyKey !== undefined && { idempotencyKey }),
+        });
+        const messageId = stream.continues === undefined ? batch.find(isStartEvent)?.["messageId"] : undefined;
+        if (typeof messageId !== "string" || messageId === "")
+            return (await put()).sequence;
+        let begunAt;
+        try {
+            begunAt = (await put(undefined, `message:${await nameOf(messageId)}`)).sequence;
+            // A repeated key is not refused if its entry is erased.
+            if (begunAt > stream.since)
+                return begunAt;
+        }
+        catch (error) {
+            const { reason, sequence = "0" } = readFailure(error);
+            if (reason !== "IDEMPOTENCY_KEY_REUSED")
+                throw error;
+            begunAt = BigInt(sequence);
+        }
+        return (await put(begunAt < stream.start ? { begunAt: String(begunAt) } : undefined)).sequence;
     }
     async startFirst(silenceMs, metadata) {
         const latest = await this.latestSequence();

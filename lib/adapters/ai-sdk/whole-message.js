@@ -15,7 +15,7 @@ export async function* followMessage(log, stream, signal) {
                 yield batch;
                 continue;
             }
-            const beginning = await beginningOf(log, stream, start["messageId"]);
+            const beginning = await beginningOf(log, stream, start["messageId"], batch.begunAt);
             // Without a start event the page keeps the message that it has.
             if (beginning === undefined)
                 return "incomplete";
@@ -38,7 +38,7 @@ export async function startEventOf(batches) {
     }
     return undefined;
 }
-async function beginningOf(log, stream, messageId) {
+async function beginningOf(log, stream, messageId, begunAt = stream.start) {
     if (stream.continues === null)
         return [];
     if (stream.continues !== undefined) {
@@ -51,7 +51,7 @@ async function beginningOf(log, stream, messageId) {
     for await (const earlier of log.before(stream)) {
         if ((await startEventOf(readEarlier(log, earlier)))?.["messageId"] === messageId) {
             const [beginning, { chunks, ending }] = await Promise.all([
-                beginningOf(log, earlier, messageId),
+                beginningOf(log, earlier, messageId, begunAt),
                 readAll(readEarlier(log, earlier)),
             ]);
             if (beginning === undefined || ending === "deleted")
@@ -59,10 +59,10 @@ async function beginningOf(log, stream, messageId) {
             return wasSuperseded(earlier, chunks) ? beginning : [...beginning, ...chunks.flatMap(withoutFraming)];
         }
         others += 1;
-        if (others === otherStreamsMax)
+        if (others >= otherStreamsMax && (begunAt >= stream.start || earlier.start < begunAt))
             break;
     }
-    return [];
+    return begunAt < stream.start ? undefined : [];
 }
 export async function readAll(batches) {
     const all = [];

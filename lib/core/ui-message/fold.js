@@ -62,6 +62,7 @@ export class MessageFold {
             finishReason: this.#finish?.["finishReason"],
             error: this.#error?.["errorText"],
             cause: this.#error?.["cause"],
+            status: this.#error?.["status"],
             toolCauses: this.#toolCauses.size > 0 ? Object.fromEntries(this.#toolCauses) : undefined,
             calls: this.#modelCalls.length > 0 ? [...this.#modelCalls] : undefined,
             metadata: this.#continues ? this.#runMetadata : undefined,

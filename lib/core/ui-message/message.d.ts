@@ -14,6 +14,8 @@ export interface UiMessage {
     readonly role: string;
     readonly metadata?: unknown;
     readonly parts: readonly UiPart[];
+    /** As `save` was given it. */
+    readonly createdAt?: unknown;
 }
 export declare function isToolPart({ type }: UiPart): boolean;
 export {};

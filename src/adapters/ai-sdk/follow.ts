@@ -12,8 +12,11 @@ import { watchProducer } from "./watch-producer.ts";
 /** `incomplete`: the beginning of the message that the stream continues is erased. */
 export type Ending = Exclude<Change, "running"> | "incomplete";
 
+/** `begunAt` is as in `StreamLog.putBatch`. */
+export type Batch = Chunk[] & { readonly begunAt?: bigint };
+
 /** Yields the batches of a stream, the empty ones too, and returns how it ended. */
-export type Batches = AsyncGenerator<Chunk[], Ending>;
+export type Batches = AsyncGenerator<Batch, Ending>;
 
 type SilentEnding = "interrupted" | "finished";
 
@@ -58,7 +61,8 @@ async function* batchesIn(
     mayLackEnd = false;
     const batch = await log.ledger.read(log.contextId, entry).json<Chunk[]>();
     if (batch.at(-1) === doneEvent) ifSilent = "finished";
-    yield batch;
+    const { begunAt = "" } = entry.metadata;
+    yield /^\d+$/.test(begunAt) ? Object.assign(batch, { begunAt: BigInt(begunAt) }) : batch;
   }
   return mayLackEnd ? "deleted" : ifSilent;
 }

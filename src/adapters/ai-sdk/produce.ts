@@ -8,7 +8,7 @@
 import { atMost } from "./at-most.ts";
 import { batchesOf } from "./batches.ts";
 import { type Chunk, doneEvent } from "./chunks.ts";
-import { type Change, changeIn, chunksKey, type Stream, type StreamLog } from "./stream-log.ts";
+import { type Change, changeIn, type Stream, type StreamLog } from "./stream-log.ts";
 
 /** `signal` aborts when the stream is stopped, replaced, deleted or given up by its readers. */
 export type MakeStream = (signal: AbortSignal) => ReadableStream<string> | Promise<ReadableStream<string>>;
@@ -75,8 +75,7 @@ async function store(
   /** Returns the changes that others have made since the batch before. */
   const put = async (batch: readonly Chunk[]): Promise<Change[]> => {
     count += 1;
-    const metadata = { producer: String(stream.since), batch: String(count) };
-    const { sequence } = await ledger.put(contextId, chunksKey, JSON.stringify(batch), { metadata });
+    const sequence = await log.putBatch(stream, batch, count);
     const changes: Change[] = [];
     if (sequence > after + 1n)
       for await (const entry of ledger.get(contextId, { after, before: sequence })) {

@@ -7,6 +7,8 @@
 
 import { type LedgerClient, type LedgerEntry, readFailure } from "../../client/index.ts";
 import { erasedRangeOf, isErasureRecord } from "../erase.ts";
+import { nameOf } from "../names.ts";
+import { type Chunk, isStartEvent } from "./chunks.ts";
 import type { ChatRequest, Message } from "./message.ts";
 
 export type State = "running" | "finished" | "stopped" | "failed" | "interrupted";
@@ -119,6 +121,31 @@ export class StreamLog {
       metadata,
     });
     return { sequence: Number(sequence), partCount: message.parts.length };
+  }
+
+  /**
+   * Returns the sequence of the batch. The first one that starts a message has an idempotency key of its id, which outlasts an erasure.
+   * So a later one learns that it continues a message, and names that first batch in the metadata `begunAt`.
+   */
+  async putBatch(stream: Stream, batch: readonly Chunk[], count: number): Promise<bigint> {
+    const put = (more?: { begunAt: string }, idempotencyKey?: string): ReturnType<LedgerClient["put"]> =>
+      this.ledger.put(this.contextId, chunksKey, JSON.stringify(batch), {
+        metadata: { producer: String(stream.since), batch: String(count), ...more },
+        ...(idempotencyKey !== undefined && { idempotencyKey }),
+      });
+    const messageId = stream.continues === undefined ? batch.find(isStartEvent)?.["messageId"] : undefined;
+    if (typeof messageId !== "string" || messageId === "") return (await put()).sequence;
+    let begunAt: bigint;
+    try {
+      begunAt = (await put(undefined, `message:${await nameOf(messageId)}`)).sequence;
+      // A repeated key is not refused if its entry is erased.
+      if (begunAt > stream.since) return begunAt;
+    } catch (error) {
+      const { reason, sequence = "0" } = readFailure(error);
+      if (reason !== "IDEMPOTENCY_KEY_REUSED") throw error;
+      begunAt = BigInt(sequence);
+    }
+    return (await put(begunAt < stream.start ? { begunAt: String(begunAt) } : undefined)).sequence;
   }
 
   /** Starts a stream unless there is one. */

@@ -10,7 +10,7 @@ import { type Batches, type Ending, follow, readEarlier } from "./follow.ts";
 import { eventsOf } from "./message.ts";
 import type { Stream, StreamLog } from "./stream-log.ts";
 
-/** The search for earlier streams of a message ends after this many other streams in a row. */
+/** Unless a stream names the beginning of its message, the search for that ends after this many other streams in a row. */
 const otherStreamsMax = 4;
 
 /** Like `follow`, with the beginning of the message after the `start` event. */
@@ -26,7 +26,7 @@ export async function* followMessage(log: StreamLog, stream: Stream, signal?: Ab
         yield batch;
         continue;
       }
-      const beginning = await beginningOf(log, stream, start["messageId"]);
+      const beginning = await beginningOf(log, stream, start["messageId"], batch.begunAt);
       // Without a start event the page keeps the message that it has.
       if (beginning === undefined) return "incomplete";
       const at = batch.indexOf(start) + 1;
@@ -49,8 +49,13 @@ export async function startEventOf(batches: Batches): Promise<ChunkEvent | undef
   return undefined;
 }
 
-/** Returns undefined if a part of the beginning is erased. */
-async function beginningOf(log: StreamLog, stream: Stream, messageId: unknown): Promise<Chunk[] | undefined> {
+/** Returns undefined if a part of the beginning is erased. `begunAt` is the sequence of an earlier batch of the message. */
+async function beginningOf(
+  log: StreamLog,
+  stream: Stream,
+  messageId: unknown,
+  begunAt = stream.start,
+): Promise<Chunk[] | undefined> {
   if (stream.continues === null) return [];
   if (stream.continues !== undefined) {
     const message = await log.message(stream.continues);
@@ -61,16 +66,16 @@ async function beginningOf(log: StreamLog, stream: Stream, messageId: unknown): 
   for await (const earlier of log.before(stream)) {
     if ((await startEventOf(readEarlier(log, earlier)))?.["messageId"] === messageId) {
       const [beginning, { chunks, ending }] = await Promise.all([
-        beginningOf(log, earlier, messageId),
+        beginningOf(log, earlier, messageId, begunAt),
         readAll(readEarlier(log, earlier)),
       ]);
       if (beginning === undefined || ending === "deleted") return undefined;
       return wasSuperseded(earlier, chunks) ? beginning : [...beginning, ...chunks.flatMap(withoutFraming)];
     }
     others += 1;
-    if (others === otherStreamsMax) break;
+    if (others >= otherStreamsMax && (begunAt >= stream.start || earlier.start < begunAt)) break;
   }
-  return [];
+  return begunAt < stream.start ? undefined : [];
 }
 
 export async function readAll(batches: Batches): Promise<{ chunks: Chunk[]; ending: Ending }> {

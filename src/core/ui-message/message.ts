@@ -16,6 +16,8 @@ export interface UiMessage {
   readonly role: string;
   readonly metadata?: unknown;
   readonly parts: readonly UiPart[];
+  /** As `save` was given it. */
+  readonly createdAt?: unknown;
 }
 
 export function isToolPart({ type }: UiPart): boolean {

@@ -5,6 +5,7 @@
  */
 
 import type { UiMessage } from "./message.ts";
+import type { Moved } from "./moved.ts";
 
 /** The type of a stored event with the fields of a `ModelCall`. Pages never get this event. */
 export const modelCallType = "model-call";
@@ -41,6 +42,10 @@ export interface Run {
   readonly error?: string;
   /** The error before it was masked for the page. */
   readonly cause?: string;
+  /** The HTTP status of that error. */
+  readonly status?: number;
+  /** The parts that the model's history lacked after a refusal, each as `NODE:INDEX`. */
+  readonly withheld?: readonly string[];
   /** The errors of this run's tools before they were masked, by the index of their part in the whole message. */
   readonly toolCauses?: Readonly<Record<number, string>>;
   /** One for each finished step, or for a refused request that names its model, if the store saw the model's result. */
@@ -59,4 +64,11 @@ export interface StoredMessage extends UiMessage {
   /** The number of leading parts of the previous version that come before `parts`. */
   readonly keeps?: number;
   readonly run?: Run;
+  /** True for a version that `save` has stored. */
+  readonly isSaved?: true;
+  /** The time that `save` was given for it. */
+  readonly timeMs?: number;
+  /** The node that has the same message, if a later `save` has put it after other messages. */
+  readonly copyOf?: string;
+  readonly moved?: Moved;
 }

@@ -154,6 +154,8 @@ function invocationParts(type: string, part: JsonObject): Part[] {
 export function outcomeParts(state: unknown, block: JsonObject, name?: string): Part[] {
   const { output = block["result"], errorText } = block;
   const id = callIdOf(block);
+  // A generator's progress.
+  if (state === "output-available" && block["preliminary"] === true) return [];
   if (state === "output-available" || state === "result") return resultParts(id, name, output, false);
   if (state === "output-error" || state === "input-error") return resultParts(id, name, errorText, true);
   return state === "output-denied" ? denialParts(id, name, asObject(block["approval"])["reason"]) : [];

@@ -68,6 +68,7 @@ type RareCounts = {
 };
 
 const root = treeOfPaths();
+const decimalText = /^ *\d+(?:\.\d+)? *$/;
 
 /** Returns undefined if nothing is counted. */
 export function tokensOf(usage: unknown): Tokens | undefined {
@@ -164,8 +165,10 @@ function outputPaths(modality: string): string {
 }
 
 function collect(value: unknown, { kind, members }: Member, counts: Counts): void {
-  if (typeof value === "number") {
-    if (kind !== undefined && Number.isSafeInteger(value) && value > 0) counts[kind] ??= value;
+  // Database drivers return large integers as text.
+  if (typeof value === "number" || (typeof value === "string" && decimalText.test(value))) {
+    const count = Number(value);
+    if (kind !== undefined && Number.isSafeInteger(count) && count > 0) counts[kind] ??= count;
   } else if (Array.isArray(value))
     for (const item of value) {
       const { modality, ttl, token_count, tokenCount, inputTokens } = asObject(item);

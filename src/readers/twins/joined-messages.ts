@@ -93,8 +93,6 @@ class MessageJoin {
   readonly #changedFacts = new Map<PlacedMessage, Partial<PlacedMessage>>();
   /** By message, because traced messages share equal parts. An omitted part has undefined. */
   readonly #changedParts = new Map<PlacedMessage, Map<Part, Part | undefined>>();
-  /** Of stored results. */
-  readonly #durationsMs = new Map<Part, number>();
   /** The stored name of each traced subagent. */
   readonly #agents = new Map<string | undefined, string>();
 
@@ -161,8 +159,11 @@ class MessageJoin {
       return;
     }
     const isOnlyTracedFailure = copy.status === "error" && step.status === "ok";
-    const joined = { ...result, ...(isOnlyTracedFailure && { isError: true, isRoutine: copy.isRoutine }) };
-    if (copy.durationMs !== undefined) this.#durationsMs.set(joined, copy.durationMs);
+    const joined = {
+      ...result,
+      ...(isOnlyTracedFailure && { isError: true, isRoutine: copy.isRoutine }),
+      ...(copy.durationMs !== undefined && { durationMs: copy.durationMs }),
+    };
     this.#anchor(copy.message, step.message);
     this.#changePart(copy.message, copy.result, undefined);
     this.#changePart(step.message, result, joined);
@@ -251,11 +252,11 @@ class MessageJoin {
   #storedForms(stored: PlacedMessage, labels: Message["labels"]): PlacedMessage[] {
     const message = { ...this.#changed(stored), labels, tracedCopies: this.#tracedCopies.get(stored) ?? [] };
     const { role, parts, earlier } = message;
-    if (role !== "tool" || !parts.some((part) => this.#durationsMs.has(part))) return [message];
+    if (role !== "tool" || parts.every((part) => durationOf(part) === undefined)) return [message];
     return parts.map((part, at) => ({
       ...message,
       parts: [part],
-      durationMs: this.#durationsMs.get(part),
+      durationMs: durationOf(part),
       earlier: at === 0 ? earlier : undefined,
     }));
   }
@@ -278,6 +279,10 @@ class MessageJoin {
     const changes = this.#changedParts.get(message) ?? new Map<Part, Part | undefined>();
     this.#changedParts.set(message, changes.set(part, replacement));
   }
+}
+
+function durationOf(part: Part): number | undefined {
+  return part.kind === "result" ? part.durationMs : undefined;
 }
 
 function hasOnlyNotices({ role, parts }: Message): boolean {

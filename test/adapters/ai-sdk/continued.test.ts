@@ -131,3 +131,30 @@ test("a stream whose last batch is erased does not pass for finished", async () 
   await ledger.erase("streams/tail", last?.sequence ?? 0);
   expect(await resumed("tail")).toEndWith(sse([{ type: "abort", reason: "deleted" }, doneEvent]));
 });
+
+test.each(["before", "after"])(
+  "an earlier stream that is erased %s its continuation is an error",
+  async (when) => {
+    const id = `expired-${when}`;
+    await record(id, [start, ...text("one"), ...end]);
+    const [last] = await ledger.last(`streams/${id}`, { limit: 1 });
+    const expire = (): Promise<unknown> =>
+      ledger.erase(`streams/${id}`, { from: 1n, to: last?.sequence ?? 0n });
+    if (when === "before") await expire();
+    await record(id, [start, ...text("two"), ...end]);
+    if (when === "after") await expire();
+    expect(await resumed(id)).toBe(
+      sse([{ type: "error", errorText: "The beginning of the answer is erased." }, doneEvent]),
+    );
+    const fresh = [{ type: "start", messageId: "next" }, ...text("three"), ...end];
+    await record(id, fresh);
+    expect(await resumed(id)).toBe(sse(fresh));
+  },
+);
+
+test("a replay finds the beginning of its message behind any number of other streams", async () => {
+  await record("far", [start, ...text("one"), ...end]);
+  for (const messageId of "abcdef") await record("far", [{ type: "start", messageId }, ...end]);
+  await record("far", [start, ...text("two"), ...end]);
+  expect(await resumed("far")).toBe(sse([start, ...text("one"), ...text("two"), ...end]));
+});

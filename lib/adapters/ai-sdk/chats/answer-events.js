@@ -1,7 +1,7 @@
 import { modelCallType, toolCauseKey } from "../../../core/ui-message/run.js";
 import { isObject } from "../../json.js";
 import { isTyped } from "./history.js";
-import { causeOf, factsOf, isModelResult, maskedError, uiMessageStreamOf, } from "./result-stream.js";
+import { causeOf, factsOf, isModelResult, maskedError, statusOf, uiMessageStreamOf, } from "./result-stream.js";
 export async function* answerEvents(generate, cancelled, onError) {
     try {
         const reader = streamOf(await generate()).getReader();
@@ -18,18 +18,18 @@ export async function* answerEvents(generate, cancelled, onError) {
             // Only the model's own parts have `request`, and their deltas have other fields than the events.
             if (event.type === "start-step" && "request" in event)
                 throw new TypeError("the stream has the model's parts: return the result of streamText, not its stream or fullStream");
-            const { call, cause } = factsOf(event);
+            const { call, cause, status } = factsOf(event);
             if (call !== undefined)
                 yield asJson({ type: modelCallType, ...call });
             if (event.type === "error")
-                yield asJson({ ...event, cause });
+                yield asJson({ ...event, cause, status });
             else
                 yield cause === undefined ? asJson(event) : { ...asJson(event), [toolCauseKey]: cause };
         }
     }
     catch (error) {
         onError(error);
-        yield { type: "error", errorText: maskedError, cause: causeOf(error) };
+        yield { type: "error", errorText: maskedError, cause: causeOf(error), status: statusOf(error) };
     }
 }
 function streamOf(generated) {

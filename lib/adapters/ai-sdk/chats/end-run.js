@@ -3,16 +3,19 @@ import { labelsMetadataName } from "../../labels.js";
 import { userMetadataName } from "../../user.js";
 import { atMost } from "../at-most.js";
 import { keys, placeMetadata, versionOf } from "./layout.js";
+import { withheldParts } from "./withheld-parts.js";
 const stopWaitMs = 2000;
 export function storeAnswer(log, run, ending, lastBatch) {
     const fold = new MessageFold(run.continued?.message ?? run.fold.message.id);
     for (const event of [...run.events, ...(lastBatch?.value ?? [])])
         fold.add(event);
     const ofTurn = Object.entries(run.metadata).filter(([name]) => name === userMetadataName || name === labelsMetadataName);
+    const withheld = [...withheldParts(log.history.tree, run.continued?.node ?? run.parent)];
+    const record = { ...fold.run(ending), ...(withheld.length > 0 && { withheld }) };
     const answer = {
         key: keys.message,
         metadata: { ...Object.fromEntries(ofTurn), ...placeMetadata(run), start: String(run.start) },
-        value: { ...versionOf(fold.message, run.continued?.message), run: fold.run(ending) },
+        value: { ...versionOf(fold.message, run.continued?.message), run: record },
     };
     return log.claim(lastBatch === undefined ? [answer] : [lastBatch, answer]);
 }

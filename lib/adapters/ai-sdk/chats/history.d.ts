@@ -5,6 +5,7 @@
  */
 import { MessageFold } from "../../../core/ui-message/fold.js";
 import type { UiEvent } from "../../../core/ui-message/message.js";
+import type { StoredMessage } from "../../../core/ui-message/run.js";
 import { type ChatValue, type Metadata, type Place } from "./layout.js";
 import { type ChatNode, ChatTree } from "./tree.js";
 /** A request whose answer is not stored yet. */
@@ -25,11 +26,18 @@ export interface OpenRun extends Place {
     /** The time of the first request to stop. */
     stopAtMs?: number;
 }
+/** A `message` entry. */
+export interface Version {
+    readonly sequence: bigint;
+    readonly timeMs: number;
+    readonly metadata: Metadata;
+    readonly value: StoredMessage;
+}
 export declare class ChatHistory {
     #private;
     readonly tree: ChatTree;
     /** The entries from which the tree is built. */
-    readonly versions: ChatValue[];
+    readonly versions: Version[];
     run: OpenRun | undefined;
     /** The sequence that the next message, start or change of the branch follows. */
     base: bigint;

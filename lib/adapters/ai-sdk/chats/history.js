@@ -30,7 +30,7 @@ export class ChatHistory {
             this.#open({ node, parent }, value, metadata, timeMs);
         else if (isMessage(value)) {
             tree.add({ node, parent }, value, "start" in metadata ? timeMs : undefined);
-            this.versions.push({ key, metadata, value });
+            this.versions.push({ sequence, timeMs, metadata, value });
         }
     }
     addErased(sequence) {

@@ -44,9 +44,11 @@ export interface ChatStore<Message = ChatMessage> extends ChatDirectory {
     followState(id: string, options?: FollowOptions): AsyncGenerator<ChatState<Message>, void>;
     /** Shows another alternative of a message of the current branch, with the newest messages below it. */
     switchBranch(id: string, messageId: string, index: number): Promise<void>;
-    /** Moves a list of messages in. They are trusted, so never pass those of a page. */
-    save(id: string, messages: readonly Message[], options?: SaveOptions): Promise<void>;
-    /** Moves a chat to another user's store, with its branches, tokens, title and votes. Here it is then deleted. */
+    /** Moves a list of messages in, each with the time of its `createdAt`. They are trusted, so never pass those of a page. */
+    save(id: string, messages: readonly (Message | (Message & {
+        createdAt: Date | string | number | null;
+    }))[], options?: SaveOptions): Promise<void>;
+    /** Moves a chat to another user's store, with its branches, times, tokens, title and votes. Here it is then deleted. */
     move(id: string, target: ChatStore<Message>): Promise<void>;
     /** Stops the running answer, from any process, and resolves when it is stored. Returns false if none was running. */
     stop(id: string): Promise<boolean>;

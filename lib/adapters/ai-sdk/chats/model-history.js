@@ -1,17 +1,25 @@
 import { isToolPart } from "../../../core/ui-message/message.js";
 import { approvalOf } from "../../../core/ui-message/tool-part.js";
 import { isObject } from "../../json.js";
+import { isFilePart, isUsableFile } from "./file-address.js";
 import { isSigned, refersToItem, withoutItems } from "./provider-items.js";
 import { settledCall } from "./tool-calls.js";
+import { partKey, withheldParts } from "./withheld-parts.js";
 const itemsKeptMs = 29 * 24 * 60 * 60 * 1000;
 const portableId = /^[\w-]{1,64}$/;
 const stepStart = { type: "step-start" };
-export function historyForModel(path, continued, nowMs) {
+const notes = {
+    file: "[A file is left out here, because it could not be given to you.]",
+    question: "[A part of this message is left out, because the request with it was refused.]",
+    result: "The call has ended, but its result is left out, because the request with it was refused.",
+};
+export function historyForModel(tree, continued, nowMs) {
+    const [path, withheld] = [tree.pathTo(tree.head), withheldParts(tree, tree.head)];
     const writer = new HistoryWriter(nowMs);
     return path.flatMap((node, at) => {
-        const { message } = node;
+        const message = writer.withoutRefused(node, withheld);
         const parts = message.role === "assistant"
-            ? writer.partsOf(node, node === continued)
+            ? writer.partsOf({ ...node, message }, node === continued)
             : message.parts.filter((part) => !isBlank(part));
         const isEmpty = parts.every(isStepStart);
         if (at < path.length - 1)
@@ -26,6 +34,16 @@ class HistoryWriter {
     #isAsModelSaw = true;
     constructor(nowMs) {
         this.#nowMs = nowMs;
+    }
+    withoutRefused({ node, message }, withheld) {
+        const parts = message.parts.map((part, at) => {
+            const isRefused = withheld.has(partKey(node, at)) || (isFilePart(part) && !isUsableFile(part));
+            return isRefused ? noteFor(part, message.role) : wellFormed(part);
+        });
+        if (parts.every((part, at) => part === message.parts[at]))
+            return message;
+        this.#isAsModelSaw = false;
+        return { ...message, parts };
     }
     partsOf(answer, isContinued) {
         // This answer began from the history as it is written here.
@@ -83,6 +101,21 @@ class HistoryWriter {
     #isFree(callId) {
         return portableId.test(callId) && !this.#callIds.has(callId);
     }
+}
+function noteFor(part, role) {
+    if (isToolPart(part) && part["providerExecuted"] !== true) {
+        const { output: _output, preliminary: _preliminary, ...call } = part;
+        return { ...call, state: "output-error", errorText: notes.result };
+    }
+    if (part.type === "file")
+        return { type: "text", text: notes.file };
+    return { type: "text", text: role === "user" ? notes.question : "" };
+}
+function wellFormed(part) {
+    const { type, text } = part;
+    return type === "text" && typeof text === "string" && !text.isWellFormed()
+        ? { ...part, text: text.toWellFormed() }
+        : part;
 }
 function stepsOf({ parts }) {
     const steps = [];

@@ -5,6 +5,7 @@ import { change } from "./change.js";
 import { eraseChat } from "./delete.js";
 import { stopRun } from "./end-run.js";
 import { keys } from "./layout.js";
+import { movedVersions } from "./moved-versions.js";
 import { ChatRefusal } from "./refusal.js";
 const attemptsMax = 4;
 const batchEntriesMax = limits.batchEntriesMax / 2;
@@ -18,8 +19,11 @@ export async function move(source, target) {
     const reason = moveReason(new Uint8Array(digest));
     for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
         const { run } = (await log.read()).history;
-        if (run !== undefined)
+        if (run !== undefined) {
             await stopRun(log, run);
+            // Only a read has the server's time of an answer that this process has stored.
+            await log.read();
+        }
         const { history } = log;
         const { version } = history;
         if (history.versions.length > 0)
@@ -32,9 +36,11 @@ export async function move(source, target) {
 }
 async function copy(source, target) {
     const { id, log } = source;
+    const transcript = await log.ledger.conversation(log.contextId);
+    const versions = await movedVersions(log, transcript);
     for (let isWhole = false; !isWhole;) {
         const result = await change(target.log, (held) => {
-            const missing = entriesFor(log.history, held, target.metadata);
+            const missing = entriesFor(versions, log.history.tree.head, held, target.metadata);
             const batch = firstBatchOf(missing);
             isWhole = batch.length === missing.length;
             return batch;
@@ -42,12 +48,9 @@ async function copy(source, target) {
         if (result === "deleted")
             throw new ChatRefusal(409, "The chat was deleted while it was moved.");
     }
-    const [{ title }, votes] = await Promise.all([
-        log.ledger.conversation(log.contextId),
-        source.directory.votes(id),
-    ]);
-    if (title !== "")
-        await target.directory.rename(id, title);
+    const votes = await source.directory.votes(id);
+    if (transcript.title !== "")
+        await target.directory.rename(id, transcript.title);
     for (const [messageId, vote] of Object.entries(votes))
         await target.directory.vote(id, messageId, vote);
 }
@@ -64,21 +67,20 @@ function firstBatchOf(entries) {
     }
     return batch;
 }
-function entriesFor(source, target, ofStore) {
+function entriesFor(versions, head, target, ofStore) {
     const held = new Map();
     for (const { metadata } of target.versions)
         held.set(metadata["node"], (held.get(metadata["node"]) ?? 0) + 1);
-    if (held.size > 0 && !source.versions.some(({ metadata }) => held.has(metadata["node"])))
+    if (held.size > 0 && !versions.some(({ metadata }) => held.has(metadata["node"])))
         throw new ChatRefusal(409, "The other user has another chat with this id. Delete one of the two first.");
     const entries = [];
-    for (const { metadata, value } of source.versions) {
+    for (const { metadata, value } of versions) {
         const copies = held.get(metadata["node"]) ?? 0;
         held.set(metadata["node"], copies - 1);
         const moved = Object.entries(metadata).filter(([name]) => movedMetadata.has(name));
         if (copies <= 0)
             entries.push({ key: keys.message, metadata: { ...ofStore, ...Object.fromEntries(moved) }, value });
     }
-    const { head } = source.tree;
     if (entries.length > 0 && head !== undefined && head !== entries.at(-1)?.metadata["node"])
         entries.push({ key: keys.branch, metadata: { node: head }, value: {} });
     return entries;

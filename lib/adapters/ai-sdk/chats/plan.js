@@ -89,7 +89,7 @@ function pageChangesTo(tree, node, copy, bytesMax) {
 export function hasSameContents(one, other) {
     return isSameJson(one.parts, other.parts) && isSameJson(one.metadata, other.metadata);
 }
-function isSameJson(one, other) {
+export function isSameJson(one, other) {
     if (typeof one !== "object" || typeof other !== "object" || one === null || other === null)
         return one === other;
     const members = new Map(Object.entries(other));

@@ -1,5 +1,6 @@
 import { encodeUtf8 } from "../../../core/utf8.js";
 import { isObject } from "../../json.js";
+import { isUsableFile } from "./file-address.js";
 import { isTyped } from "./history.js";
 import { ChatRefusal } from "./refusal.js";
 const idLengthMax = 1024;
@@ -51,12 +52,13 @@ function pageMessage(field, given, bytesMax) {
         throw bad(`${field} has no parts: give a text or a file`);
     return message;
 }
-function checkQuestionPart(field, { type, text, url, mediaType }) {
+function checkQuestionPart(field, part) {
+    const { type, text } = part;
     if (type === "text" ? typeof text === "string" : type.startsWith("data-"))
         return;
-    if (type === "file" && typeof mediaType === "string" && typeof url === "string" && URL.canParse(url))
+    if (type === "file" && isUsableFile(part))
         return;
-    throw bad(`${field} has an unusable part of type ${JSON.stringify(type.slice(0, 64))}: give text, data, or a file with mediaType and an absolute url`);
+    throw bad(`${field} has an unusable part of type ${JSON.stringify(type.slice(0, 64))}: give text, data, or a file with mediaType and an absolute url that a server can load, or a data URL with base64`);
 }
 export function checkedMessage(field, given, bytesMax) {
     if (!isObject(given))

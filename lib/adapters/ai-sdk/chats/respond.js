@@ -56,6 +56,6 @@ function produce(log, run, generate, settings) {
             page?.enqueue(encodeUtf8(text));
     };
     const { tree } = log.history;
-    const stored = new Producer(log, run, settings, send).produce((signal) => generate(historyForModel(tree.pathTo(tree.head), run.continued, Date.now()), signal), () => page?.close());
+    const stored = new Producer(log, run, settings, send).produce((signal) => generate(historyForModel(tree, run.continued, Date.now()), signal), () => page?.close());
     return { response: new Response(body, { headers: eventStreamHeaders }), stored };
 }

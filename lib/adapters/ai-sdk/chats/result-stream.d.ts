@@ -22,6 +22,7 @@ export interface EventFacts {
     readonly call?: ModelCall | undefined;
     /** Of the event's error. */
     readonly cause?: string | undefined;
+    readonly status?: number | undefined;
 }
 export declare const maskedError = "An error occurred.";
 export declare function isModelResult(value: unknown): value is ModelResult;
@@ -31,5 +32,7 @@ export declare function factsOf(event: object): EventFacts;
  * it to `writer.merge` of `createUIMessageStream`. The page gets "An error occurred." for every error, unless you give `onError`.
  */
 export declare function uiMessageStreamOf<Result extends ModelResult, Chunk = any>(result: Result, options?: ResultStreamOptions<Result>): ReadableStream<Chunk>;
+/** Returns the HTTP status in an error of the SDK, or of a provider's own client. */
+export declare function statusOf(error: unknown): number | undefined;
 /** Any value can be thrown. */
 export declare function causeOf(error: unknown): string;

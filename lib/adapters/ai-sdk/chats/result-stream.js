@@ -54,7 +54,7 @@ class FactsAhead {
             this.#calls.push(modelCallOf(part));
         else if (type === "error") {
             const call = this.#notedSteps === 0 ? refusedCallOf(error) : undefined;
-            this.#errors.push({ call, cause: causeOf(error) });
+            this.#errors.push({ call, cause: causeOf(error), status: statusOf(error) });
         }
         else if (type === "tool-error" || (type === "tool-call" && invalid === true)) {
             const key = `${this.#notedSteps}:${String(toolCallId)}`;
@@ -92,9 +92,16 @@ function modelCallOf({ response, usage, finishReason, rawFinishReason, providerM
         providerMetadata,
     };
 }
-function refusedCallOf(error) {
+function lastErrorOf(error) {
     const last = isObject(error) ? (error["lastError"] ?? error) : undefined;
-    const body = isObject(last) ? last["requestBodyValues"] : undefined;
+    return isObject(last) ? last : {};
+}
+export function statusOf(error) {
+    const { statusCode, status } = lastErrorOf(error);
+    return [statusCode, status].find((code) => typeof code === "number");
+}
+function refusedCallOf(error) {
+    const body = lastErrorOf(error)["requestBodyValues"];
     const model = isObject(body) ? body["model"] : undefined;
     return typeof model === "string" && model !== "" ? { model, finishReason: "error" } : undefined;
 }

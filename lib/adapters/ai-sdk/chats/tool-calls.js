@@ -40,7 +40,9 @@ function withDecision(part, copied) {
     const approval = { ...approvalOf(part), approved, ...(typeof reason === "string" && { reason }) };
     return { ...part, state: "approval-responded", approval };
 }
-function withOutput(part, { state, output, errorText }) {
+function withOutput(part, { state, output, errorText, preliminary }) {
+    if (preliminary === true)
+        return part;
     if (state === "output-available")
         return { ...part, state, ...(output !== undefined && { output }) };
     return state === "output-error" && typeof errorText === "string" ? { ...part, state, errorText } : part;
@@ -65,11 +67,11 @@ export function settledCall(part, mayGoOn) {
         return [mayGoOn ? part : { ...part, state: "output-denied" }];
     if (!awaitsResult(part))
         return [part];
+    const { output: _output, preliminary, ...call } = part;
     // A provider may give the result of its own tool in a later step.
     if (mayGoOn && (isApproved(part) || providerExecuted === true))
-        return [part];
+        return [preliminary === true ? { ...call, state: "input-available" } : part];
     if (providerExecuted === true)
         return [];
-    const { output: _output, preliminary: _preliminary, ...call } = part;
     return [{ ...call, state: "output-error", errorText: noResult }];
 }

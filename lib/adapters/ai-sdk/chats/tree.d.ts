@@ -10,6 +10,13 @@ export interface ChatNode extends Place {
     readonly message: UiMessage;
     /** The run that stored the newest version, if a run did. */
     readonly run: Run | undefined;
+    /** Each run that has written a version, with the number of parts after it. */
+    readonly runs: readonly {
+        readonly run: Run;
+        readonly end: number;
+    }[];
+    /** The message as `save` last stored it. */
+    readonly saved: UiMessage | undefined;
     /** The indexes of tool calls that a run left without a result. */
     readonly abandonedCalls: ReadonlySet<number>;
     /** The indexes of parts whose items the provider may lack or refuse. */
@@ -22,10 +29,12 @@ export declare class ChatTree {
     /** The end of the current branch. */
     head: string | undefined;
     /** Adds a message or a newer version, and makes it the head. `timeMs` is given if a run of this chat has produced it. */
-    add(place: Place, { id, role, metadata, parts, keeps, run }: StoredMessage, timeMs?: number): void;
+    add(place: Place, version: StoredMessage, timeMs?: number): void;
     /** A node whose parent is erased hangs below the newest node. */
     placed({ node, parent }: Place): Place;
     get(node: string | undefined): ChatNode | undefined;
+    /** The oldest first. */
+    nodes(): Iterable<ChatNode>;
     /** The oldest first. Those of `undefined` are the first messages. */
     childrenOf(node: string | undefined): ChatNode[];
     pathTo(end: string | undefined): ChatNode[];

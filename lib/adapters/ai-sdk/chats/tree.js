@@ -1,3 +1,4 @@
+import { defined } from "../../../core/defined.js";
 import { cutPartsOf } from "./provider-items.js";
 import { abandonedCallsOf } from "./tool-calls.js";
 export class ChatTree {
@@ -5,19 +6,37 @@ export class ChatTree {
     #nodes = new Map();
     #children = new Map();
     #newest;
-    add(place, { id, role, metadata, parts, keeps = 0, run }, timeMs) {
+    add(place, version, timeMs) {
         const { node } = place;
-        const previous = this.#nodes.get(node);
-        const { parent } = previous ?? this.placed(place);
+        const known = this.#nodes.get(node);
+        const { id, role, metadata, parts, keeps = 0, run, createdAt = known?.message.createdAt } = version;
+        const { parent } = known ?? this.placed(place);
+        // A saved version replaces the message, and any other continues it.
+        const previous = version.isSaved === true ? undefined : known;
         const kept = previous?.message.parts.slice(0, keeps) ?? [];
         const added = run?.hasUnseenStep === true ? parts.slice(0, -1) : parts;
-        const message = { id, role, ...(metadata !== undefined && { metadata }), parts: [...kept, ...added] };
+        const message = { id, role, ...defined({ metadata, createdAt }), parts: [...kept, ...added] };
+        const runs = [
+            ...(known?.runs ?? []),
+            ...(run === undefined ? [] : [{ run, end: message.parts.length }]),
+        ];
+        const saved = previous === undefined && run === undefined ? message : previous?.saved;
         const abandonedCalls = new Set([...(previous?.abandonedCalls ?? []), ...abandonedCallsOf(message, run)]);
         const cutParts = new Set([...(previous?.cutParts ?? []), ...cutPartsOf(message, run)]);
         const producedAtMs = previous === undefined ? timeMs : previous.producedAtMs;
-        this.#nodes.set(node, { node, parent, message, run, abandonedCalls, cutParts, producedAtMs });
+        this.#nodes.set(node, {
+            node,
+            parent,
+            message,
+            run,
+            runs,
+            saved,
+            abandonedCalls,
+            cutParts,
+            producedAtMs,
+        });
         this.head = node;
-        if (previous !== undefined)
+        if (known !== undefined)
             return;
         this.#newest = node;
         const siblings = this.#children.get(parent) ?? [];
@@ -29,6 +48,9 @@ export class ChatTree {
     }
     get(node) {
         return node === undefined ? undefined : this.#nodes.get(node);
+    }
+    nodes() {
+        return this.#nodes.values();
     }
     childrenOf(node) {
         return (this.#children.get(node) ?? []).flatMap((child) => this.get(child) ?? []);

@@ -14,6 +14,7 @@ import {
   isModelResult,
   maskedError,
   type ModelResult,
+  statusOf,
   uiMessageStreamOf,
 } from "./result-stream.ts";
 
@@ -43,14 +44,14 @@ export async function* answerEvents(
         throw new TypeError(
           "the stream has the model's parts: return the result of streamText, not its stream or fullStream",
         );
-      const { call, cause } = factsOf(event);
+      const { call, cause, status } = factsOf(event);
       if (call !== undefined) yield asJson({ type: modelCallType, ...call });
-      if (event.type === "error") yield asJson({ ...event, cause });
+      if (event.type === "error") yield asJson({ ...event, cause, status });
       else yield cause === undefined ? asJson(event) : { ...asJson(event), [toolCauseKey]: cause };
     }
   } catch (error) {
     onError(error);
-    yield { type: "error", errorText: maskedError, cause: causeOf(error) };
+    yield { type: "error", errorText: maskedError, cause: causeOf(error), status: statusOf(error) };
   }
 }
 

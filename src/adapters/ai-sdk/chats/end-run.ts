@@ -13,6 +13,7 @@ import { atMost } from "../at-most.ts";
 import type { ChatLog, WriteResult } from "./chat-log.ts";
 import type { OpenRun } from "./history.ts";
 import { type ChatValue, keys, placeMetadata, versionOf } from "./layout.ts";
+import { withheldParts } from "./withheld-parts.ts";
 
 /** How long a producer has to store its answer after a request to stop. */
 const stopWaitMs = 2000;
@@ -29,10 +30,12 @@ export function storeAnswer(
   const ofTurn = Object.entries(run.metadata).filter(
     ([name]) => name === userMetadataName || name === labelsMetadataName,
   );
+  const withheld = [...withheldParts(log.history.tree, run.continued?.node ?? run.parent)];
+  const record = { ...fold.run(ending), ...(withheld.length > 0 && { withheld }) };
   const answer = {
     key: keys.message,
     metadata: { ...Object.fromEntries(ofTurn), ...placeMetadata(run), start: String(run.start) },
-    value: { ...versionOf(fold.message, run.continued?.message), run: fold.run(ending) },
+    value: { ...versionOf(fold.message, run.continued?.message), run: record },
   };
   return log.claim(lastBatch === undefined ? [answer] : [lastBatch, answer]);
 }

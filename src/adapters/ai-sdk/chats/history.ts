@@ -30,10 +30,18 @@ export interface OpenRun extends Place {
   stopAtMs?: number;
 }
 
+/** A `message` entry. */
+export interface Version {
+  readonly sequence: bigint;
+  readonly timeMs: number;
+  readonly metadata: Metadata;
+  readonly value: StoredMessage;
+}
+
 export class ChatHistory {
   readonly tree = new ChatTree();
   /** The entries from which the tree is built. */
-  readonly versions: ChatValue[] = [];
+  readonly versions: Version[] = [];
   run: OpenRun | undefined;
   /** The sequence that the next message, start or change of the branch follows. */
   base = 0n;
@@ -59,7 +67,7 @@ export class ChatHistory {
     else if (key === keys.start && isStart(value)) this.#open({ node, parent }, value, metadata, timeMs);
     else if (isMessage(value)) {
       tree.add({ node, parent }, value, "start" in metadata ? timeMs : undefined);
-      this.versions.push({ key, metadata, value });
+      this.versions.push({ sequence, timeMs, metadata, value });
     }
   }
 

@@ -1,6 +1,7 @@
 /**
  * The history that a model gets. A provider that refuses a stored message refuses every later request of the chat. So there is one
- * rule: a step goes back as the provider gave it only if it is whole, and otherwise as its plain words, calls and results.
+ * rule: a step goes back as the provider gave it only if it is whole, and otherwise as its plain words, calls and results. A note
+ * stands for each part that is refused all the same.
  *
  * @module
  */
@@ -8,31 +9,35 @@
 import { isToolPart, type UiMessage, type UiPart } from "../../../core/ui-message/message.ts";
 import { approvalOf } from "../../../core/ui-message/tool-part.ts";
 import { isObject } from "../../json.ts";
+import { isFilePart, isUsableFile } from "./file-address.ts";
 import { isSigned, refersToItem, withoutItems } from "./provider-items.ts";
 import { settledCall } from "./tool-calls.ts";
-import type { ChatNode } from "./tree.ts";
+import type { ChatNode, ChatTree } from "./tree.ts";
+import { partKey, withheldParts } from "./withheld-parts.ts";
 
 /** OpenAI keeps the items of a response for 30 days. */
 const itemsKeptMs = 29 * 24 * 60 * 60 * 1000;
 /** Anthropic limits the characters of a call's id, and OpenAI its length. */
 const portableId = /^[\w-]{1,64}$/;
 const stepStart: UiPart = { type: "step-start" };
+const notes = {
+  file: "[A file is left out here, because it could not be given to you.]",
+  question: "[A part of this message is left out, because the request with it was refused.]",
+  result: "The call has ended, but its result is left out, because the request with it was refused.",
+};
 
 /** The parts of one call of the model, with their indexes in the message. */
 type Step = readonly (readonly [at: number, part: UiPart])[];
 
-/** `continued` is the last of the path, if the request continues that answer. */
-export function historyForModel(
-  path: readonly ChatNode[],
-  continued: ChatNode | undefined,
-  nowMs: number,
-): UiMessage[] {
+/** Returns the current branch. `continued` is its last node, if the request continues that answer. */
+export function historyForModel(tree: ChatTree, continued: ChatNode | undefined, nowMs: number): UiMessage[] {
+  const [path, withheld] = [tree.pathTo(tree.head), withheldParts(tree, tree.head)];
   const writer = new HistoryWriter(nowMs);
   return path.flatMap((node, at) => {
-    const { message } = node;
+    const message = writer.withoutRefused(node, withheld);
     const parts =
       message.role === "assistant"
-        ? writer.partsOf(node, node === continued)
+        ? writer.partsOf({ ...node, message }, node === continued)
         : message.parts.filter((part) => !isBlank(part));
     const isEmpty = parts.every(isStepStart);
     if (at < path.length - 1) return isEmpty ? [] : [{ ...message, parts }];
@@ -41,7 +46,7 @@ export function historyForModel(
   });
 }
 
-/** Takes the answers of a branch in their order. */
+/** Takes the messages of a branch in their order. */
 class HistoryWriter {
   readonly #nowMs: number;
   readonly #callIds = new Set<string>();
@@ -50,6 +55,17 @@ class HistoryWriter {
 
   constructor(nowMs: number) {
     this.#nowMs = nowMs;
+  }
+
+  /** Each part keeps its index. */
+  withoutRefused({ node, message }: ChatNode, withheld: ReadonlySet<string>): UiMessage {
+    const parts = message.parts.map((part, at) => {
+      const isRefused = withheld.has(partKey(node, at)) || (isFilePart(part) && !isUsableFile(part));
+      return isRefused ? noteFor(part, message.role) : wellFormed(part);
+    });
+    if (parts.every((part, at) => part === message.parts[at])) return message;
+    this.#isAsModelSaw = false;
+    return { ...message, parts };
   }
 
   partsOf(answer: ChatNode, isContinued: boolean): UiPart[] {
@@ -106,6 +122,24 @@ class HistoryWriter {
   #isFree(callId: string): boolean {
     return portableId.test(callId) && !this.#callIds.has(callId);
   }
+}
+
+/** A blank text is left out later. */
+function noteFor(part: UiPart, role: string): UiPart {
+  if (isToolPart(part) && part["providerExecuted"] !== true) {
+    const { output: _output, preliminary: _preliminary, ...call } = part;
+    return { ...call, state: "output-error", errorText: notes.result };
+  }
+  if (part.type === "file") return { type: "text", text: notes.file };
+  return { type: "text", text: role === "user" ? notes.question : "" };
+}
+
+/** A page or a stop may have cut a text within a character, and providers refuse half of one. */
+function wellFormed(part: UiPart): UiPart {
+  const { type, text } = part;
+  return type === "text" && typeof text === "string" && !text.isWellFormed()
+    ? { ...part, text: text.toWellFormed() }
+    : part;
 }
 
 function stepsOf({ parts }: UiMessage): Step[] {

@@ -12,8 +12,9 @@ import type { ChatLog } from "./chat-log.ts";
 import { eraseChat } from "./delete.ts";
 import type { ChatDirectory } from "./directory.ts";
 import { stopRun } from "./end-run.ts";
-import type { ChatHistory } from "./history.ts";
+import type { ChatHistory, Version } from "./history.ts";
 import { type ChatValue, keys, type Metadata } from "./layout.ts";
+import { movedVersions } from "./moved-versions.ts";
 import { ChatRefusal } from "./refusal.ts";
 
 /** The chat of one id in one user's store. */
@@ -41,7 +42,11 @@ export async function move(source: UsersChat, target: UsersChat): Promise<void> 
   const reason = moveReason(new Uint8Array(digest));
   for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
     const { run } = (await log.read()).history;
-    if (run !== undefined) await stopRun(log, run);
+    if (run !== undefined) {
+      await stopRun(log, run);
+      // Only a read has the server's time of an answer that this process has stored.
+      await log.read();
+    }
     const { history } = log;
     const { version } = history;
     if (history.versions.length > 0) await copy(source, target);
@@ -53,20 +58,19 @@ export async function move(source: UsersChat, target: UsersChat): Promise<void> 
 
 async function copy(source: UsersChat, target: UsersChat): Promise<void> {
   const { id, log } = source;
+  const transcript = await log.ledger.conversation(log.contextId);
+  const versions = await movedVersions(log, transcript);
   for (let isWhole = false; !isWhole;) {
     const result = await change(target.log, (held) => {
-      const missing = entriesFor(log.history, held, target.metadata);
+      const missing = entriesFor(versions, log.history.tree.head, held, target.metadata);
       const batch = firstBatchOf(missing);
       isWhole = batch.length === missing.length;
       return batch;
     });
     if (result === "deleted") throw new ChatRefusal(409, "The chat was deleted while it was moved.");
   }
-  const [{ title }, votes] = await Promise.all([
-    log.ledger.conversation(log.contextId),
-    source.directory.votes(id),
-  ]);
-  if (title !== "") await target.directory.rename(id, title);
+  const votes = await source.directory.votes(id);
+  if (transcript.title !== "") await target.directory.rename(id, transcript.title);
   for (const [messageId, vote] of Object.entries(votes)) await target.directory.vote(id, messageId, vote);
 }
 
@@ -84,21 +88,25 @@ function firstBatchOf(entries: readonly ChatValue[]): ChatValue[] {
   return batch;
 }
 
-function entriesFor(source: ChatHistory, target: ChatHistory, ofStore: Metadata): ChatValue[] {
+function entriesFor(
+  versions: readonly Version[],
+  head: string | undefined,
+  target: ChatHistory,
+  ofStore: Metadata,
+): ChatValue[] {
   const held = new Map<string | undefined, number>();
   for (const { metadata } of target.versions)
     held.set(metadata["node"], (held.get(metadata["node"]) ?? 0) + 1);
-  if (held.size > 0 && !source.versions.some(({ metadata }) => held.has(metadata["node"])))
+  if (held.size > 0 && !versions.some(({ metadata }) => held.has(metadata["node"])))
     throw new ChatRefusal(409, "The other user has another chat with this id. Delete one of the two first.");
   const entries: ChatValue[] = [];
-  for (const { metadata, value } of source.versions) {
+  for (const { metadata, value } of versions) {
     const copies = held.get(metadata["node"]) ?? 0;
     held.set(metadata["node"], copies - 1);
     const moved = Object.entries(metadata).filter(([name]) => movedMetadata.has(name));
     if (copies <= 0)
       entries.push({ key: keys.message, metadata: { ...ofStore, ...Object.fromEntries(moved) }, value });
   }
-  const { head } = source.tree;
   if (entries.length > 0 && head !== undefined && head !== entries.at(-1)?.metadata["node"])
     entries.push({ key: keys.branch, metadata: { node: head }, value: {} });
   return entries;

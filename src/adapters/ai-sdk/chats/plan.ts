@@ -130,7 +130,7 @@ export function hasSameContents(one: UiMessage, other: UiMessage): boolean {
 }
 
 /** A database or a schema may have changed the order of members. */
-function isSameJson(one: unknown, other: unknown): boolean {
+export function isSameJson(one: unknown, other: unknown): boolean {
   if (typeof one !== "object" || typeof other !== "object" || one === null || other === null)
     return one === other;
   const members = new Map(Object.entries(other));

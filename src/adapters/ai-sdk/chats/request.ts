@@ -7,6 +7,7 @@
 import type { UiMessage, UiPart } from "../../../core/ui-message/message.ts";
 import { encodeUtf8 } from "../../../core/utf8.ts";
 import { isObject } from "../../json.ts";
+import { isUsableFile } from "./file-address.ts";
 import { isTyped } from "./history.ts";
 import { ChatRefusal } from "./refusal.ts";
 
@@ -78,13 +79,13 @@ function pageMessage(field: string, given: unknown, bytesMax: number): UiMessage
   return message;
 }
 
-/** A stored part that `convertToModelMessages` cannot convert would fail every later answer. */
-function checkQuestionPart(field: string, { type, text, url, mediaType }: UiPart): void {
+/** Refuses a part that the SDK can give to no model. */
+function checkQuestionPart(field: string, part: UiPart): void {
+  const { type, text } = part;
   if (type === "text" ? typeof text === "string" : type.startsWith("data-")) return;
-  if (type === "file" && typeof mediaType === "string" && typeof url === "string" && URL.canParse(url))
-    return;
+  if (type === "file" && isUsableFile(part)) return;
   throw bad(
-    `${field} has an unusable part of type ${JSON.stringify(type.slice(0, 64))}: give text, data, or a file with mediaType and an absolute url`,
+    `${field} has an unusable part of type ${JSON.stringify(type.slice(0, 64))}: give text, data, or a file with mediaType and an absolute url that a server can load, or a data URL with base64`,
   );
 }
 

@@ -87,7 +87,7 @@ function produce(log: ChatLog, run: OpenRun, generate: Generate, settings: Setti
   };
   const { tree } = log.history;
   const stored = new Producer(log, run, settings, send).produce(
-    (signal) => generate(historyForModel(tree.pathTo(tree.head), run.continued, Date.now()), signal),
+    (signal) => generate(historyForModel(tree, run.continued, Date.now()), signal),
     () => page?.close(),
   );
   return { response: new Response(body, { headers: eventStreamHeaders }), stored };

@@ -30,6 +30,7 @@ export interface EventFacts {
   readonly call?: ModelCall | undefined;
   /** Of the event's error. */
   readonly cause?: string | undefined;
+  readonly status?: number | undefined;
 }
 
 export const maskedError = "An error occurred.";
@@ -101,7 +102,7 @@ class FactsAhead {
     else if (type === "finish-step") this.#calls.push(modelCallOf(part));
     else if (type === "error") {
       const call = this.#notedSteps === 0 ? refusedCallOf(error) : undefined;
-      this.#errors.push({ call, cause: causeOf(error) });
+      this.#errors.push({ call, cause: causeOf(error), status: statusOf(error) });
     } else if (type === "tool-error" || (type === "tool-call" && invalid === true)) {
       const key = `${this.#notedSteps}:${String(toolCallId)}`;
       if (!this.#toolCauses.has(key)) this.#toolCauses.set(key, causeOf(error));
@@ -146,10 +147,21 @@ function modelCallOf({
   } as ModelCall;
 }
 
-/** The SDK's error has the body of the request, in which most providers want the model. After retries, it is in the last error. */
-function refusedCallOf(error: unknown): ModelCall | undefined {
+/** After retries, the SDK's error has that of the last attempt. */
+function lastErrorOf(error: unknown): Readonly<Record<string, unknown>> {
   const last = isObject(error) ? (error["lastError"] ?? error) : undefined;
-  const body = isObject(last) ? last["requestBodyValues"] : undefined;
+  return isObject(last) ? last : {};
+}
+
+/** Returns the HTTP status in an error of the SDK, or of a provider's own client. */
+export function statusOf(error: unknown): number | undefined {
+  const { statusCode, status } = lastErrorOf(error);
+  return [statusCode, status].find((code) => typeof code === "number");
+}
+
+/** The SDK's error has the body of the request, in which most providers want the model. */
+function refusedCallOf(error: unknown): ModelCall | undefined {
+  const body = lastErrorOf(error)["requestBodyValues"];
   const model = isObject(body) ? body["model"] : undefined;
   return typeof model === "string" && model !== "" ? { model, finishReason: "error" } : undefined;
 }

@@ -61,7 +61,8 @@ function withDecision(part: UiPart, copied: UiPart): UiPart {
   return { ...part, state: "approval-responded", approval };
 }
 
-function withOutput(part: UiPart, { state, output, errorText }: UiPart): UiPart {
+function withOutput(part: UiPart, { state, output, errorText, preliminary }: UiPart): UiPart {
+  if (preliminary === true) return part;
   if (state === "output-available") return { ...part, state, ...(output !== undefined && { output }) };
   return state === "output-error" && typeof errorText === "string" ? { ...part, state, errorText } : part;
 }
@@ -94,9 +95,10 @@ export function settledCall(part: UiPart, mayGoOn: boolean): UiPart[] {
   if (state === "approval-responded" && !isApproved(part))
     return [mayGoOn ? part : { ...part, state: "output-denied" }];
   if (!awaitsResult(part)) return [part];
+  const { output: _output, preliminary, ...call } = part;
   // A provider may give the result of its own tool in a later step.
-  if (mayGoOn && (isApproved(part) || providerExecuted === true)) return [part];
+  if (mayGoOn && (isApproved(part) || providerExecuted === true))
+    return [preliminary === true ? { ...call, state: "input-available" } : part];
   if (providerExecuted === true) return [];
-  const { output: _output, preliminary: _preliminary, ...call } = part;
   return [{ ...call, state: "output-error", errorText: noResult }];
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { defined } from "../../../core/defined.ts";
 import type { UiMessage } from "../../../core/ui-message/message.ts";
 import type { Run, StoredMessage } from "../../../core/ui-message/run.ts";
 import type { Place } from "./layout.ts";
@@ -14,6 +15,10 @@ export interface ChatNode extends Place {
   readonly message: UiMessage;
   /** The run that stored the newest version, if a run did. */
   readonly run: Run | undefined;
+  /** Each run that has written a version, with the number of parts after it. */
+  readonly runs: readonly { readonly run: Run; readonly end: number }[];
+  /** The message as `save` last stored it. */
+  readonly saved: UiMessage | undefined;
   /** The indexes of tool calls that a run left without a result. */
   readonly abandonedCalls: ReadonlySet<number>;
   /** The indexes of parts whose items the provider may lack or refuse. */
@@ -30,19 +35,37 @@ export class ChatTree {
   #newest: string | undefined;
 
   /** Adds a message or a newer version, and makes it the head. `timeMs` is given if a run of this chat has produced it. */
-  add(place: Place, { id, role, metadata, parts, keeps = 0, run }: StoredMessage, timeMs?: number): void {
+  add(place: Place, version: StoredMessage, timeMs?: number): void {
     const { node } = place;
-    const previous = this.#nodes.get(node);
-    const { parent } = previous ?? this.placed(place);
+    const known = this.#nodes.get(node);
+    const { id, role, metadata, parts, keeps = 0, run, createdAt = known?.message.createdAt } = version;
+    const { parent } = known ?? this.placed(place);
+    // A saved version replaces the message, and any other continues it.
+    const previous = version.isSaved === true ? undefined : known;
     const kept = previous?.message.parts.slice(0, keeps) ?? [];
     const added = run?.hasUnseenStep === true ? parts.slice(0, -1) : parts;
-    const message = { id, role, ...(metadata !== undefined && { metadata }), parts: [...kept, ...added] };
+    const message = { id, role, ...defined({ metadata, createdAt }), parts: [...kept, ...added] };
+    const runs = [
+      ...(known?.runs ?? []),
+      ...(run === undefined ? [] : [{ run, end: message.parts.length }]),
+    ];
+    const saved = previous === undefined && run === undefined ? message : previous?.saved;
     const abandonedCalls = new Set([...(previous?.abandonedCalls ?? []), ...abandonedCallsOf(message, run)]);
     const cutParts = new Set([...(previous?.cutParts ?? []), ...cutPartsOf(message, run)]);
     const producedAtMs = previous === undefined ? timeMs : previous.producedAtMs;
-    this.#nodes.set(node, { node, parent, message, run, abandonedCalls, cutParts, producedAtMs });
+    this.#nodes.set(node, {
+      node,
+      parent,
+      message,
+      run,
+      runs,
+      saved,
+      abandonedCalls,
+      cutParts,
+      producedAtMs,
+    });
     this.head = node;
-    if (previous !== undefined) return;
+    if (known !== undefined) return;
     this.#newest = node;
     const siblings = this.#children.get(parent) ?? [];
     this.#children.set(parent, siblings);
@@ -56,6 +79,11 @@ export class ChatTree {
 
   get(node: string | undefined): ChatNode | undefined {
     return node === undefined ? undefined : this.#nodes.get(node);
+  }
+
+  /** The oldest first. */
+  nodes(): Iterable<ChatNode> {
+    return this.#nodes.values();
   }
 
   /** The oldest first. Those of `undefined` are the first messages. */

@@ -12,6 +12,7 @@ import type { Abridger } from "../abridger.ts";
 import { finishNamed } from "../response/finish.ts";
 import { objectsIn } from "../words.ts";
 import { endingNamed, factsOfCall, factsOfMetadata, failure } from "./facts.ts";
+import { withMovedFigures } from "./moved-figures.ts";
 import { abridgePiece, bytesOfPiece, keepSources, type Piece, pieceOf, stepStartType } from "./piece.ts";
 import { addPiece, type Facts, lastStepOf, messagesOfRun, newStep, placeOf, type Step } from "./run.ts";
 import { ToldMessages } from "./told-messages.ts";
@@ -19,12 +20,13 @@ import { ToldMessages } from "./told-messages.ts";
 export interface Version {
   readonly source: Source;
   readonly labels: Labels | undefined;
-  /** The `start` entry of the run that the version ends, with the sequences of that run's batches. */
-  readonly start?: { readonly source: Source; readonly batches: readonly bigint[] } | undefined;
+  /** The beginning of the run that the version ends, with the sequences of that run's batches. */
+  readonly start?: { readonly timeNs: bigint; readonly batches: readonly bigint[] } | undefined;
 }
 
 /** The parts that one request has written, or those with which the message was moved in. */
 interface Run extends Version {
+  readonly isProduced: boolean;
   readonly firstPart: number;
   readonly calls: readonly Facts[];
   /** Of the application's metadata. */
@@ -37,18 +39,25 @@ const batchBytes = 8;
 
 export class ChatNode {
   readonly parent: ChatNode | undefined;
+  /** The node that has the message: this one, unless `save` has stored the message at another place before. */
+  readonly holder: ChatNode;
   readonly #questionAbove: ChatNode | undefined;
   messageId: string | undefined;
   #role = "assistant";
   /** By their index in the whole message. Those of an erased version are missing. */
   #pieces: (readonly [index: number, piece: Piece])[] = [];
   readonly #runs: Run[] = [];
+  /** The entries of the saved versions. A replaced one still has its words. */
+  readonly #savedIn: bigint[] = [];
+  /** What a move has brought from the traces, by the entry of its version. */
+  readonly #traced = new Map<bigint | undefined, readonly JsonObject[]>();
   readonly #told = new ToldMessages();
   #messages: readonly StoredMessage[] | undefined;
   #keptBytes = 0;
 
-  constructor(parent: ChatNode | undefined) {
+  constructor(parent: ChatNode | undefined, original: ChatNode | undefined) {
     this.parent = parent;
+    this.holder = original?.holder ?? this;
     this.#questionAbove = parent?.question;
   }
 
@@ -58,7 +67,7 @@ export class ChatNode {
 
   /** The question of its turn: itself, or the nearest above it. */
   get question(): ChatNode | undefined {
-    return this.#role === "user" ? this : this.#questionAbove;
+    return this.holder.#role === "user" ? this : this.#questionAbove;
   }
 
   addVersion(json: JsonObject, version: Version, abridger: Abridger | undefined): void {
@@ -84,24 +93,51 @@ export class ChatNode {
     }
     this.#role = firstText(json["role"]) ?? this.#role;
     this.messageId = firstText(json["id"]) ?? this.messageId;
-    if (json["run"] !== undefined || this.#runs.length === 0) {
+    const [first] = this.#runs;
+    if (json["run"] !== undefined || first === undefined) {
       this.#runs.push(runOf(json, version));
       this.#keptBytes += runBytes + batchBytes * (version.start?.batches.length ?? 0);
+    } else if (json["isSaved"] === true) this.#replace(first, runOf(json, version), "timeMs" in json);
+    const traced = objectsIn(asObject(json["moved"])["traced"]);
+    if (traced.length > 0) {
+      this.#traced.set(version.source.sequence, traced);
+      this.#keptBytes += 2 * JSON.stringify(traced).length;
     }
     this.#messages = undefined;
   }
 
+  /** Changes the time of a message that was saved. */
+  date(timeNs: bigint): void {
+    const [first] = this.#runs;
+    if (first !== undefined) this.#runs[0] = { ...first, source: { ...first.source, timeNs } };
+    this.#messages = undefined;
+  }
+
+  /** The calls that the store has recorded stay as they are. */
+  #replace(first: Run, saved: Run, hasOwnTime: boolean): void {
+    for (const { source } of [first, saved]) this.#savedIn.push(...(source.alsoIn ?? []), source.sequence);
+    this.#keptBytes += 2 * batchBytes;
+    if (!first.isProduced) this.#runs[0] = { ...saved, labels: first.labels ?? saved.labels };
+    else if (this.#runs.length === 1) this.#runs[0] = { ...first, total: { ...saved.total, ...first.total } };
+    if (!hasOwnTime) this.date(first.source.timeNs);
+  }
+
   messages(): readonly StoredMessage[] {
-    this.#messages ??= this.#told.of([this.#pieces], () =>
-      this.#role === "assistant" ? this.#answer() : this.#asked(),
-    );
+    this.#messages ??= this.#told.of([this.#pieces, this.#runs[0]], () => {
+      const own = this.#role === "assistant" ? this.#answer() : this.#asked();
+      return withMovedFigures(
+        own.map((message) => withEntries(message, this.#savedIn)),
+        this.#traced,
+      );
+    });
     return this.#messages;
   }
 
   #asked(): Message[] {
     const stages = this.#pieces.flatMap(([, { content }]) => content ?? []);
     const place = placeOf(stages.flatMap(({ source }) => source ?? []));
-    const marks = defined({ messageId: this.messageId, labels: this.#runs[0]?.labels });
+    const [first] = this.#runs;
+    const marks = defined({ messageId: this.messageId, labels: first?.labels, timeNs: first?.source.timeNs });
     return [{ role: this.#role, parts: stages.flatMap(({ parts }) => parts), ...place, ...marks }];
   }
 
@@ -118,6 +154,12 @@ export class ChatNode {
   }
 }
 
+function withEntries(message: Message, sequences: readonly bigint[]): Message {
+  if (sequences.length === 0) return message;
+  const all = new Set([...(message.alsoIn ?? []), ...sequences]);
+  return { ...message, alsoIn: [...all].filter((sequence) => sequence !== message.sequence) };
+}
+
 function runOf(json: JsonObject, version: Version): Run {
   const run = asObject(json["run"]);
   const firstPart = countOf(run["firstPart"]);
@@ -125,6 +167,7 @@ function runOf(json: JsonObject, version: Version): Run {
   const error = firstText(run["cause"], run["ending"] === "interrupted" ? undefined : run["error"]);
   return {
     ...version,
+    isProduced: json["run"] !== undefined,
     firstPart,
     calls: objectsIn(run["calls"]).map(factsOfCall),
     total: {
@@ -146,7 +189,7 @@ function settle(steps: Step[], { calls, total, ending, source, start }: Run): vo
   const last = lastStepOf(steps);
   const { tokens, cost, ...names } = total;
   const lacks = (name: "tokens" | "cost"): boolean => calls.every((call) => call[name] === undefined);
-  const firstTimeNs = (start?.source ?? source).timeNs;
+  const firstTimeNs = (start ?? source).timeNs;
   last.facts = {
     ...names,
     ...(lacks("tokens") && defined({ tokens })),

@@ -118,7 +118,8 @@ export const aiSdk: FrameworkFormat = {
     subjectOf: () => undefined,
     // The chat store's messages repeat their batches.
     rankOf: (entry) => (isTreeEntry(entry) ? 0 : 1),
-    bookkeeping: /^(?:keeps|run\.(?:ending|firstPart)|entry\.(?:node|parent|claim|start))$/,
+    bookkeeping:
+      /^(?:keeps|isSaved|timeMs|copyOf|moved\.(?:timeMs|startMs)|run\.(?:ending|firstPart|status|withheld.*)|entry\.(?:node|parent|claim|start))$/,
   },
 };
 

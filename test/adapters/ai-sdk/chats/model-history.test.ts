@@ -42,7 +42,7 @@ function historyOf(
     add("assistant", parts);
   }
   if (!isContinued) add("user", [text("And?")]);
-  return historyForModel(tree.pathTo(tree.head), isContinued ? tree.get(tree.head) : undefined, ageMs);
+  return historyForModel(tree, isContinued ? tree.get(tree.head) : undefined, ageMs);
 }
 
 /** Names each part of each answer by its item, signature, state or type. */
@@ -142,9 +142,9 @@ test("calls get ids and inputs that every provider takes", () => {
 });
 
 test("a question goes without its blank text", () => {
-  const file: UiPart = { type: "file", mediaType: "image/png", url: "data:," };
+  const file: UiPart = { type: "file", mediaType: "image/png", url: "data:image/png;base64,AAAA" };
   const tree = new ChatTree();
   tree.add({ node: "1", parent: undefined }, { id: "1", role: "user", parts: [text(" ")] });
   tree.add({ node: "2", parent: "1" }, { id: "2", role: "user", parts: [file, text("")] });
-  expect(historyForModel(tree.pathTo("2"), undefined, 0)).toEqual([{ id: "2", role: "user", parts: [file] }]);
+  expect(historyForModel(tree, undefined, 0)).toEqual([{ id: "2", role: "user", parts: [file] }]);
 });

@@ -8,9 +8,8 @@ import { oldAnswers, oldChat } from "./old-chat.ts";
 import { plainReply, randomReply } from "./random-reply.ts";
 import type { Reply } from "./stand-in.ts";
 import type { RequestKind } from "./totals.ts";
-import { type StopPoint, Visit } from "./visit.ts";
+import { refusedType, type StopPoint, Visit } from "./visit.ts";
 
-const refusedType = "image/tiff";
 const lastAnswer = "That is all.";
 
 export class RandomUser implements AsyncDisposable {
@@ -58,7 +57,8 @@ export class RandomUser implements AsyncDisposable {
       ["change the provider", 3, () => this.#changeProvider()],
       ["reload", 1, () => visit.open()],
       ["move to an account", 1, () => visit.moveToAccount()],
-      ["move as a plain list", 1, () => visit.moveIn()],
+      // A list has no record of a refusal.
+      ["move as a plain list", this.#standing.flat().includes(refusedType) ? 0 : 1, () => visit.moveIn()],
     ];
     const [name, , act] = random.pick(
       actions.flatMap((action) => Array.from({ length: action[1] }, () => action)),
@@ -113,8 +113,8 @@ export class RandomUser implements AsyncDisposable {
   async #attachRefused(): Promise<void> {
     const question = this.#standing.length;
     await this.#send(refusedType);
-    if (this.#random.chance(0.3)) await this.#send();
-    await this.#cutAndSend(question);
+    if (this.#random.chance(0.3)) return await this.#cutAndSend(question);
+    await this.#send();
   }
 
   /** assistant-ui cuts the list first; the SDK's own way names the message. */
@@ -173,7 +173,7 @@ export class RandomUser implements AsyncDisposable {
     if (stops) this.story.push(`  stop at ${JSON.stringify(stopAt)}`);
     await this.#visit.request(act, {
       questions,
-      refusedType: questions.find((text) => text === refusedType),
+      isRefused: this.#standing.at(-1)?.includes(refusedType) === true,
       stopAt,
       kind,
     });

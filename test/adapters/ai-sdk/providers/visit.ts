@@ -17,12 +17,14 @@ export type StopPoint = "tool" | { readonly call: number; readonly at: number };
 export interface Expected {
   /** The texts and media types of the questions that are left standing. */
   readonly questions: readonly string[];
-  /** The media type of a standing file that no provider takes. */
-  readonly refusedType?: string | undefined;
+  /** True if the last question has a file of `refusedType`. The model gets a note for any earlier one. */
+  readonly isRefused?: boolean;
   readonly stopAt?: StopPoint | undefined;
   readonly kind: RequestKind;
 }
 
+/** No provider takes it. */
+export const refusedType = "image/tiff";
 const id = "chat";
 
 export class Visit implements AsyncDisposable {
@@ -136,11 +138,14 @@ export class Visit implements AsyncDisposable {
     return true;
   }
 
-  #expectAccepted(calls: readonly LoggedCall[], { questions, refusedType }: Expected): void {
+  #expectAccepted(calls: readonly LoggedCall[], { questions, isRefused = false }: Expected): void {
     for (const call of calls) {
-      if (refusedType === undefined) expect(call.refusal).toBeUndefined();
-      else expect(call.refusal).toContain(refusedType);
-      expect(call.questions.filter((text) => text !== "")).toEqual([...questions]);
+      if (isRefused) expect(call.refusal).toContain(refusedType);
+      else expect(call.refusal).toBeUndefined();
+      const told = call.questions.map((text) =>
+        text.startsWith("[A file is left out") ? refusedType : text,
+      );
+      expect(told.filter((text) => text !== "")).toEqual([...questions]);
     }
   }
 

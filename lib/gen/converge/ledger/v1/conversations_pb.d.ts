@@ -1195,12 +1195,42 @@ export type ConversationMessage = Message<"converge.ledger.v1.ConversationMessag
      * @generated from field: optional string message_id = 25;
      */
     messageId?: string | undefined;
+    /**
+     * Set if the price of its call depends on more than the fields above.
+     *
+     * @generated from field: converge.ledger.v1.Billing billing = 26;
+     */
+    billing?: Billing | undefined;
 };
 /**
  * Describes the message converge.ledger.v1.ConversationMessage.
  * Use `create(ConversationMessageSchema)` to create a new message.
  */
 export declare const ConversationMessageSchema: GenMessage<ConversationMessage>;
+/**
+ * @generated from message converge.ledger.v1.Billing
+ */
+export type Billing = Message<"converge.ledger.v1.Billing"> & {
+    /**
+     * The service that bills the call, such as aws or ollama. Empty if the model's name tells it.
+     *
+     * @generated from field: string provider = 1;
+     */
+    provider: string;
+    /**
+     * The rarer counts that have prices of their own and are not 0, such as audioInput or webSearches.
+     *
+     * @generated from field: map<string, double> counts = 2;
+     */
+    counts: {
+        [key: string]: number;
+    };
+};
+/**
+ * Describes the message converge.ledger.v1.Billing.
+ * Use `create(BillingSchema)` to create a new message.
+ */
+export declare const BillingSchema: GenMessage<Billing>;
 /**
  * @generated from message converge.ledger.v1.EarlierWording
  */

@@ -128,7 +128,8 @@ function readableFields({ fields }: DescMessage): Json {
   const properties = fields.map(({ localName, fieldKind, message, scalar = 0 }) => {
     const plain = localName.endsWith("Ns") ? time : ((scalars as Json)[scalar] ?? { type: "integer" });
     const items = message === undefined ? plain : { type: "object", properties: readableFields(message) };
-    return [readableName(localName), fieldKind === "list" ? list(items) : items] as const;
+    const whole = { list: list(items), map: { type: "object", additionalProperties: items } };
+    return [readableName(localName), (whole as Json)[fieldKind] ?? items] as const;
   });
   return Object.fromEntries(properties);
 }

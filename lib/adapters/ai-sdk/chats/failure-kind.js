@@ -1,0 +1,38 @@
+const refusingStatuses = new Set([400, 413, 415, 422]);
+const sdkRefusal = /^AI_(?:UnsupportedFunctionality|InvalidDataContent|InvalidPrompt|MessageConversion|NoSuchProviderReference)/;
+const accountWords = /api.?key|credit|billing|quota|usage limit|rate.?limit|location is not supported/i;
+const outageWords = /^AI_RetryError|overload|unavailable|too many requests|time(?:d )?out|server.(?:had an )?error|network|connect|fetch failed/i;
+const fileWords = /(?<![a-z])(?:files?|images?|pdfs?|mime|media|documents?|audio|video|attachments?|url|download[a-z]*)(?![a-z])/i;
+const faultWords = /invalid|unsupported|not (?:supported|allowed)|(?:not|unable to) process|too large|exceed|scheme/i;
+export function failureKindOf(run) {
+    if (run.ending !== "failed")
+        return undefined;
+    const { status } = run;
+    const cause = causeIn(run);
+    if (sdkRefusal.test(cause))
+        return "refusal";
+    // OpenAI's answer to a single request above the limit of a minute.
+    if (status === 429)
+        return /request too large/i.test(cause) ? "refusal" : "passing";
+    // An address or the name of a file may have any of the words.
+    const words = cause.replaceAll(/\S*(?::\/\/|\w\.\w)\S*/g, "");
+    if (accountWords.test(words))
+        return "passing";
+    if (status === undefined) {
+        if (outageWords.test(words))
+            return "passing";
+        return speaksOfFiles(cause) && faultWords.test(words) ? "refusal" : "unknown";
+    }
+    if (refusingStatuses.has(status))
+        return "refusal";
+    if (!speaksOfFiles(words) || status === 408 || status > 500)
+        return "passing";
+    // Some servers of local models answer a broken image with 500.
+    return status === 500 ? "unknown" : "refusal";
+}
+export function causeIn({ cause, error }) {
+    return typeof (cause ?? error) === "string" ? String(cause ?? error).slice(0, 2048) : "";
+}
+export function speaksOfFiles(cause) {
+    return fileWords.test(cause);
+}

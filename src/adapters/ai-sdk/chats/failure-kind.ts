@@ -1,0 +1,51 @@
+/**
+ * Tells from the error of a run whether the contents of its request were at fault. Providers have no common code for that.
+ *
+ * @module
+ */
+
+import type { Run } from "../../../core/ui-message/run.ts";
+
+/** `refusal`: the same history would fail again. `unknown`: as when the application's stream has masked the error. */
+export type FailureKind = "refusal" | "passing" | "unknown";
+
+const refusingStatuses = new Set([400, 413, 415, 422]);
+const sdkRefusal =
+  /^AI_(?:UnsupportedFunctionality|InvalidDataContent|InvalidPrompt|MessageConversion|NoSuchProviderReference)/;
+/** Anthropic and Google report some of these with the status 400. */
+const accountWords = /api.?key|credit|billing|quota|usage limit|rate.?limit|location is not supported/i;
+const outageWords =
+  /^AI_RetryError|overload|unavailable|too many requests|time(?:d )?out|server.(?:had an )?error|network|connect|fetch failed/i;
+const fileWords =
+  /(?<![a-z])(?:files?|images?|pdfs?|mime|media|documents?|audio|video|attachments?|url|download[a-z]*)(?![a-z])/i;
+const faultWords =
+  /invalid|unsupported|not (?:supported|allowed)|(?:not|unable to) process|too large|exceed|scheme/i;
+
+/** Returns undefined unless the run has failed. */
+export function failureKindOf(run: Run): FailureKind | undefined {
+  if (run.ending !== "failed") return undefined;
+  const { status } = run;
+  const cause = causeIn(run);
+  if (sdkRefusal.test(cause)) return "refusal";
+  // OpenAI's answer to a single request above the limit of a minute.
+  if (status === 429) return /request too large/i.test(cause) ? "refusal" : "passing";
+  // An address or the name of a file may have any of the words.
+  const words = cause.replaceAll(/\S*(?::\/\/|\w\.\w)\S*/g, "");
+  if (accountWords.test(words)) return "passing";
+  if (status === undefined) {
+    if (outageWords.test(words)) return "passing";
+    return speaksOfFiles(cause) && faultWords.test(words) ? "refusal" : "unknown";
+  }
+  if (refusingStatuses.has(status)) return "refusal";
+  if (!speaksOfFiles(words) || status === 408 || status > 500) return "passing";
+  // Some servers of local models answer a broken image with 500.
+  return status === 500 ? "unknown" : "refusal";
+}
+
+export function causeIn({ cause, error }: Run): string {
+  return typeof (cause ?? error) === "string" ? String(cause ?? error).slice(0, 2048) : "";
+}
+
+export function speaksOfFiles(cause: string): boolean {
+  return fileWords.test(cause);
+}
