@@ -12,10 +12,15 @@ import {
   ListHalvesResponseSchema,
 } from "../gen/converge/ledger/v1/conversations_pb.ts";
 import type { ConversationCall } from "./conversation-call.ts";
-import type { Half } from "./erasure/model/port.ts";
 import { halvesIn, ScanReader, unansweredGaps } from "./scan-reader.ts";
 import { weightOf } from "../readers/twins/likeness.ts";
 import { tracedCopies } from "../readers/twins/step-pairs.ts";
+
+interface Half {
+  readonly id: string;
+  readonly source: string;
+  readonly matchingTrace: string;
+}
 
 /** Rejects with LedgerError. */
 export async function listHalves(call: ConversationCall, contextId: string): Promise<ListHalvesResponse> {

@@ -21,7 +21,7 @@ import { serveTasks } from "../readers/threads/serve-tasks.ts";
 import { TimeShares } from "../readers/threads/time-shares.ts";
 import { inheritMemoryLimit } from "../system/keep-within-memory.ts";
 import { createSystemClock } from "../system/system-clock.ts";
-import { questionsTask } from "../answers/erasure/look-ups/questions.ts";
+import { questionsTask } from "../answers/erasure/look-ups/stray-traces.ts";
 import { threadTime } from "../system/thread-time.ts";
 
 declare const self: Worker;

@@ -1,6 +1,6 @@
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
-import { ServerErasurePort } from "../../src/answers/erasure/server-port.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
+import { Searcher } from "../../src/answers/search/searcher.ts";
 import { send } from "../console/recorded-traces.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
@@ -13,18 +13,16 @@ const { url } = server;
 const client = createLedgerClient({ url });
 const plan = () => cli(url, ["erase", "--conversation", "otel/shop/quoted", "--dry-run"]);
 
-test("among many traces, only one that is quoted is searched for", async () => {
+test("among many traces, the one that is quoted is found without a search", async () => {
   const traces = Array.from({ length: 8 }, (_, at) => `quoted ${at}`);
   for (const trace of traces) await send(url, turnOf({ trace, conversation: "quoted", word: "quotedword" }));
   const content = JSON.stringify({ found: [{ ref: `${traceContext("quoted 5")}@1` }] });
   await client.append("chats/quoting", "message", { role: "tool", tool_call_id: "1", content });
   await client.append("chats/mentioning", "note", `opened ${traceContext("quoted 2")}`);
-  using searches = spyOn(ServerErasurePort.prototype, "search");
+  using searches = spyOn(Searcher.prototype, "search");
   const { out } = await plan();
   expect(out.match(/^stays: .*/gm)).toEqual(["stays: chats/quoting (may quote its entries)"]);
-  expect(searches.mock.calls.map(([text]) => text).filter((text) => text.includes("otel/traces/"))).toEqual([
-    `"${traceContext("quoted 5")}"`,
-  ]);
+  expect(searches).not.toHaveBeenCalled();
   const escaped = `{"role":"tool","content":"see ${traceContext("quoted 1")}\\u00401"}`;
   await client.append("chats/escaped", "message", escaped);
   expect((await plan()).out).toContain("stays: chats/escaped");

@@ -364,7 +364,9 @@ test("a conversation that has recalled the erased one is named", async () => {
   expect(err).not.toContain("incomplete");
   const mentions = Array.from({ length: 101 }, () => ({ key: "note", payload: "opened langgraph/recalled" }));
   await client.appendBatch("mentions", mentions);
-  expect((await erase("langgraph/recalled")).err).toContain("the search for quotes is incomplete");
+  const among = await erase("langgraph/recalled");
+  expect(among.out.match(/^stays: .*/gm)).toEqual(["stays: chats/later (may quote its entries)"]);
+  expect(among.err).not.toContain("incomplete");
 });
 
 test.each(["erase --conversation", "prove --conversation", "show"])(

@@ -5,7 +5,6 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import { onContext } from "../../record/access/scopes.ts";
 import {
   type ContextErasure,
   ErasureOutcomeSchema,
@@ -25,6 +24,7 @@ import { rememberCopies } from "./copies/known-copies.ts";
 import { findRelated, itemsOf } from "./copies/related.ts";
 import { type ErasureEvent, type ErasureRequest, type ErasureStep, keyOf } from "./model/request.ts";
 import { requireScopes } from "./model/scopes.ts";
+import { mayErase } from "./model/reads.ts";
 
 /** It may be ended after any step, and a repetition erases the rest. */
 export async function* eraseConversations(
@@ -64,7 +64,7 @@ async function* decide(erasure: Erasure, found: Subject): AsyncGenerator<Erasure
     ),
     gaps: [...port.gaps],
     applications: [...found.applications],
-    conversationsWithoutUser: related.conversationsWithoutUser,
+    conversationsWithoutUser: found.conversationsWithoutUser,
   });
   yield { case: "plan", value: plan };
   requireScopes(port, [...otherParts, ...ownParts]);
@@ -92,25 +92,18 @@ async function* record(
   erasure: Erasure,
   { chats, related, chosen }: Subject,
 ): AsyncGenerator<ContextErasure, void> {
-  const otherParts = related.parts;
   const isFirst = ({ isLast }: Part): boolean => isLast !== true;
   const planAgain = async (): Promise<Part[]> => (await findRelated(erasure, chats)).parts.filter(isFirst);
-  await rememberCopies(
-    erasure,
-    chats.flatMap((chat) => chat.plans),
-    chosen.copies,
-  );
+  const plans = chats.flatMap((chat) => chat.plans);
+  await rememberCopies(erasure, plans, chosen.copies);
   yield* carryOutParts(erasure, chosen.firstParts);
   if (chosen.chats.length > 0) yield* eraseChats(chosen.erasure, chosen.chats);
   // The conversations may be the only way to these parts.
-  yield* carryOutParts(erasure, otherParts.filter(isFirst), planAgain);
+  yield* carryOutParts(erasure, related.parts.filter(isFirst), planAgain);
   const gapsBefore = erasure.port.gaps.size;
   yield* eraseChats(erasure, chats);
-  if (erasure.port.gaps.size === gapsBefore)
-    yield* carryOutParts(
-      erasure,
-      otherParts.filter((part) => !isFirst(part)),
-    );
+  const lastParts = related.parts.filter((part) => !isFirst(part));
+  if (erasure.port.gaps.size === gapsBefore) yield* carryOutParts(erasure, lastParts);
   yield* carryOutParts(erasure, chosen.lastParts);
   // A run under way may store an item until its chat is erased.
   yield* carryOutParts(erasure, await itemsOf(erasure, chats));
@@ -118,14 +111,9 @@ async function* record(
 
 async function* eraseChats(erasure: Erasure, chats: readonly Chat[]): AsyncGenerator<ContextErasure, void> {
   // A chat that is gone already needs no scope, but a change of its links does.
-  const erasable = chats.filter(({ plans }) =>
-    plans.some(({ id }) => erasure.port.may(onContext("erase", id))),
-  );
+  const erasable = chats.filter(({ plans }) => plans.some(({ id }) => mayErase(erasure.port, id)));
   const links = await linkChats(erasure, erasable);
-  yield* carryOutChats(
-    erasure,
-    chats.map(({ plans }) => plans),
-  );
+  yield* carryOutChats(erasure, chats);
   await reportHiddenConversations(erasure, erasable, links);
   await releaseLinks(erasure, erasable, links);
 }

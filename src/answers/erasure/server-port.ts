@@ -11,9 +11,7 @@ import type { Pass } from "../../record/access/pass.ts";
 import { onContext, type Scope } from "../../record/access/scopes.ts";
 import type { Catalog } from "../../indexes/catalog/catalog.ts";
 import type { ChatCount } from "../../indexes/catalog/catalog-port.ts";
-import { LedgerError } from "../../core/errors.ts";
 import { limits } from "../../core/limits.ts";
-import { decodeUtf8 } from "../../core/utf8.ts";
 import type { EraseInput } from "../../record/erasure/erasures.ts";
 import type { ErasureSeries } from "../../record/erasure/series.ts";
 import { feedbackSequences } from "../../readers/feedback/stored-entries.ts";
@@ -27,44 +25,38 @@ import type { ScanPool } from "../scan/scan-pool.ts";
 import { type ScanCall, scanEntries } from "../scan/scan.ts";
 import type { Searcher } from "../search/searcher.ts";
 import type { Selection } from "../../indexes/search/selection.ts";
-import type { ConversationPort } from "../../readers/conversation.ts";
+import { attributeNamesOf, type ConversationPort } from "../../readers/conversation.ts";
 import type { EntrySelection } from "../../readers/formats/format.ts";
 import { entryMessageOf } from "../../readers/ledger-port.ts";
 import { listConversations } from "../list.ts";
-import { type ContextReadOptions, outlinePort } from "../../readers/read-context.ts";
+import { outlinePort } from "../../readers/read-context.ts";
 import { type ConversationCall, conversationCall } from "../conversation-call.ts";
 import { ScanReader } from "../scan-reader.ts";
-import { listHalves } from "../list-halves.ts";
 import { stateIn } from "./model/context-states.ts";
 import { duplicatesOf } from "./look-ups/duplicates.ts";
 import type { LinkParts } from "./links/link-recorder.ts";
 import { ServerChatLinks } from "./links/server-links.ts";
 import { NewEntries } from "./look-ups/new-entries.ts";
-import { testOfFilters, testOfValues } from "./look-ups/raw-words.ts";
+import { testOfFilters } from "./look-ups/raw-words.ts";
 import type { Plan } from "./model/chat.ts";
 import {
-  allRecords,
-  announcing,
   type ErasurePort,
   type FoundEntry,
-  type Half,
   type ListedPage,
-  notingStates,
-  type PhraseHits,
-  type Question,
+  type Matches,
   type ReadOptions,
-  type SearchScope,
   unansweredGap,
   type UnrestrictedReads,
 } from "./model/port.ts";
 import type { ContextState } from "./model/parts.ts";
 import type { Range } from "./model/ranges.ts";
-import { quotableAmong } from "./look-ups/quotable-ids.ts";
 import { readsWithin } from "./model/scopes.ts";
 import { ServerStayingCopies } from "./removal/staying-copies.ts";
 import { ServerUnconfirmedErasures } from "./removal/unconfirmed.ts";
 import { indexOfUserRecords } from "./look-ups/user-index.ts";
-import { questionsOf } from "./look-ups/questions.ts";
+import { type PhraseParts, quotersOf } from "./look-ups/phrases.ts";
+import { straysOf } from "./look-ups/stray-traces.ts";
+import type { PassParts } from "./look-ups/pass.ts";
 
 /** Erases entries in the name of a caller whose scope has been checked. Rejects with LedgerError. */
 export type EraseEntries = (
@@ -97,9 +89,7 @@ export class ServerErasurePort implements ErasurePort {
   protected readonly keptReaders: ConversationCall["readers"];
   readonly #parts: ServerPortParts;
   readonly #pass: Pass;
-  readonly #newEntries: NewEntries;
-  /** By prefix. Only the first plan tells the number, and later ones would count the erasure's own changes. */
-  readonly #recentCounts = new Map<string, ChatCount | undefined>();
+  readonly #lookUps: PhraseParts;
 
   constructor(parts: ServerPortParts, pass: Pass, signal: AbortSignal) {
     this.signal = signal;
@@ -112,13 +102,19 @@ export class ServerErasurePort implements ErasurePort {
     const call = conversationCall({ ...parts, prices: noPrices }, pass, signal);
     this.call = { ...call, catalog: parts.catalog?.of(pass) };
     this.keptReaders = call.readers;
-    this.#newEntries = new NewEntries(parts.searcher.indexOf(pass), {
+    const { searcher } = parts;
+    const reads: PassParts = {
       ledger: pass.ledger,
       holder: pass.caller,
       signal,
-      pause: parts.searcher.timeSlicesOf(pass),
+      pause: searcher.timeSlicesOf(pass),
       attributeNames: async () => (await parts.attributeNames?.load()) ?? noNames,
-    });
+    };
+    this.#lookUps = {
+      ...reads,
+      newEntries: new NewEntries(searcher.indexOf(pass), reads),
+      newest: (...question) => searcher.candidates(pass, ...question, signal),
+    };
   }
 
   may(scope: Scope): boolean {
@@ -131,19 +127,24 @@ export class ServerErasurePort implements ErasurePort {
 
   async read<Result>(
     work: (outlines: ConversationPort) => Promise<Result>,
-    options: ReadOptions = {},
+    { apart, states }: ReadOptions = {},
   ): Promise<Result> {
     const contexts = this.contextsToRead();
     using reader = new ScanReader({ ...this.call, ledger: contexts, readers: this.keptReaders });
-    const noteState = notingStates(options, (contextId) => this.stateIn(contexts, contextId));
-    const keptTrace: ContextReadOptions["keptTrace"] = async (contextId) => {
-      await noteState(contextId);
-      return await reader.keptTrace(contextId);
+    const noteState = async (contextId: string): Promise<void> => {
+      if (states?.has(contextId) === false) states.set(contextId, await this.stateIn(contexts, contextId));
     };
+    const port: ConversationPort = {
+      attributeNames: (contextId) => attributeNamesOf(reader, contextId),
+      contexts: (prefix) => reader.contexts(prefix),
+      async *entries(contextId, after) {
+        await noteState(contextId);
+        yield* reader.entries(contextId, after);
+      },
+    };
+    const keptTrace = (id: string) => noteState(id).then(() => reader.keptTrace(id));
     const expect = (contextIds: readonly string[]): void => contexts.expect(contextIds);
-    const result = await work(
-      outlinePort(announcing(reader, noteState), options.apart, { ...reader.options, keptTrace, expect }),
-    );
+    const result = await work(outlinePort(port, apart, { ...reader.options, keptTrace, expect }));
     this.#addGaps(Array.from(reader.unanswered, unansweredGap));
     return result;
   }
@@ -178,37 +179,31 @@ export class ServerErasurePort implements ErasurePort {
   }
 
   async *recordsOf(user: string, prefix = ""): AsyncGenerator<FoundEntry, void> {
+    const selected = { prefix, where: { key: ["span", "log"] } };
+    const test = testOfFilters([...selectionOf(selected).filters, { field: "json.user", values: [user] }]);
     const index = indexOfUserRecords(
-      this.#newEntries.indexFor(testOfValues([user])),
+      this.#lookUps.newEntries.indexFor(test),
       user,
       await this.attributeNames(),
     );
-    yield* this.#scan({ ...this.call, index }, { ...allRecords, prefix });
+    yield* this.#scan({ ...this.call, index }, selected);
   }
 
   async *labelled(labels: readonly string[]): AsyncGenerator<string, void> {
     using reader = new ScanReader(this.call);
-    const hasAnswered = yield* this.#labelledInCatalog(reader, labels);
-    if (!hasAnswered) yield* reader.contexts("");
-    this.#addGaps(Array.from(reader.unanswered, unansweredGap));
-  }
-
-  /** Returns false if the catalog cannot be used, or fails on the way. */
-  async *#labelledInCatalog(
-    { reading }: ScanReader,
-    labels: readonly string[],
-  ): AsyncGenerator<string, boolean> {
+    let hasAnswered = false;
     try {
-      const pages = await this.call.catalog?.labelled(reading, labels);
+      const pages = await this.call.catalog?.labelled(reader.reading, labels);
       for await (const contextIds of pages ?? []) {
         yield* contextIds;
-        await reading.pause();
+        await reader.reading.pause();
       }
-      return pages !== undefined;
+      hasAnswered = pages !== undefined;
     } catch {
       this.signal.throwIfAborted();
-      return false;
     }
+    if (!hasAnswered) yield* reader.contexts("");
+    this.#addGaps(Array.from(reader.unanswered, unansweredGap));
   }
 
   async countWithoutUser(prefix: string): Promise<number | undefined> {
@@ -217,17 +212,17 @@ export class ServerErasurePort implements ErasurePort {
   }
 
   async recentCountWithoutUser(prefix: string): Promise<ChatCount | undefined> {
-    if (this.#recentCounts.has(prefix)) return this.#recentCounts.get(prefix);
     using reader = new ScanReader(this.call);
-    const count = await this.call.catalog?.recentCountWithoutUser(reader.reading, prefix);
-    this.#recentCounts.set(prefix, count);
-    return count;
+    return await this.call.catalog?.recentCountWithoutUser(reader.reading, prefix);
   }
 
   #callFor(selected: EntrySelection): ScanCall {
     const { context } = selected;
     if (context !== undefined) return { ...this.call, ledger: this.contextsToRead(context) };
-    return { ...this.call, index: this.#newEntries.indexFor(testOfFilters(selectionOf(selected).filters)) };
+    return {
+      ...this.call,
+      index: this.#lookUps.newEntries.indexFor(testOfFilters(selectionOf(selected).filters)),
+    };
   }
 
   async *#scan(call: ScanCall, selected: EntrySelection): AsyncGenerator<FoundEntry, void> {
@@ -269,46 +264,16 @@ export class ServerErasurePort implements ErasurePort {
     }
   }
 
-  async search(text: string, limit: number, scope?: SearchScope): Promise<PhraseHits> {
-    const { pool, holder, signal } = this.call;
-    using slot = pool.open(holder, signal);
-    const selection = {
-      ...selectionOf(scope ?? {}),
-      sinceNs: scope?.sinceNs,
-      untilNs: scope?.untilNs,
-      text,
-    };
-    const options = { around: 0, newest: false, near: false, withoutMeaning: true, pageToken: "" };
-    const request = { ...options, selection, limit, hold: slot.reading.hold };
-    const { hits, gaps, nextPageToken } = await this.#parts.searcher.search(this.#pass, request, signal);
-    return {
-      hits: hits.map(({ contextId, found }) => ({
-        contextId,
-        text: `${found.excerpt} ${decodeUtf8(found.entry.payload)}`,
-      })),
-      isComplete: gaps.length === 0 && nextPageToken === "",
-    };
+  quotersOf(contextIds: ReadonlySet<string>): Promise<Matches> {
+    return quotersOf(this.#lookUps, contextIds);
   }
 
-  quotableAmong(contextIds: ReadonlySet<string>): Promise<string[]> {
-    const { ledger, signal } = this.call;
-    const { searcher } = this.#parts;
-    return quotableAmong(
-      {
-        ledger,
-        newEntries: this.#newEntries,
-        candidates: (required, limit) => searcher.candidates(this.#pass, required, limit, signal),
-      },
-      contextIds,
-    );
+  straysOf(plans: readonly Plan[]): Promise<string[]> {
+    return straysOf(this, this.call, this.#lookUps, plans);
   }
 
-  questionsOf(id: string): Promise<Question[]> {
-    return questionsOf(this.call, this.#newEntries, id);
-  }
-
-  duplicatesOf(plans: readonly Plan[], isOfUser: boolean): Promise<Map<string, string[]>> {
-    return duplicatesOf(this.call, this.#newEntries, plans, isOfUser);
+  duplicatesOf(plans: readonly Plan[], isOfUser: boolean): Promise<Set<string>> {
+    return duplicatesOf(this.call, this.#lookUps.newEntries, plans, isOfUser);
   }
 
   async hasFeedback(contextId: string): Promise<boolean> {
@@ -333,17 +298,6 @@ export class ServerErasurePort implements ErasurePort {
     const page = await listConversations(this.call, create(ListConversationsRequestSchema, request));
     this.#addGaps(page.gaps);
     return { chats: page.conversations, examined: page.examined, nextPageToken: page.nextPageToken };
-  }
-
-  async halvesOf(id: string): Promise<readonly Half[]> {
-    try {
-      const { halves, gaps } = await listHalves(this.call, id);
-      this.#addGaps(gaps);
-      return halves;
-    } catch (error) {
-      if (error instanceof LedgerError && error.facts.reason === "CONVERSATION_NOT_FOUND") return [];
-      throw error;
-    }
   }
 
   async erase(

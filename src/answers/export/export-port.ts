@@ -10,18 +10,12 @@ import type { ChatCount } from "../../indexes/catalog/catalog-port.ts";
 import type { Row } from "../../readers/rows/row.ts";
 import type { ConversationPort } from "../../readers/conversation.ts";
 import { ServerChatLinks } from "../erasure/links/server-links.ts";
-import type {
-  FoundEntry,
-  Half,
-  ListedPage,
-  PhraseHits,
-  ReadOptions,
-  SearchScope,
-} from "../erasure/model/port.ts";
+import type { FoundEntry, ListedPage, Matches, ReadOptions } from "../erasure/model/port.ts";
 import { ServerErasurePort, type ServerPortParts } from "../erasure/server-port.ts";
 import type { EntrySelection } from "../../readers/formats/format.ts";
 import { ScanReader } from "../scan-reader.ts";
 import { patiently, patientScan } from "./patience.ts";
+import type { Plan } from "../erasure/model/chat.ts";
 
 export class ExportPort extends ServerErasurePort {
   override readonly links: ServerChatLinks;
@@ -65,10 +59,6 @@ export class ExportPort extends ServerErasurePort {
     return patiently(this.signal, () => super.chatsOf(query));
   }
 
-  override halvesOf(id: string): Promise<readonly Half[]> {
-    return patiently(this.signal, () => super.halvesOf(id));
-  }
-
   override contextsWith(selected: EntrySelection): Promise<string[]> {
     return patiently(this.signal, () => super.contextsWith(selected));
   }
@@ -81,8 +71,12 @@ export class ExportPort extends ServerErasurePort {
     return patiently(this.signal, () => super.recentCountWithoutUser(prefix));
   }
 
-  override search(text: string, limit: number, scope?: SearchScope): Promise<PhraseHits> {
-    return patiently(this.signal, () => super.search(text, limit, scope));
+  override quotersOf(contextIds: ReadonlySet<string>): Promise<Matches> {
+    return patiently(this.signal, () => super.quotersOf(contextIds));
+  }
+
+  override straysOf(plans: readonly Plan[]): Promise<string[]> {
+    return patiently(this.signal, () => super.straysOf(plans));
   }
 
   override scan(selected: EntrySelection): AsyncGenerator<FoundEntry, void> {

@@ -31,8 +31,8 @@ export async function* planCopy(port: ErasurePort, given: ErasureRequest): Async
   const finding = findSubject(port, given, { discloses: true });
   let step = await finding.next();
   for (; step.done !== true; step = await finding.next()) yield;
-  const { erasure, chats, related, applications } = step.value;
-  const { parts, stays, conversationsWithoutUser } = related;
+  const { erasure, chats, related, applications, conversationsWithoutUser } = step.value;
+  const { parts, stays } = related;
   await reportUnreadable(port, [...partsOf(chats), ...parts]);
   await reportUnreadableStores(erasure, chats);
 

@@ -4,18 +4,18 @@
  * @module
  */
 
+import { BloomFilter } from "../../system/bloom-filter.ts";
 import type { Vocabulary, WordLookup } from "./typed-words.ts";
 
 /** A longer beginning is tested by so many characters. */
 const beginningLengthMax = 10;
 /** About one absent word in fifty passes. */
-const [bitsPerHash, probes] = [8, 5];
-const bytesMax = 64 * 1024;
+const shape = { bitsPerHash: 8, probes: 5, bytesMax: 64 * 1024 };
 const [beginningSeed, termSeed] = [0x811c9dc5, 0x2f6b3a1d];
 
 /** Its answer `true` may be wrong. */
 export class WordSieve implements WordLookup {
-  readonly #bits: Uint8Array;
+  readonly #filter: BloomFilter;
 
   static async of(
     { forms, terms }: Vocabulary<unknown>,
@@ -35,39 +35,22 @@ export class WordSieve implements WordLookup {
   }
 
   private constructor(hashes: ReadonlySet<number>) {
-    const bits = new Uint8Array(Math.min(Math.ceil((hashes.size * bitsPerHash) / 8) + 8, bytesMax));
-    this.#bits = bits;
-    for (const hash of hashes)
-      for (let probe = 0; probe < probes; probe++) {
-        const bit = this.#bitOf(hash, probe);
-        bits[bit >> 3] = (bits[bit >> 3] ?? 0) | (1 << (bit & 7));
-      }
+    this.#filter = new BloomFilter(hashes, shape);
   }
 
   /** With its key. */
   get bytes(): number {
-    return this.#bits.length + 400;
+    return this.#filter.bytes + 400;
   }
 
   hasBeginning(beginning: string): boolean {
-    return beginning === "" || this.#has(hashOf(beginningSeed, beginning.slice(0, beginningLengthMax)));
+    return (
+      beginning === "" || this.#filter.has(hashOf(beginningSeed, beginning.slice(0, beginningLengthMax)))
+    );
   }
 
   hasTerm(term: string): boolean {
-    return this.#has(hashOf(termSeed, term));
-  }
-
-  #has(hash: number): boolean {
-    for (let probe = 0; probe < probes; probe++) {
-      const bit = this.#bitOf(hash, probe);
-      if (((this.#bits[bit >> 3] ?? 0) & (1 << (bit & 7))) === 0) return false;
-    }
-    return true;
-  }
-
-  #bitOf(hash: number, probe: number): number {
-    const mixed = Math.imul(hash ^ (hash >>> 15), 0x85ebca6b + 2 * probe * 0x1b873593);
-    return ((mixed ^ (mixed >>> 16)) >>> 0) % (this.#bits.length * 8);
+    return this.#filter.has(hashOf(termSeed, term));
   }
 }
 

@@ -9,11 +9,10 @@ import type { Pass } from "../../record/access/pass.ts";
 import type { ContextSet } from "../../record/ledger/context-set.ts";
 import { nameIn } from "../erasure/model/names.ts";
 import type { ContextState } from "../erasure/model/parts.ts";
-import type { FoundEntry, Half } from "../erasure/model/port.ts";
+import type { FoundEntry } from "../erasure/model/port.ts";
 import { ServerErasurePort, type ServerPortParts } from "../erasure/server-port.ts";
 import type { EntrySelection } from "../../readers/formats/format.ts";
 import { isFeedbackContext } from "../../readers/feedback/contexts.ts";
-import { halvesAmong } from "../list-halves.ts";
 import { BatchLinks } from "./batch-links.ts";
 
 type ContextsByName = ReadonlyMap<string, string[]>;
@@ -42,11 +41,6 @@ export class BatchPort extends ServerErasurePort {
     const seen = this.#seen;
     this.#seen = new Map();
     return seen;
-  }
-
-  override async halvesOf(id: string): Promise<readonly Half[]> {
-    const namesakes = this.links.knownNamesakesOf(id);
-    return namesakes === undefined ? await super.halvesOf(id) : halvesAmong(namesakes, id);
   }
 
   protected override contextsToRead(): ContextSet {

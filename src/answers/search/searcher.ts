@@ -107,17 +107,16 @@ export class Searcher {
     return timeSlices(this.#turns.clockOf(pass.caller));
   }
 
-  /** Returns the newest entries that the caller may read, and that may have a term of each group. Rejects with LedgerError. */
+  /** Returns the newest entries that the caller may read, and that may meet the conditions. Rejects with LedgerError. */
   candidates(
     pass: Pass,
-    required: IndexConditions["required"],
+    part: ContextPart,
+    conditions: IndexConditions,
     limit: number,
     signal: AbortSignal,
   ): Promise<IndexAnswer> {
-    const contexts = readableParts(pass, { id: "", isPrefix: true });
     const ranking = { kind: "newest", before: undefined } as const;
-    const conditions = { required, fromMs: undefined, throughMs: undefined };
-    const query = { ...conditions, contexts, holder: pass.caller, ranking, limit };
+    const query = { ...conditions, contexts: readableParts(pass, part), holder: pass.caller, ranking, limit };
     return this.#running.run(pass.caller, signal, (ended) => this.#parts.index.find(query, ended));
   }
 

@@ -5,15 +5,15 @@
  */
 
 import { asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
-import { limits } from "../../../core/limits.ts";
 import { isUniqueLineId } from "../../../readers/formats/coding-agents.ts";
 import { parseJson } from "../../../readers/formats/values.ts";
-import { sampleOf, unlessDenied } from "../../../readers/members.ts";
+import { sampleOf } from "../../../readers/members.ts";
 import { sha256Hex } from "../../../system/sha256.ts";
 import type { Plan } from "../model/chat.ts";
 import { nameIn } from "../model/names.ts";
 import { hasContents, type KnownCopy } from "../model/parts.ts";
 import type { ErasurePort } from "../model/port.ts";
+import { contextsWithAny } from "../model/reads.ts";
 
 interface Copying {
   /** The end of a conversation's id that differs among its copies. */
@@ -23,7 +23,7 @@ interface Copying {
   /** The fields in which a copy may have such an id. */
   readonly fields: readonly string[];
   /** Selects the entries that have these fields. */
-  readonly where?: Readonly<Record<string, string>>;
+  readonly where: Readonly<Record<string, string>>;
 }
 
 /** A fork begins at the start or at a compaction, but its first lines may be erased. */
@@ -33,7 +33,7 @@ const copyings: Readonly<Record<string, Copying>> = {
   claude: transcriptCopying("line:", "user", ["uuid", "forkedFrom.messageUuid"]),
   codex: transcriptCopying("codex-line:", "session_meta", ["payload.id", "payload.forked_from_id"]),
   gemini: transcriptCopying("gemini-line:", "user", ["id"]),
-  langgraph: { ownPart: /[^/]+$/, idsOf: firstCheckpointKeys, fields: ["key"] },
+  langgraph: { ownPart: /[^/]+$/, idsOf: firstCheckpointKeys, fields: ["key"], where: {} },
 };
 
 export interface Forks {
@@ -107,29 +107,16 @@ export async function findForks(port: ErasurePort, plans: readonly Original[]): 
     for (const [prefix, group] of Map.groupBy(ofSource, ({ id }) => id.replace(copying.ownPart, ""))) {
       const ids: string[] = [];
       for (const { id } of group) ids.push(...(await copying.idsOf(port, id)));
-      for (const contextId of await contextsWithIds(port, prefix, copying, ids))
+      for (const contextId of await contextsWithAny(
+        port,
+        { prefix, where: copying.where },
+        copying.fields,
+        ids,
+      ))
         found.add(contextId.replace(/\/subagents%2F[^/]+$/, ""));
     }
   }
   return found.difference(new Set(plans.map(({ id }) => id)));
-}
-
-async function contextsWithIds(
-  port: ErasurePort,
-  prefix: string,
-  { fields, where }: Copying,
-  ids: readonly string[],
-): Promise<string[]> {
-  const contextIds: string[] = [];
-  for (let start = 0; start < ids.length; start += limits.filterValuesMax)
-    for (const field of fields) {
-      const selection = {
-        prefix,
-        where: { ...where, [field]: ids.slice(start, start + limits.filterValuesMax) },
-      };
-      contextIds.push(...((await unlessDenied(port.contextsWith(selection))) ?? []));
-    }
-  return contextIds;
 }
 
 function transcriptCopying(keyPrefix: string, type: string, paths: readonly string[]): Copying {

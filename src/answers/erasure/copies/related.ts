@@ -4,8 +4,7 @@
  * @module
  */
 
-import { onAll, onContext } from "../../../record/access/scopes.ts";
-import { mayErase } from "../model/scopes.ts";
+import { onAll } from "../../../record/access/scopes.ts";
 import { takesRelated } from "../model/request.ts";
 import { nameAdkUsers } from "../stores/adk-stays.ts";
 import { Application } from "../subject/application.ts";
@@ -16,15 +15,15 @@ import { classifyForks, sharesMessages } from "./forks.ts";
 import { divideCopies } from "./known-copies.ts";
 import { planOutsideEvaluations } from "./outside-evaluations.ts";
 import { type KnownCopy, type Part, type Stay, wholeContextsOf } from "../model/parts.ts";
-import type { Erasure, ErasurePort } from "../model/port.ts";
-import { contextsQuoting } from "./quotes.ts";
+import type { Erasure } from "../model/port.ts";
 import { SameIds } from "./same-ids.ts";
 import { Stays } from "./stays.ts";
 import { StoreItems } from "../stores/store-items.ts";
 import { nameUnlinkedTraces } from "./traced-outside.ts";
-import { unreadableItems } from "../stores/unreadable-store.ts";
+import { planItems } from "../stores/unreadable-store.ts";
 import { planUserRecords } from "./user-records.ts";
 import type { UserSearch } from "../subject/user-search.ts";
+import { lookUpLanes, mayErase, unlessFailed } from "../model/reads.ts";
 
 export interface Related {
   /** They are erased before the conversations, except those with `isLast`. */
@@ -34,14 +33,15 @@ export interface Related {
   readonly copies: readonly KnownCopy[];
   /** The forks that have nothing of their own, and that the caller may erase. They go as if `also` had them. */
   readonly mereForks: readonly string[];
-  readonly conversationsWithoutUser?: number | undefined;
 }
 
-/** Each is a question to the catalog. Further traces count as staying. */
-const loneTraceLookUpsMax = 64;
+const unsearched = {
+  quotes:
+    'the search for quotes is incomplete: other chats may have recalled this text; "dump --text WORDS" finds all',
+  duplicates: 'other records of the chat\'s model calls were not searched; "dump --text WORDS" finds them',
+  strays: 'traces that name no conversation were not searched; "dump --text WORDS" finds them',
+};
 const uncheckedText = "the search for copies has not reached all contexts; repeat the erasure";
-const inexactText =
-  "the number of conversations that name no user may lack the newest changes of other chats";
 
 export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Promise<Related> {
   const { port, request } = erasure;
@@ -56,37 +56,35 @@ export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Pro
   const stays = new Stays(erasure, [...erased, ...shared, ...ofChats.map(({ contextId }) => contextId)]);
   const chatUsers = new ChatUsers(erasure.port);
   const sameIds = new SameIds(erasure, chats, chatUsers);
-
-  if (user !== undefined) await nameUnlinkedTraces(erasure, chats, stays);
   const search = user === undefined ? undefined : searchOf(erasure, plans, { user, stays, chatUsers });
-  const items = search
-    ? [...(await new StoreItems(search, plans).plan()), ...(await unreadableItems(search, plans, all))]
-    : [];
-  const records = search ? await recordPartsOf(search) : [];
+
+  if (search) await nameUnlinkedTraces(erasure, chats, stays);
+  const [, items, records, forks, quoters] = await lookUpLanes.all([
+    () => nameRepetitions(erasure, plans, stays),
+    async () => (search ? await planItems(search, plans, all) : []),
+    async () => (search ? await recordPartsOf(search) : []),
+    () => classifyForks(all, plans, user !== undefined),
+    () => unlessFailed(port, port.quotersOf(erased)),
+    async () => search && (await sameIds.noteLoneTraces()),
+  ]);
   const evaluations = await planOutsideEvaluations(all, [...planned, ...records], stays);
   await nameAdkUsers(port, plans, stays);
-  const forks = await classifyForks(all, plans, user !== undefined);
   for (const id of forks.all) await stays.add("copy", id, sharesMessages);
   const found = { parts: [...items, ...evaluations], forks: forks.known };
   const { parts: copyParts, copies } = await divideCopies(erasure, plans, found, stays);
   const parts = [...copyParts, ...records];
   if (all !== port && all.gaps.size > 0) port.gaps.add(uncheckedText);
   await sameIds.nameContexts(stays);
-  for await (const contextId of contextsQuoting(erasure, erased))
-    await stays.add("copy", contextId, "may quote its entries");
-
-  if (user !== undefined) await sameIds.noteLoneTraces();
+  for (const id of quoters?.contextIds ?? []) await stays.add("copy", id, "may quote its entries");
+  if (quoters?.isComplete !== true) erasure.notices.add(unsearched.quotes);
 
   const alsoErased = wholeContextsOf(parts);
   return {
     parts,
     copies,
     mereForks:
-      takesRelated(request) && !erasure.discloses
-        ? forks.mere.filter((id) => port.may(onContext("erase", id)))
-        : [],
+      takesRelated(request) && !erasure.discloses ? forks.mere.filter((id) => mayErase(port, id)) : [],
     stays: [...ofChats, ...stays.all].filter(({ contextId }) => !alsoErased.has(contextId)),
-    conversationsWithoutUser: user === undefined ? undefined : await countStayingWithoutUser(erasure, chats),
   };
 }
 
@@ -98,42 +96,23 @@ export async function itemsOf(erasure: Erasure, chats: readonly Chat[]): Promise
   if (request.user === undefined || !hasStore || !takesRelated(request)) return [];
   const given = { user: request.user, stays: new Stays(erasure, []), chatUsers: new ChatUsers(port) };
   const parts = await new StoreItems(searchOf(erasure, plans, given), plans).plan();
-  return parts.filter((part) => mayErase(port, part));
+  return parts.filter((part) => mayErase(port, part.contextId));
 }
 
-async function countStayingWithoutUser(
-  { port, notices, request: { prefix = "" } }: Erasure,
-  chats: readonly Chat[],
-): Promise<number | undefined> {
-  const { count: listed, isExact } = (await port.recentCountWithoutUser(prefix)) ?? {};
-  if (isExact === false) notices.add(inexactText);
-  const erased = new Set(chats.flatMap((chat) => chat.idsWithoutUser).filter((id) => id.startsWith(prefix)));
-  if (listed === undefined || listed === 0) return listed;
-  const traces = await countErasedLoneTraces(
-    port,
-    prefix,
-    chats.flatMap((chat) => chat.plans),
-  );
-  return Math.max(0, listed - erased.size - traces);
-}
-
-/** Counts the planned traces with the prefix that the list has as chats without a user, because their pointers are gone. */
-async function countErasedLoneTraces(
-  port: ErasurePort,
-  prefix: string,
-  plans: readonly Plan[],
-): Promise<number> {
-  const traces = plans
-    .filter(({ trace }) => trace !== undefined)
-    .flatMap(({ parts }) => parts)
-    .filter(
-      ({ role, userAt, contextId }) =>
-        role === "trace" && userAt === undefined && contextId.startsWith(prefix),
-    );
-  let count = 0;
-  for (const contextId of wholeContextsOf(traces).values().take(loneTraceLookUpsMax))
-    count += (await port.countWithoutUser(contextId)) ?? 0;
-  return count;
+/** Names the traces that repeat a question, and the second records of model calls. Any sender can copy these, so they are not erased. */
+async function nameRepetitions(erasure: Erasure, plans: readonly Plan[], stays: Stays): Promise<void> {
+  const { port, request, notices } = erasure;
+  const whole = plans.filter(({ source, keepsTraces }) => source !== undefined && keepsTraces !== true);
+  if (whole.length === 0) return;
+  const planned = new Set(plans.flatMap(({ parts }) => parts).map(({ contextId }) => contextId));
+  const duplicates = await unlessFailed(port, port.duplicatesOf(whole, request.user !== undefined));
+  if (duplicates === undefined) notices.add(unsearched.duplicates);
+  for (const id of duplicates?.difference(planned) ?? [])
+    await stays.add("certain", id, "has a second record of a model call of the chat, with its text");
+  const strays = await unlessFailed(port, port.straysOf(plans));
+  if (strays === undefined) notices.add(unsearched.strays);
+  for (const id of strays ?? [])
+    await stays.add("certain", id, "names no conversation, and repeats a question of the chat at its time");
 }
 
 function searchOf(

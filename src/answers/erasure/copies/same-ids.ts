@@ -6,12 +6,9 @@
  */
 
 import { foldersOf } from "../../../indexes/catalog/keys.ts";
-import { limits } from "../../../core/limits.ts";
 import { spansOfConversation } from "../../../readers/formats/otel/messages.ts";
 import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
 import { usersOfSpans } from "../../../readers/formats/otel/trace.ts";
-import { unlessDenied } from "../../../readers/members.ts";
-import { readTrace } from "../../../readers/read-context.ts";
 import { areApart, commonWords, prefixWordsOf } from "../../../readers/twins/prefixes.ts";
 import { looksRandom } from "../../../readers/twins/step-marks.ts";
 import { type ChatUsers, mayHaveContents } from "./chat-users.ts";
@@ -24,6 +21,7 @@ import type { Erasure } from "../model/port.ts";
 import type { Stays } from "./stays.ts";
 import { attributesOfConversation, rowsIn } from "../../../core/attribute-names.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
+import { contextsWithAny, traceIn } from "../model/reads.ts";
 
 const tracesMax = 1000;
 
@@ -70,14 +68,13 @@ export class SameIds {
     const { port, request, notices } = this.#erasure;
     if ([...this.#plans.values()].flat().every(({ source }) => source === "otel")) return;
     for (const prefix of foldersOf(request.prefix ?? "").map((folder) => `${folder}otel/traces/`)) {
-      const listed = port.mayReadWithin(prefix) ? await port.recentCountWithoutUser(prefix) : undefined;
-      if (listed === undefined || (listed.isExact && listed.count === 0)) continue;
+      if (!port.mayReadWithin(prefix)) continue;
       const owners: string[] = [];
       for (const traceId of await this.#loneTracesIn(prefix)) {
         const owner = await this.#ownerOf(traceId);
         if (owner !== undefined) owners.push(owner);
       }
-      if (!listed.isExact && owners.length > 0 && (await port.countWithoutUser(prefix)) === 0) continue;
+      if (owners.length > 0 && !(await port.countWithoutUser(prefix))) continue;
       for (const [id, { length }] of Map.groupBy(owners, (owner) => owner))
         notices.add(
           `traces in ${prefix} that have the id of an erased chat and name no user stay: ${length}; if they are that chat's, erase the conversation ${id}`,
@@ -103,13 +100,8 @@ export class SameIds {
   }
 
   async #loneTracesIn(prefix: string): Promise<Set<string>> {
-    const { port } = this.#erasure;
     const names = [...this.#plans.keys()];
-    const traces = new Set<string>();
-    for (let first = 0; first < names.length; first += limits.filterValuesMax) {
-      const where = { "span.conversation": names.slice(first, first + limits.filterValuesMax) };
-      for (const id of (await unlessDenied(port.contextsWith({ prefix, where }))) ?? []) traces.add(id);
-    }
+    const traces = await contextsWithAny(this.#erasure.port, { prefix }, ["span.conversation"], names);
     const plans = [...this.#plans.values()].flat();
     for (const { contextId } of plans.flatMap(({ parts }) => parts)) traces.delete(contextId);
     for (const { id } of plans)
@@ -120,7 +112,7 @@ export class SameIds {
 
   /** Returns the trace's conversation that may belong to a planned chat. */
   async #ownerOf(traceId: string): Promise<string | undefined> {
-    const trace = await this.#erasure.port.read((outlines) => readTrace(outlines, traceId));
+    const trace = await traceIn(this.#erasure.port, traceId);
     return trace.conversations.find((id) => {
       const plans = this.#plans.get(nameIn(id)) ?? [];
       const words = prefixWordsOf({ id, source: "otel" });
@@ -191,20 +183,16 @@ async function conversationsCombining(
   const combinations = rowsIn(await port.attributeNames())
     .flatMap(({ groupings }) => groupings.map(({ conversation }) => attributesOfConversation(conversation)))
     .filter(({ length }) => length > 1);
-  const traceIds = new Set<string>();
-  for (const attribute of new Set(combinations.flat()))
-    for (let first = 0; first < values.length; first += limits.filterValuesMax) {
-      const where = { [`json.attributes.${attribute}`]: values.slice(first, first + limits.filterValuesMax) };
-      for (const id of (await unlessDenied(port.contextsWith({ key: "span", where }))) ?? [])
-        if (tracePrefixOf(id) !== undefined) traceIds.add(id);
-    }
-  if (traceIds.size > tracesMax)
+  const fields = new Set(combinations.flat().map((attribute) => `json.attributes.${attribute}`));
+  const found = await contextsWithAny(port, { key: "span" }, fields, values);
+  const traceIds = [...found].filter((id) => tracePrefixOf(id) !== undefined);
+  if (traceIds.length > tracesMax)
     notices.add(
       `more than ${tracesMax} traces have the id of an erased chat within a combined id; not all were examined`,
     );
-  const conversations = new Set<string>();
-  for (const id of traceIds.values().take(tracesMax))
-    for (const named of (await port.read((outlines) => readTrace(outlines, id))).conversations)
-      conversations.add(named);
-  return conversations;
+  const named = await Array.fromAsync(
+    traceIds.slice(0, tracesMax),
+    async (id) => (await traceIn(port, id)).conversations,
+  );
+  return new Set(named.flat());
 }

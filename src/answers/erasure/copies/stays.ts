@@ -62,7 +62,9 @@ export class Stays {
   async add(kind: StayKind, contextId: string, why: string): Promise<void> {
     const { port, notices } = this.#erasure;
     if (this.isSettled(contextId) || this.isCut(kind)) return;
-    if ((await unlessDenied(port.stateOf(contextId)))?.isErased !== false) return;
+    const state = await unlessDenied(port.stateOf(contextId));
+    // Another look-up may have named it meanwhile.
+    if (state?.isErased !== false || this.isSettled(contextId)) return;
     const { limit, text } = kinds[kind];
     if (this.#named[kind].length < limit) {
       this.#named[kind].push({ contextId, why });

@@ -10,11 +10,10 @@ import { conversationNameOf } from "../../../readers/formats/otel/own-dialect.ts
 import { sequencesOf } from "../../../readers/formats/otel/trace-reader.ts";
 import type { PlacedRecord, Span, Trace } from "../../../readers/formats/otel/trace.ts";
 import { unlessDenied } from "../../../readers/members.ts";
-import { readTrace } from "../../../readers/read-context.ts";
 import { DoubtfulRecords } from "./doubtful-records.ts";
 import { hasEntry, type Part } from "../model/parts.ts";
 import { rangesOf } from "../model/ranges.ts";
-import { mayErase } from "../model/scopes.ts";
+import { mayErase, traceIn } from "../model/reads.ts";
 import { leavesUsersWords } from "../shared-ids/leftovers.ts";
 import { nameConversationsBeside, reportUnlistedConversations } from "../subject/traces-without-pointers.ts";
 import { hasRoom, listedTraces, recordNaming, type UserSearch } from "../subject/user-search.ts";
@@ -34,7 +33,7 @@ export async function planUserRecords(search: UserSearch): Promise<Part[]> {
         ? [{ contextId, role: "logs", ranges: rangesOf(sequences) }]
         : await partsOfTrace(search, contextId);
     for (const part of ofContext)
-      if (request.keepDeniedHalves !== true || mayErase(port, part)) parts.push(part);
+      if (request.keepDeniedHalves !== true || mayErase(port, contextId)) parts.push(part);
       else {
         await stays.add("certain", contextId, "has records of the user, which this token may not erase");
         port.gaps.add(
@@ -95,7 +94,7 @@ async function loneTraces(search: UserSearch): Promise<string[]> {
 async function partsOfTrace(search: UserSearch, contextId: string): Promise<Part[]> {
   const { port, user, application, request } = search;
   const state = await port.stateOf(contextId);
-  const trace = await port.read((outlines) => readTrace(outlines, contextId));
+  const trace = await traceIn(port, contextId);
   const { spans, logs, conversations } = trace;
   const isInPrefix = contextId.startsWith(request.prefix ?? "");
   const namesUser = (record: PlacedRecord): boolean =>

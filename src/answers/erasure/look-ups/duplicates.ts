@@ -18,7 +18,7 @@ import type { Plan } from "../model/chat.ts";
 const waitMs = 2000;
 
 /**
- * Returns those with text, by the id of the conversation whose calls they have. For a user it waits for every row that may be one,
+ * Returns those with text. For a user it waits for every row that may be one,
  * whatever its prefix. Rejects with LedgerError.
  */
 export async function duplicatesOf(
@@ -26,7 +26,7 @@ export async function duplicatesOf(
   newEntries: NewEntries,
   conversations: readonly Plan[],
   isOfUser: boolean,
-): Promise<Map<string, string[]>> {
+): Promise<Set<string>> {
   using reader = new ScanReader(call);
   const reading = { ...reader.slot.reading, ledger: call.ledger };
   const ids = conversations.map(({ id }) => id);
@@ -61,9 +61,10 @@ export async function duplicatesOf(
     rows = (await rowsAround({ ids: rows.map(({ id }) => id), unrelatedAmong })) ?? rows;
   rows ??= await new LiveOverlaps(reading).around(ids);
   const withText = new Set(rows.filter(hasTextIn).map(({ id }) => id));
-  const found = new Map(ids.map((id) => [id, new Set<string>()]));
-  for (const [one, other] of rows.flatMap(pairsOf)) if (withText.has(other)) found.get(one)?.add(other);
-  return new Map(Array.from(found, ([id, others]) => [id, [...others].sort()]));
+  const own = new Set(ids);
+  return new Set(
+    rows.flatMap(pairsOf).flatMap(([one, other]) => (own.has(one) && withText.has(other) ? other : [])),
+  );
 }
 
 /** A trace that names no conversation shares a call with any stored chat that has its response id. */

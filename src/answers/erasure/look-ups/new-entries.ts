@@ -1,18 +1,15 @@
 /**
  * The look-ups of one erasure. The search index answers as far as it has come, and one pass answers for the entries behind it. A later
- * look-up reads only what is newer. In a cluster an entry may be replaced, so there a scan uses nothing of the pass.
+ * look-up reads only what is newer.
  *
  * @module
  */
 
-import { coversContext, coversPrefix } from "../../../core/index-patterns.ts";
-import { LedgerError } from "../../../core/errors.ts";
+import { coversContext } from "../../../core/index-patterns.ts";
 import { isOwnContext } from "../../../core/own-contexts.ts";
 import type { SequenceRange } from "../../../indexes/derived/segments.ts";
 import type { CallerIndex, IndexConditions, Located, OrderSpan } from "../../../indexes/search/index-port.ts";
 import { type ContextPart, isInPart } from "../../../indexes/search/selection.ts";
-import { parseQueryText } from "../../../indexes/search/text/query-text.ts";
-import type { SearchScope } from "../model/port.ts";
 import { EntryPass, type PassParts } from "./pass.ts";
 import { type RawTest, testOfValues } from "./raw-words.ts";
 
@@ -22,7 +19,8 @@ interface Tail {
   readonly ranges: ReadonlyMap<string, SequenceRange>;
 }
 
-const checkedRangesMax = 1000;
+/** A context with more ranges has many matches, which the look-up reads in fewer calls than the pass. */
+const narrowedRangesMax = 16;
 
 export class NewEntries {
   readonly #index: CallerIndex;
@@ -41,50 +39,9 @@ export class NewEntries {
     return {
       costEntries: 0,
       locate: async (contexts, conditions, signal) =>
-        (test && (await this.#locate(contexts, conditions, test, signal))) ??
-        (await this.#index.locate(contexts, conditions, signal)),
+        (test && (await this.#locateApart(contexts, conditions, test, signal))) ??
+        (await this.#locateTogether(contexts, conditions, test, signal)),
     };
-  }
-
-  /** Returns true only if no entry outside the contexts has a term of each group and one of the texts. */
-  async isNoneOutside(
-    contextIds: ReadonlySet<string>,
-    required: IndexConditions["required"],
-    texts: readonly string[],
-  ): Promise<boolean> {
-    const conditions = { required, fromMs: undefined, throughMs: undefined };
-    return (await this.#outside(contextIds, "", conditions, texts))?.length === 0;
-  }
-
-  /** Returns false only if no entry outside the contexts has the phrase. A long history has most words, so their order decides. */
-  async mayHavePhrase(contextIds: ReadonlySet<string>, phrase: string, scope: SearchScope): Promise<boolean> {
-    const required = parseQueryText(`"${phrase}"`).phraseWords.map((word) => [word]);
-    const test = testOfValues([phrase], "all");
-    if (required.length === 0 || test === undefined) return true;
-    const [fromMs, throughMs] = [scope.sinceNs, scope.untilNs].map((ns) => Number(ns / 1_000_000n));
-    const left = await this.#outside(contextIds, scope.prefix, { required, fromMs, throughMs }, [phrase]);
-    const pass = new EntryPass({ ...this.#parts, pairs: "all" });
-    return left === undefined || (await pass.narrowed(left, test)).length > 0;
-  }
-
-  /** Returns the entries that may meet the conditions and have one of the texts; undefined if they are many or unknown. */
-  async #outside(
-    contextIds: ReadonlySet<string>,
-    prefix: string,
-    conditions: IndexConditions,
-    texts: readonly string[],
-  ): Promise<SequenceRange[] | undefined> {
-    const { signal } = this.#parts;
-    const test = testOfValues(texts) ?? (() => true);
-    try {
-      const located = await this.indexFor(test).locate({ id: prefix, isPrefix: true }, conditions, signal);
-      if (located === undefined || !coversPrefix(located.patterns, prefix)) return undefined;
-      const outside = located.ranges.filter(({ contextId: id }) => !contextIds.has(id) && !isOwnContext(id));
-      return outside.length <= checkedRangesMax ? await this.#pass.narrowed(outside, test) : undefined;
-    } catch (error) {
-      if (signal.aborted || !(error instanceof LedgerError)) throw error;
-      return undefined;
-    }
   }
 
   /** Returns the traces that are parts of a conversation with an id, and have none of the values. */
@@ -94,7 +51,23 @@ export class NewEntries {
     return await this.#pass.unrelatedAmong(traceIds, (words) => values.length > 0 && test(words));
   }
 
-  async #locate(
+  /** A cluster does not tell the matches from the new entries. An entry that a fork replaces after the pass is like one that comes after the plan. */
+  async #locateTogether(
+    contexts: ContextPart,
+    conditions: IndexConditions,
+    test: RawTest | undefined,
+    signal: AbortSignal,
+  ): Promise<Located | undefined> {
+    const located = await this.#index.locate(contexts, conditions, signal);
+    if (located === undefined || test === undefined) return located;
+    const byContext = Map.groupBy(located.ranges, ({ contextId }) => contextId);
+    const { few = [], many = [] } = Object.groupBy(byContext.values(), ({ length }) =>
+      length > narrowedRangesMax ? "many" : "few",
+    );
+    return { ...located, ranges: [...many.flat(), ...(await this.#pass.narrowed(few.flat(), test))] };
+  }
+
+  async #locateApart(
     contexts: ContextPart,
     conditions: IndexConditions,
     test: RawTest,

@@ -21,14 +21,14 @@ import { recordIn } from "../../../readers/formats/otel/telemetry-record.ts";
 import { parseJson } from "../../../readers/formats/values.ts";
 import { getDefaults, type LedgerApi } from "../../../record/ledger/ledger-api.ts";
 import { inLanes } from "../../../system/in-lanes.ts";
-import { type Pairs, type RawTest, RawWords } from "./raw-words.ts";
+import { type RawTest, RawWords } from "./raw-words.ts";
+import { SerialQueue } from "../../../system/tasks/serial.ts";
 
 export interface PassParts {
   /** With the rights of the caller. */
   readonly ledger: Pick<LedgerApi, "get">;
   readonly holder: Holder | undefined;
   readonly signal: AbortSignal;
-  readonly pairs?: Pairs;
   readonly pause: () => Promise<void> | undefined;
   readonly attributeNames: () => Promise<NameTable>;
 }
@@ -50,7 +50,7 @@ interface Seen {
 }
 
 /** Each may hold an entry of the largest size. */
-const lanes = 8;
+export const lanes = 8;
 const pageBytes = 128 * 1024;
 const pageFrameBytes = 400;
 const pointerBytes = 100;
@@ -59,6 +59,8 @@ const pointerBytes = 100;
 export class EntryPass {
   readonly #parts: PassParts;
   readonly #seen = new Map<string, Seen>();
+  /** A look-up that waits for another one finds most of its entries read. */
+  readonly #reads = new SerialQueue();
   #bytes = 0;
 
   constructor(parts: PassParts) {
@@ -71,7 +73,7 @@ export class EntryPass {
 
   /** Returns the parts of the ranges that may pass the test. */
   async narrowed(ranges: readonly SequenceRange[], test: RawTest): Promise<SequenceRange[]> {
-    await this.#read(ranges);
+    await this.#reads.run(() => this.#read(ranges));
     return ranges.flatMap((range) => this.#without(range, ({ words }) => !test(words)));
   }
 
@@ -84,7 +86,9 @@ export class EntryPass {
       this.#seen.get(id)?.pages.some(({ words }) => test(words)) ? undefined : this.#intact(id)?.conversation;
     const isOpen = (id: string): boolean => !this.#intact(conversationOf(id) ?? "")?.traces.includes(id);
     const readAll = (ids: Iterable<string>): Promise<void> =>
-      this.#read(Array.from(ids, (contextId) => ({ contextId, from: 1, through: Infinity })));
+      this.#reads.run(() =>
+        this.#read(Array.from(ids, (contextId) => ({ contextId, from: 1, through: Infinity }))),
+      );
     await readAll(traceIds.filter((id) => conversationOf(id) === undefined));
     await readAll(new Set(traceIds.filter(isOpen).flatMap((id) => conversationOf(id) ?? [])));
     return new Set(traceIds.filter((id) => !isOpen(id)));
@@ -129,30 +133,20 @@ export class EntryPass {
     });
   }
 
-  async #readRange({ contextId, from, through }: SequenceRange, names: NameTable): Promise<void> {
-    const { ledger, holder, signal, pause } = this.#parts;
-    const request = { ...getDefaults, contextId, holder, maxBytes: pageBytes, isCheck: true };
-    for (let [after, last] = [from - 1, through]; after < last && !this.isFull;) {
-      await pause();
-      signal.throwIfAborted();
-      const limit = Math.min(last - after, limits.readPageEntries);
-      const page = await ledger.get({ ...request, afterSequence: BigInt(after), limit }, signal);
-      const entries = page.entries.flatMap((stored) => entryOf(stored) ?? []);
-      if (entries.length === 0 || entries.length < page.entries.length) return;
-      const seen = this.#seen.getOrInsertComputed(contextId, () => ({
-        pages: [],
-        end: 0,
-        traces: [],
-        hasErasure: false,
-      }));
-      seen.end = Math.max(seen.end, page.latestSequence);
-      const words = new RawWords(entries, this.#parts.pairs);
-      seen.pages.push({ contextId, from: after + 1, through: after + entries.length, words });
+  async #readRange(range: SequenceRange, names: NameTable): Promise<void> {
+    if (this.isFull) return;
+    const { contextId } = range;
+    for await (const page of pagesIn(this.#parts, range)) {
+      const { from, through, entries } = page;
+      if (entries.length <= through - from) return;
+      const seen = this.#seen.getOrInsert(contextId, { pages: [], end: 0, traces: [], hasErasure: false });
+      seen.end = Math.max(seen.end, page.end);
+      const words = new RawWords(entries);
+      seen.pages.push({ contextId, from, through, words });
       seen.pages.sort((a, b) => a.from - b.from);
       this.#bytes += pageFrameBytes + words.bytes;
       for (const entry of entries) this.#noteLinks(seen, entry, contextId, names);
-      after += entries.length;
-      last = Math.min(last, page.latestSequence);
+      if (this.isFull) return;
     }
   }
 
@@ -163,6 +157,24 @@ export class EntryPass {
     if (trace === undefined) return;
     seen.traces.push(trace);
     this.#bytes += pointerBytes;
+  }
+}
+
+/** A page lacks its damaged entries. `end` is the last sequence of the context. */
+export async function* pagesIn(
+  { ledger, holder, signal, pause }: PassParts,
+  { contextId, from, through }: SequenceRange,
+): AsyncGenerator<{ from: number; through: number; entries: Entry[]; end: number }, void> {
+  const request = { ...getDefaults, contextId, holder, maxBytes: pageBytes, isCheck: true };
+  for (let [after, end] = [from - 1, through]; after < Math.min(through, end);) {
+    await pause();
+    signal.throwIfAborted();
+    const limit = Math.min(through - after, limits.readPageEntries);
+    const page = await ledger.get({ ...request, afterSequence: BigInt(after), limit }, signal);
+    if (page.entries.length === 0) return;
+    const entries = page.entries.flatMap((stored) => entryOf(stored) ?? []);
+    end = page.latestSequence;
+    yield { from: after + 1, through: (after += page.entries.length), entries, end };
   }
 }
 

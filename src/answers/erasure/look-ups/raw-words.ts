@@ -9,14 +9,12 @@ import type { Entry } from "../../../core/entry.ts";
 import { typeName, typeOf } from "../../../core/readable-payload.ts";
 import { isPart, partListType } from "../../../core/split-values.ts";
 import { encodeUtf8 } from "../../../core/utf8.ts";
-
-/** Which adjacent words a filter has as pairs: those around `-` or `_`, or all, which costs much more. */
-export type Pairs = "joined" | "all";
+import { BloomFilter } from "../../../system/bloom-filter.ts";
 
 /** Returns false only if no entry of the filter can match. */
 export type RawTest = (words: RawWords) => boolean;
 
-const [bitsPerHash, probes] = [12, 4];
+const shape = { bitsPerHash: 12, probes: 4 };
 const [seed, prime] = [0x811c9dc5, 0x01000193];
 const [backslash, atSign, hyphen, underscore, brace, bracket] = [0x5c, 0x40, 0x2d, 0x5f, 0x7b, 0x5b];
 const [smallE, smallU, nine] = [0x65, 0x75, 0x39];
@@ -29,54 +27,31 @@ const wordBytes = Uint8Array.from({ length: 256 }, (_, byte) => {
   return /[\dA-Za-z]/.test(character) ? character.toLowerCase().charCodeAt(0) : 0;
 });
 
-export class RawWords {
+export class RawWords extends BloomFilter {
   /** True if a payload may have a value in another spelling: it is split, is no JSON, or escapes a letter. */
   readonly hidesWords: boolean;
-  readonly #bits: Uint8Array;
 
-  constructor(entries: readonly Entry[], pairs: Pairs = "joined") {
+  constructor(entries: readonly Entry[]) {
     const hashes = new Set<number>();
     let hidesWords = false;
     for (const entry of entries) {
       hashes.add(fieldHashOf("key", entry.key));
       for (const [name, value] of entry.metadata) hashes.add(fieldHashOf(`meta.${name}`, value));
-      hidesWords ||= !isPlainJson(entry) || !addWords(hashes, entry.payload, pairs);
+      hidesWords ||= !isPlainJson(entry) || !addWords(hashes, entry.payload);
     }
+    super(hashes, shape);
     this.hidesWords = hidesWords;
-    this.#bits = new Uint8Array(Math.ceil((hashes.size * bitsPerHash) / 8) + 8);
-    for (const hash of hashes)
-      for (let probe = 0; probe < probes; probe++) {
-        const bit = this.#bitOf(hash, probe);
-        this.#bits[bit >> 3] = (this.#bits[bit >> 3] ?? 0) | (1 << (bit & 7));
-      }
-  }
-
-  get bytes(): number {
-    return this.#bits.length;
-  }
-
-  has(hash: number): boolean {
-    for (let probe = 0; probe < probes; probe++) {
-      const bit = this.#bitOf(hash, probe);
-      if (((this.#bits[bit >> 3] ?? 0) & (1 << (bit & 7))) === 0) return false;
-    }
-    return true;
-  }
-
-  #bitOf(hash: number, probe: number): number {
-    const mixed = Math.imul(hash ^ (hash >>> 15), 0x85ebca6b + 2 * probe * 0x1b873593);
-    return ((mixed ^ (mixed >>> 16)) >>> 0) % (this.#bits.length * 8);
   }
 }
 
 /** Tests for one of the values anywhere in a payload, also in JSON within a string. Returns undefined if the bytes cannot tell. */
-export function testOfValues(values: readonly string[], pairs: Pairs = "joined"): RawTest | undefined {
+export function testOfValues(values: readonly string[]): RawTest | undefined {
   const spellings: number[][] = [];
   for (const value of values) {
     const isInteger = /^[1-9]\d{0,14}$/.test(value);
     if (value.includes("\\") || (!isInteger && !Number.isNaN(Number(value)))) return undefined;
     const hashes = new Set<number>();
-    addWords(hashes, encodeUtf8(value), pairs);
+    addWords(hashes, encodeUtf8(value));
     if (hashes.size === 0) return undefined;
     spellings.push([...hashes], ...(isInteger ? [[exponentHash]] : []));
   }
@@ -106,8 +81,8 @@ function fieldHashOf(field: string, value: string): number {
   return Bun.hash.xxHash32(`${field}=${value}`) | 0;
 }
 
-/** Adds each word, the pairs, and each word with the `@` after it. Returns false if an escape may hide one. */
-function addWords(hashes: Set<number>, bytes: Uint8Array, pairs: Pairs): boolean {
+/** Adds each word, the pairs around `-` or `_`, and each word with the `@` after it. Returns false if an escape may hide one. */
+function addWords(hashes: Set<number>, bytes: Uint8Array): boolean {
   let [previous, joinedAt] = [0, -1];
   for (let at = 0; at < bytes.length;) {
     if (bytes[at] === backslash) {
@@ -132,7 +107,7 @@ function addWords(hashes: Set<number>, bytes: Uint8Array, pairs: Pairs): boolean
     }
     hashes.add(hash);
     if (letters === 1 && lastLetter === smallE && (bytes[start] ?? 0) <= nine) hashes.add(exponentHash);
-    if (pairs === "all" ? previous !== 0 : start === joinedAt) hashes.add(Math.imul(previous, prime) ^ hash);
+    if (start === joinedAt) hashes.add(Math.imul(previous, prime) ^ hash);
     const next = bytes[at];
     if (next === atSign) hashes.add(Math.imul(hash ^ atSign, prime));
     previous = hash;

@@ -1,13 +1,18 @@
 import { usersOf } from "../../../readers/conversation-users.ts";
 import type { Plan } from "./chat.ts";
 import type { ErasurePort } from "./port.ts";
+import { unlessFailed } from "./reads.ts";
 
-export async function usersIn(port: ErasurePort, { id, source }: Plan): Promise<string[]> {
-  try {
-    return source === undefined ? [] : await port.read((outlines) => usersOf(outlines, { id, source }));
-  } catch {
-    // A conversation that cannot be read can still be erased.
-    port.signal.throwIfAborted();
-    return [];
-  }
+/** A conversation that cannot be read has none, and can still be erased. */
+export async function usersIn(
+  port: ErasurePort,
+  { id, source }: Pick<Plan, "id" | "source"> & Partial<Plan>,
+): Promise<string[]> {
+  if (source === undefined) return [];
+  return (
+    (await unlessFailed(
+      port,
+      port.read((outlines) => usersOf(outlines, { id, source })),
+    )) ?? []
+  );
 }

@@ -10,7 +10,7 @@ import type { ErasureSeries } from "../../../record/erasure/series.ts";
 import type { EntryReference } from "../../../core/causes.ts";
 import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
 import type { EraseResponse } from "../../../gen/converge/ledger/v1/erasure_pb.ts";
-import { attributeNamesOf, type ConversationPort } from "../../../readers/conversation.ts";
+import type { ConversationPort } from "../../../readers/conversation.ts";
 import type { EntrySelection } from "../../../readers/formats/format.ts";
 import type { ChatCount } from "../../../indexes/catalog/catalog-port.ts";
 import type { Row } from "../../../readers/rows/row.ts";
@@ -38,28 +38,9 @@ export interface ListedPage {
   readonly nextPageToken: string;
 }
 
-export interface Half {
-  readonly id: string;
-  readonly source: string;
-  readonly matchingTrace: string;
-}
-
-export interface PhraseHits {
-  readonly hits: readonly { readonly contextId: string; readonly text: string }[];
+export interface Matches {
+  readonly contextIds: readonly string[];
   readonly isComplete: boolean;
-}
-
-export interface SearchScope {
-  readonly prefix: string;
-  readonly sinceNs: bigint;
-  readonly untilNs: bigint;
-}
-
-/** The first words of a user's message, and the traces that arrived at about its time. */
-export interface Question extends SearchScope {
-  readonly phrase: string;
-  /** False if no such trace outside the chat has these words, which spares the search its indexing of new entries. */
-  readonly mayBeRepeated: () => Promise<boolean>;
 }
 
 export interface ReadOptions {
@@ -159,8 +140,8 @@ export interface ErasurePort {
   readonly links: ChatLinks;
   readonly unconfirmed: UnconfirmedErasures;
   readonly copies: StayingCopies;
-  /** If it has one, `erase` leaves indexes and files to its clean-up. */
-  readonly series?: ErasureSeries | undefined;
+  /** `erase` leaves indexes and files to its clean-up. */
+  readonly series: ErasureSeries;
   may(scope: Scope): boolean;
   /** Tells if the caller may read any context with the prefix. */
   mayReadWithin(prefix: string): boolean;
@@ -183,22 +164,18 @@ export interface ErasurePort {
   countWithoutUser(prefix: string): Promise<number | undefined>;
   /** Like `countWithoutUser`, but it does not wait for other people's running chats. */
   recentCountWithoutUser(prefix: string): Promise<ChatCount | undefined>;
-  /** Takes words, or a phrase in quotation marks. */
-  search(text: string, limit: number, scope?: SearchScope): Promise<PhraseHits>;
-  /** Returns those of the contexts that an entry of another one may quote. */
-  quotableAmong(contextIds: ReadonlySet<string>): Promise<string[]>;
-  /** Takes a traced conversation. */
-  questionsOf(id: string): Promise<Question[]>;
+  /** Returns the other contexts that quote entries of these. */
+  quotersOf(contextIds: ReadonlySet<string>): Promise<Matches>;
+  /** Returns the traces without a conversation or a user that repeat a question of the traced conversations. */
+  straysOf(plans: readonly Plan[]): Promise<string[]>;
   /** Returns the other conversations with text that have a record of a model call of these. */
-  duplicatesOf(plans: readonly Plan[], isOfUser: boolean): Promise<Map<string, string[]>>;
+  duplicatesOf(plans: readonly Plan[], isOfUser: boolean): Promise<Set<string>>;
   /** Answers for any context, whatever the caller's scopes. */
   hasFeedback(contextId: string): Promise<boolean>;
   unrestricted(): UnrestrictedReads;
   /** Returns the nodes of a cluster that do not answer, dead ones too. */
   silentNodes(): Promise<readonly string[]>;
   chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage>;
-  /** Returns none unless the context belongs to a chat that is stored and traced. */
-  halvesOf(id: string): Promise<readonly Half[]>;
   /** With `onlyRecords` it may leave the work to the next erasure in the context, whose answer then stands for both. */
   erase(
     contextId: string,
@@ -206,33 +183,6 @@ export interface ErasurePort {
     reason: string,
     onlyRecords?: boolean,
   ): Promise<EraseResponse>;
-}
-
-export const allRecords: EntrySelection = { where: { key: ["span", "log"] } };
-
-/** Returns a function that fills `states` of the options. */
-export function notingStates(
-  { states }: ReadOptions,
-  stateOf: ErasurePort["stateOf"],
-): (contextId: string) => Promise<void> {
-  return async (contextId) => {
-    if (states?.has(contextId) === false) states.set(contextId, await stateOf(contextId));
-  };
-}
-
-/** Returns a port that awaits `onContext` before each read. */
-export function announcing(
-  port: ConversationPort,
-  onContext: (contextId: string) => Promise<void>,
-): ConversationPort {
-  return {
-    attributeNames: (contextId) => attributeNamesOf(port, contextId),
-    contexts: (prefix) => port.contexts(prefix),
-    async *entries(contextId, after, isProbe) {
-      await onContext(contextId);
-      yield* port.entries(contextId, after, isProbe);
-    },
-  };
 }
 
 export function unansweredGap(node: string): string {

@@ -4,18 +4,15 @@
  * @module
  */
 
-import { covers, onContext, type Scope, type Scopes } from "../../../record/access/scopes.ts";
+import { covers, type Scope, type Scopes } from "../../../record/access/scopes.ts";
 import { quote } from "../../../core/errors.ts";
 import { refused } from "../../../core/reasons.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import type { Part } from "./parts.ts";
 import type { Erasure, ErasurePort } from "./port.ts";
+import { mayErase } from "./reads.ts";
 
 const namedScopesMax = 5;
-
-export function mayErase(port: ErasurePort, { contextId }: Part): boolean {
-  return port.may(onContext("erase", contextId));
-}
 
 export function readsWithin(scopes: Scopes, prefix: string): boolean {
   const asked: Scope = { verb: "read", id: prefix, isPrefix: true };
@@ -36,7 +33,7 @@ export function missingScopes(port: ErasurePort, parts: readonly Part[]): string
   for (const part of parts) {
     const pattern = part.role === "trace" ? `${tracePrefixOf(part.contextId)}traces/*` : part.contextId;
     if (part.isWithheld) missing.add(`read:${pattern}`);
-    else if (!part.isErased && !mayErase(port, part)) missing.add(`erase:${pattern}`);
+    else if (!part.isErased && !mayErase(port, part.contextId)) missing.add(`erase:${pattern}`);
   }
   return [...missing];
 }

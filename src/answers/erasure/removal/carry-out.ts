@@ -13,15 +13,16 @@ import {
 import { inLanes } from "../../../system/in-lanes.ts";
 import { withOnlyTraces } from "../subject/only-traces.ts";
 import { type Part, wholeContextsOf } from "../model/parts.ts";
-import type { Plan } from "../model/chat.ts";
+import type { Chat, Plan } from "../model/chat.ts";
 import { planOf } from "../subject/plan.ts";
 import { usersIn } from "../model/conversation-users.ts";
 import type { Range } from "../model/ranges.ts";
-import { type Erasure, type ErasurePort } from "../model/port.ts";
-import { mayErase, requireScopes } from "../model/scopes.ts";
+import type { Erasure, ErasurePort } from "../model/port.ts";
+import { requireScopes } from "../model/scopes.ts";
 import { withRemainingQuotes } from "../shared-ids/refused-traces.ts";
 import { withoutOthersTurns } from "../shared-ids/sparing.ts";
 import { erasureKey } from "../../../core/erasure.ts";
+import { lookUpLanes, mayErase } from "../model/reads.ts";
 
 /** How often a conversation is planned again while it gets new entries. */
 const roundsMax = 6;
@@ -34,8 +35,8 @@ const rangesMax = 256;
 
 type Erased = AsyncGenerator<ContextErasure, void>;
 
-/** Takes the plans of each chat in their order. Each leads to the earlier ones, so it is begun only when these are erased. */
-export async function* carryOutChats(erasure: Erasure, chats: readonly (readonly Plan[])[]): Erased {
+/** Each plan of a chat leads to the earlier ones, so it is begun only when these are erased. */
+export async function* carryOutChats(erasure: Erasure, chats: readonly Chat[]): Erased {
   for (let group of independentGroups(chats))
     while (group.length > 0) {
       const stopped = yield* carryOut(erasure, ...group.flatMap((plans) => plans.slice(0, 1)));
@@ -53,13 +54,19 @@ async function* carryOut(
   const { port } = erasure;
   // Erased parts are erased again once: the answer says whether all nodes have finished.
   const left = new Map(
-    plans.map((plan) => [plan, plan.parts.filter((part) => !part.isErased || mayErase(port, part))]),
+    plans.map((plan) => [
+      plan,
+      plan.parts.filter((part) => !part.isErased || mayErase(port, part.contextId)),
+    ]),
   );
   const stopped: Plan[] = [];
   for (let round = 0; round < roundsMax && left.size > 0; round += 1) {
     yield* eraseParts(erasure, [...left.values()], round >= firstForcedRound);
-    for (const plan of left.keys()) {
-      const next = await plannedAgain(erasure, plan);
+    const replans = Array.from(
+      left.keys(),
+      (plan) => async () => [plan, await plannedAgain(erasure, plan)] as const,
+    );
+    for (const [plan, next] of await lookUpLanes.all(replans)) {
       requireScopes(port, next.parts);
       const parts = next.parts.filter(({ isErased }) => !isErased);
       left.set(plan, parts);
@@ -207,10 +214,10 @@ async function eraseRanges(
 }
 
 /** Cuts the chats into groups in which no two have a context in common. */
-function* independentGroups(chats: readonly (readonly Plan[])[]): Generator<(readonly Plan[])[], void> {
+function* independentGroups(chats: readonly Chat[]): Generator<(readonly Plan[])[], void> {
   const group: (readonly Plan[])[] = [];
   const taken = new Set<string>();
-  for (const plans of chats) {
+  for (const { plans } of chats) {
     const contextIds = plans.flatMap(({ parts }) => parts.map(({ contextId }) => contextId));
     if (group.length === chatsMax || contextIds.some((contextId) => taken.has(contextId))) {
       yield group.splice(0);

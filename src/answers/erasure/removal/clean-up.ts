@@ -35,9 +35,7 @@ export async function* cleanedUp(
   }
   try {
     for await (const result of results) {
-      const { series } = erasure.port;
-      const isDue = held.push(result) >= heldResultsMax || series === undefined || series.isCleanUpDue;
-      if (isDue) yield* release();
+      if (held.push(result) >= heldResultsMax || erasure.port.series.isCleanUpDue) yield* release();
       else yield { case: "erasure", value: create(ContextErasureSchema, { contextId: result.contextId }) };
     }
   } catch (error) {
@@ -53,7 +51,6 @@ async function* cleanUp(
   { port, notePending }: Erasure,
   results: readonly ContextErasure[],
 ): AsyncGenerator<ErasureStep, void> {
-  if (port.series === undefined) return;
   const cleaning = port.series.cleanUp(port.signal);
   yield { case: "pause", until: cleaning };
   const { unfinished, earlierFailure } = await cleaning;

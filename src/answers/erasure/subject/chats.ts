@@ -8,27 +8,30 @@ import type { Row } from "../../../readers/rows/row.ts";
 import { LedgerError, quote } from "../../../core/errors.ts";
 import { refused } from "../../../core/reasons.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
-import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
-import { identify, noConversation } from "../../../readers/members.ts";
+import { noConversation } from "../../../readers/members.ts";
 import { type IdUse, isAnothers, isInNamedUse, ownMarksOf, storedStateOf } from "../links/id-uses.ts";
-import { type SameName, sameNameOf, linkedChatsOf } from "../links/find-links.ts";
+import { linkedChatsOf, type SameName, sameNameOf } from "../links/find-links.ts";
 import { unjoinedTracesOf } from "../links/namesakes.ts";
 import {
+  type ChatLink,
   digestOf,
   hasConversation,
   isTraced,
   namesUser,
-  type ChatLink,
   usersOfLink,
 } from "../model/chat-link.ts";
 import { withOnlyTraces } from "./only-traces.ts";
-import type { Chat, Plan, ChatConversation, Start, TraceFilter } from "../model/chat.ts";
+import type { Chat, ChatConversation, Plan, Start, TraceFilter } from "../model/chat.ts";
 import { planOf } from "./plan.ts";
 import { usersIn } from "../model/conversation-users.ts";
-import type { Erasure, ErasurePort, Half, ListedChat } from "../model/port.ts";
+import type { Erasure, ErasurePort, ListedChat } from "../model/port.ts";
 import { missingScopes } from "../model/scopes.ts";
 import { withoutOtherPeople } from "../shared-ids/other-people.ts";
 import { staysOfDoubt, staysOfPlan } from "./chat-stays.ts";
+import { halvesAmong } from "../../list-halves.ts";
+import { lookUpLanes, ownerOf } from "../model/reads.ts";
+
+const chatsPerStep = 4;
 
 /**
  * Throws unless the id is that of a conversation, or of an erased one. With `sparesOthers`, a stored chat leaves the traced turns
@@ -40,7 +43,7 @@ export async function chatOfId(erasure: Erasure, id: string, { sparesOthers = fa
   const isLinked = sameName.links.some((link) => hasConversation(link, id));
   const given = await planOfGiven(erasure, id, isLinked);
   const conversations: ChatConversation[] = [{ plan: given, isNamed: true, standsForUsers: sparesOthers }];
-  for (const conversation of await halvesOf(port, id))
+  for (const conversation of halvesAmong(sameName.namesakes, id))
     if (conversation.id !== id)
       conversations.push({
         plan: await planOf(erasure, { id: conversation.id, lastTrace: conversation.matchingTrace }),
@@ -48,17 +51,8 @@ export async function chatOfId(erasure: Erasure, id: string, { sparesOthers = fa
       });
   if (sparesOthers)
     conversations.push(...(await plannedUnjoined(erasure, unjoinedTracesOf(id, sameName.namesakes))));
-  return await chatOf(
-    erasure,
-    id,
-    conversations,
-    sameName,
-    await usesOf(
-      erasure,
-      sameName,
-      conversations.map(({ plan }) => plan.id),
-    ),
-  );
+  const ids = conversations.map(({ plan }) => plan.id);
+  return await chatOf(erasure, id, conversations, sameName, await usesOf(erasure, sameName, ids));
 }
 
 /** Yields the listed chats, and then those that have lost the conversation with the user or the prefix. */
@@ -67,7 +61,10 @@ export async function* chatsOfUser(
   listed: readonly ListedChat[],
   user: string,
 ): AsyncGenerator<Chat, void> {
-  for (const chat of listed) yield await listedChatOf(erasure, chat, user);
+  for (const rest = [...listed]; rest.length > 0;)
+    yield* await lookUpLanes.all(
+      rest.splice(0, chatsPerStep).map((chat) => () => listedChatOf(erasure, chat, user)),
+    );
   const listedIds = new Set(listed.flatMap(({ id, twins }) => [id, ...twins]));
   for await (const { id, sameName } of linkedChatsOf(erasure, user, listedIds))
     yield await chatOf(erasure, id, [], sameName, await usesOf(erasure, sameName, [id]));
@@ -77,20 +74,17 @@ async function listedChatOf(erasure: Erasure, { id, twins }: ListedChat, user: s
   const { port } = erasure;
   const sameName = await sameNameOf(port, id);
   const uses = await usesOf(erasure, sameName, [id, ...twins]);
-  const known = twins.length === 0 ? [] : await halvesOf(port, id);
+  const known = halvesAmong(sameName.namesakes, id);
   const spared = usersOfUses(uses.filter(isAnothers));
-  const conversations: ChatConversation[] = [];
-  for (const ownId of [id, ...twins]) {
+  const conversationOf = async (ownId: string): Promise<ChatConversation> => {
     const lastTrace = known.find((each) => each.id === ownId)?.matchingTrace;
     const takes = spared.size === 0 ? undefined : traceFilterOf(ownId, uses, true);
     const plan = await planOf(erasure, { id: ownId, lastTrace, takes });
     const users = await usersIn(port, plan);
-    conversations.push({
-      plan: { ...plan, otherUsers: users.filter((other) => other !== user) },
-      users,
-      isNamed: twins.length === 0 || users.includes(user),
-    });
-  }
+    const otherUsers = users.filter((other) => other !== user);
+    return { plan: { ...plan, otherUsers }, users, isNamed: twins.length === 0 || users.includes(user) };
+  };
+  const conversations = await lookUpLanes.all([id, ...twins].map((each) => () => conversationOf(each)));
   const withoutSpared = ({ plan, ...rest }: ChatConversation): ChatConversation => {
     const otherUsers = (plan.otherUsers ?? []).filter(
       (other) => !(plan.keepsTraces && spared.has(digestOf(other))),
@@ -112,13 +106,8 @@ async function listedChatOf(erasure: Erasure, { id, twins }: ListedChat, user: s
   const unlisted = unjoinedTracesOf(id, sameName.namesakes).filter(
     (row) => !row.id.startsWith(erasure.request.prefix ?? ""),
   );
-  return await chatOf(
-    erasure,
-    id,
-    [...conversations.map(withoutSpared), ...(await plannedUnjoined(erasure, unlisted))],
-    sameName,
-    uses,
-  );
+  const current = [...conversations.map(withoutSpared), ...(await plannedUnjoined(erasure, unlisted))];
+  return await chatOf(erasure, id, current, sameName, uses);
 }
 
 /** The turns of other users are taken out later. */
@@ -243,12 +232,8 @@ async function chatOf(
       port.gaps.add(`${plan.id} stays; repeat the erasure with the scopes ${missing.join(" ")}`);
     }
   }
-  const namesPlanned = (link: ChatLink): boolean =>
-    plans
-      .keys()
-      .some(
-        (each) => hasConversation(link, each) || [...link.doubtful, ...(link.unrelated ?? [])].includes(each),
-      );
+  const namesPlanned = ({ conversations, doubtful, unrelated = [] }: ChatLink): boolean =>
+    [...conversations.map((each) => each.id), ...doubtful, ...unrelated].some((each) => plans.has(each));
   return {
     id,
     plans: [...plans.values()],
@@ -284,41 +269,18 @@ function isLoneWithoutUser({ twins, users, steps }: Row): boolean {
 }
 
 async function planOfGiven(erasure: Erasure, id: string, isLinked: boolean): Promise<Plan> {
-  const apart = conversationSegmentOf(id);
-  const { id: main = id, source } = (await erasure.port.read((port) => identify(port, id), { apart })) ?? {};
+  const { id: main = id, source } = (await ownerOf(erasure.port, id)) ?? {};
   if (main !== id)
     throw wrongConversation(id, `is a part of the conversation ${JSON.stringify(main)}`, "give that id");
   const plan = await planOf(erasure, { id, source });
-  if (
-    source !== undefined ||
-    isLinked ||
-    plan.parts.some(({ role, isErased }) => role !== "main" || isErased)
-  )
-    return plan;
+  const hasOtherParts = plan.parts.some(({ role, isErased }) => role !== "main" || isErased);
+  if (source !== undefined || isLinked || hasOtherParts) return plan;
   if (plan.parts.length === 0) throw noConversation(id);
-  throw wrongConversation(
-    id,
-    "is no conversation",
-    'erase it as a context, as "converge-ledger erase CTX" does',
-  );
+  const remedy = 'erase it as a context, as "converge-ledger erase CTX" does';
+  throw wrongConversation(id, "is no conversation", remedy);
 }
 
 function wrongConversation(id: string, fault: string, remedy: string): LedgerError {
-  return refused("ERASURE_SUBJECT_INVALID", `${quote(id)} ${fault}`, {
-    field: "conversation_id",
-    value: id,
-    remedy,
-  });
-}
-
-/** Returns none unless `id` itself is among them: the server takes a chat below another's turns for a part of that. */
-async function halvesOf(port: ErasurePort, id: string): Promise<readonly Half[]> {
-  try {
-    const conversations = await port.halvesOf(id);
-    return conversations.some((each) => each.id === id) ? conversations : [];
-  } catch (error) {
-    if (!(error instanceof LedgerError && error.code === "DATA_LOSS")) throw error;
-    port.gaps.add(`${id} may also be stored or traced under another id, which stays: ${error.message}`);
-    return [];
-  }
+  const facts = { field: "conversation_id", value: id, remedy };
+  return refused("ERASURE_SUBJECT_INVALID", `${quote(id)} ${fault}`, facts);
 }

@@ -6,7 +6,6 @@
 
 import { ChosenStays } from "../copies/chosen-stays.ts";
 import { findRelated, type Related } from "../copies/related.ts";
-import { withStrayTraces } from "../copies/stray-traces.ts";
 import { noteTracedOutside } from "../copies/traced-outside.ts";
 import type { Chat } from "../model/chat.ts";
 import type { Erasure, ErasurePort } from "../model/port.ts";
@@ -16,6 +15,8 @@ import { withoutErasedStays } from "./chat-stays.ts";
 import { reportHiddenRecords } from "./hidden-records.ts";
 import { planChats } from "./named-chats.ts";
 import { requireOneApplication, withCheckedPrefix } from "./one-person.ts";
+import { countStayingWithoutUser } from "./without-user.ts";
+import { lookUpLanes } from "../model/reads.ts";
 
 /** One person, or one chat. A part without ranges is theirs alone; one with ranges is their share of a context. */
 export interface Subject {
@@ -28,6 +29,7 @@ export interface Subject {
   readonly chosen: ChosenStays;
   /** A prefix of each application that has the user. */
   readonly applications: readonly string[];
+  readonly conversationsWithoutUser: number | undefined;
 }
 
 /** It only reads. Throws SUBJECT_AMBIGUOUS if the request fits several people, and does not choose all of them. */
@@ -42,13 +44,16 @@ export async function* findSubject(
   const request =
     given.conversationId === undefined ? await withCheckedPrefix(asked) : { ...given, user: undefined };
   const erasure = { ...asked, request };
-  const chats = await withStrayTraces(erasure, withoutErasedStays(yield* planChats(erasure, given.user)));
-  const related = await findRelated(erasure, chats);
+  const chats = withoutErasedStays(yield* planChats(erasure, given.user));
+  const [related, conversationsWithoutUser] = await lookUpLanes.all([
+    () => findRelated(erasure, chats),
+    () => countStayingWithoutUser(erasure, chats),
+  ]);
   const applications = await requireOneApplication(erasure, chats, related.parts);
   const chosen = await ChosenStays.plan(erasure, chats, related);
   const allChats = [...chosen.chats, ...chats];
   await reportHiddenRecords(erasure, allChats);
   await noteTracedOutside(erasure, allChats, [...chosen.firstParts, ...related.parts, ...chosen.lastParts]);
   yield* chosen.chats.flatMap(plannedConversations);
-  return { erasure, chats, related, chosen, applications };
+  return { erasure, chats, related, chosen, applications, conversationsWithoutUser };
 }
