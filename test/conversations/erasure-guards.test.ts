@@ -33,6 +33,7 @@ function portWith(scopes: readonly string[], methods: Partial<ErasurePort> = {})
   const port: Partial<ErasurePort> = {
     signal: new AbortController().signal,
     gaps: new Set(),
+    scopes: parseScopes(scopes),
     may: (scope) => covers(parseScopes(scopes), scope),
     mayReadWithin: () => true,
     attributeNames: () => Promise.resolve(noNames),
@@ -56,7 +57,7 @@ async function hiddenReportOf(
   request: ErasureRequest,
   methods: Partial<ErasurePort> = {},
 ): Promise<{ gaps: string[]; notices: string[] }> {
-  const reads = { port: portWith(["read:*"], methods), callersPrefixes: [] };
+  const reads = portWith(["read:*"], methods);
   const erasure = erasureOf(
     portWith(["read:chats/*", "read:otel/shop/*"], { unrestricted: () => reads }),
     request,

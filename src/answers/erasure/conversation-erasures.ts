@@ -12,6 +12,8 @@ import type { ExportEvent, ExportRequest } from "../export/export-user.ts";
 import type { ErasureEvent, ErasureRequest } from "./model/request.ts";
 import type { ServerPortParts } from "./server-port.ts";
 
+type Erasing = AsyncGenerator<ErasureEvent, void>;
+
 /** A step takes up to two places among the scans. */
 const runningMax = 4;
 const waitingMax = 1024;
@@ -26,29 +28,20 @@ export class ConversationErasures {
   constructor(parts: ServerPortParts, foreground: Foreground = new Foreground()) {
     this.#parts = parts;
     this.#foreground = foreground;
-    this.#userErasures = new JobLine(parts.notes.clock, {
-      runningMax,
-      waitingMax,
-      calls: "erasures of users",
-    });
+    const line = { runningMax, waitingMax, calls: "erasures of users" };
+    this.#userErasures = new JobLine(parts.notes.clock, line);
   }
 
   /** Works at the pace of the consumer, which holds no place while it waits. Throws LedgerError, or the reason of the signal. */
-  erase(pass: Pass, request: ErasureRequest, signal: AbortSignal): AsyncGenerator<ErasureEvent, void> {
+  erase(pass: Pass, request: ErasureRequest, signal: AbortSignal): Erasing {
     const events = this.#inSteps(pass, request, signal);
     // The deletion of one chat is short, and a person waits for it.
     return request.user === undefined ? events : this.#userErasures.run(pass.caller, signal, events);
   }
 
-  async *#inSteps(
-    pass: Pass,
-    request: ErasureRequest,
-    signal: AbortSignal,
-  ): AsyncGenerator<ErasureEvent, void> {
-    const [{ eraseConversations }, { ServerErasurePort }] = await Promise.all([
-      import("./erase.ts"),
-      import("./server-port.ts"),
-    ]);
+  async *#inSteps(pass: Pass, request: ErasureRequest, signal: AbortSignal): Erasing {
+    const { eraseConversations } = await import("./erase.ts");
+    const { ServerErasurePort } = await import("./server-port.ts");
     const port = new ServerErasurePort(this.#parts, pass, signal);
     using _ = port.series;
     const steps = eraseConversations(port, request);
@@ -68,10 +61,8 @@ export class ConversationErasures {
     request: ExportRequest,
     signal: AbortSignal,
   ): AsyncGenerator<ExportEvent, void> {
-    const [{ exportUser }, { ExportPort }] = await Promise.all([
-      import("../export/export-user.ts"),
-      import("../export/export-port.ts"),
-    ]);
+    const { exportUser } = await import("../export/export-user.ts");
+    const { ExportPort } = await import("../export/export-port.ts");
     const events = exportUser(new ExportPort(this.#parts, pass, signal), request);
     try {
       for (;;) {

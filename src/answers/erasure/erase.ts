@@ -5,18 +5,13 @@
  */
 
 import { create } from "@bufbuild/protobuf";
-import {
-  type ContextErasure,
-  ErasureOutcomeSchema,
-  ErasurePlanSchema,
-} from "../../gen/converge/ledger/v1/erasure_pb.ts";
-import { carryOutChats, carryOutParts } from "./removal/carry-out.ts";
-import type { Chat, Plan } from "./model/chat.ts";
+import { ErasureOutcomeSchema, ErasurePlanSchema } from "../../gen/converge/ledger/v1/erasure_pb.ts";
+import { carryOutChats, carryOutParts, type Erased } from "./removal/carry-out.ts";
+import { type Chat, partsOf, plansOf } from "./model/chat.ts";
 import { cleanedUp } from "./removal/clean-up.ts";
 import { linkChats, releaseLinks, reportHiddenConversations } from "./links/keep-links.ts";
-import { groupChatNotices, limitsOf, otherUsersOfTraces, plannedPart } from "./report.ts";
-import { leftChats } from "./subject/named-chats.ts";
-import { findSubject, type Subject } from "./subject/subject.ts";
+import { groupChatNotices, limitsOf, plannedPart } from "./report.ts";
+import { findSubject, leftChats, type Subject } from "./subject/subject.ts";
 import { isAboutRecords } from "./subject/only-traces.ts";
 import type { Part } from "./model/parts.ts";
 import { type Erasure, type ErasurePort, unansweredGap } from "./model/port.ts";
@@ -44,7 +39,11 @@ export async function* eraseConversations(
   const outcome = create(ErasureOutcomeSchema, {
     complete: isFinished && port.gaps.size === 0,
     gaps: [...port.gaps],
-    notices: [...groupChatNotices(found.chats), ...erasure.notices, ...limitsOf(erasure, plansOf(found))],
+    notices: [
+      ...groupChatNotices(found.chats),
+      ...erasure.notices,
+      ...limitsOf(erasure, plansOf([...found.chosen.chats, ...found.chats])),
+    ],
   });
   yield { case: "outcome", value: outcome };
 }
@@ -53,15 +52,13 @@ export async function* eraseConversations(
 async function* decide(erasure: Erasure, found: Subject): AsyncGenerator<ErasureEvent, void> {
   const { port, request } = erasure;
   const { chats, related, chosen } = found;
-  const ownParts = plansOf(found).flatMap(({ parts }) => parts);
+  const ownParts = partsOf([...chosen.chats, ...chats]);
   const otherParts = [...chosen.firstParts, ...related.parts, ...chosen.lastParts];
-  const groupUsers = chats.flatMap((chat) => chat.plans).flatMap(({ otherUsers = [] }) => otherUsers);
+  const users = [...plansOf(chats), chosen, ...ownParts].flatMap(({ otherUsers = [] }) => otherUsers);
   const plan = create(ErasurePlanSchema, {
     otherParts: otherParts.map(plannedPart),
     stays: request.onlyTraces === true ? chosen.stays.filter(isAboutRecords) : chosen.stays,
-    otherUsers: [...new Set([...groupUsers, ...chosen.otherUsers, ...otherUsersOfTraces(ownParts)])].filter(
-      (other) => other !== request.user,
-    ),
+    otherUsers: [...new Set(users)].filter((other) => other !== request.user),
     gaps: [...port.gaps],
     applications: [...found.applications],
     conversationsWithoutUser: found.conversationsWithoutUser,
@@ -83,19 +80,11 @@ async function* checkRest(erasure: Erasure, isFinished: boolean): AsyncGenerator
   if (user !== undefined) for (const node of await port.silentNodes()) port.gaps.add(unansweredGap(node));
 }
 
-function plansOf({ chats, chosen }: Subject): Plan[] {
-  return [...chosen.chats, ...chats].flatMap((chat) => chat.plans);
-}
-
 /** Records the erasures and overwrites the entries, in an order in which the rest can always be found again. */
-async function* record(
-  erasure: Erasure,
-  { chats, related, chosen }: Subject,
-): AsyncGenerator<ContextErasure, void> {
+async function* record(erasure: Erasure, { chats, related, chosen }: Subject): Erased {
   const isFirst = ({ isLast }: Part): boolean => isLast !== true;
   const planAgain = async (): Promise<Part[]> => (await findRelated(erasure, chats)).parts.filter(isFirst);
-  const plans = chats.flatMap((chat) => chat.plans);
-  await rememberCopies(erasure, plans, chosen.copies);
+  await rememberCopies(erasure, plansOf(chats), chosen.copies);
   yield* carryOutParts(erasure, chosen.firstParts);
   if (chosen.chats.length > 0) yield* eraseChats(chosen.erasure, chosen.chats);
   // The conversations may be the only way to these parts.
@@ -109,7 +98,7 @@ async function* record(
   yield* carryOutParts(erasure, await itemsOf(erasure, chats));
 }
 
-async function* eraseChats(erasure: Erasure, chats: readonly Chat[]): AsyncGenerator<ContextErasure, void> {
+async function* eraseChats(erasure: Erasure, chats: readonly Chat[]): Erased {
   // A chat that is gone already needs no scope, but a change of its links does.
   const erasable = chats.filter(({ plans }) => plans.some(({ id }) => mayErase(erasure.port, id)));
   const links = await linkChats(erasure, erasable);

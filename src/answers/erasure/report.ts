@@ -14,28 +14,22 @@ import {
   PlannedPartSchema,
 } from "../../gen/converge/ledger/v1/erasure_pb.ts";
 import { isCodingAgent } from "../../readers/formats/coding-agents.ts";
-import type { Chat, Plan } from "./model/chat.ts";
+import { type Chat, type Plan, plansOf } from "./model/chat.ts";
 import type { Part } from "./model/parts.ts";
 import type { Erasure } from "./model/port.ts";
 import type { ErasureEvent } from "./model/request.ts";
+import { someOf } from "./model/names.ts";
 
-const namedMax = 5;
 const loneTraceText =
   'a trace that names no conversation is erased alone, and the other traces of its chat may repeat its text: find them with "converge-ledger search WORDS", and set gen_ai.conversation.id from now on';
 const traceScopesText =
   "a traced conversation needs the scopes read and erase for three places, such as otel/shop/*, otel/shop and otel/traces/*";
 
 export function plannedConversations({ id: chat, plans }: Chat): ErasureEvent[] {
-  return plans.map(({ id, otherUsers = [], sparedTurns = 0, parts }) => ({
-    case: "conversation",
-    value: create(PlannedConversationSchema, {
-      id,
-      chat,
-      otherUsers: [...otherUsers],
-      sparedTurns,
-      parts: parts.map(plannedPart),
-    }),
-  }));
+  return plans.map(({ id, otherUsers = [], sparedTurns = 0, parts }) => {
+    const planned = { id, chat, otherUsers: [...otherUsers], sparedTurns, parts: parts.map(plannedPart) };
+    return { case: "conversation", value: create(PlannedConversationSchema, planned) };
+  });
 }
 
 export function plannedPart(part: Part): PlannedPart {
@@ -51,10 +45,6 @@ export function plannedPart(part: Part): PlannedPart {
   });
 }
 
-export function otherUsersOfTraces(parts: readonly Part[]): string[] {
-  return parts.flatMap(({ otherUsers = [] }) => otherUsers);
-}
-
 /** Returns the limits that this erasure has met. Those that hold for every erasure are in the manual. */
 export function limitsOf({ port, request: { user, prefix } }: Erasure, plans: readonly Plan[]): string[] {
   const limits: string[] = [];
@@ -65,11 +55,8 @@ export function limitsOf({ port, request: { user, prefix } }: Erasure, plans: re
     limits.push("no conversation names this user, but contexts that this token may not read stay");
   if (port.gaps.size > 0 && !port.may(onAll("read"))) limits.push(traceScopesText);
   // The other traces of a user's chat name the user too.
-  if (
-    user === undefined &&
-    plans.some(({ id, parts }) => parts.length > 0 && tracePrefixOf(id) !== undefined)
-  )
-    limits.push(loneTraceText);
+  const hasLoneTrace = plans.some(({ id, parts }) => parts.length > 0 && tracePrefixOf(id) !== undefined);
+  if (user === undefined && hasLoneTrace) limits.push(loneTraceText);
   if (plans.some(({ source = "" }) => isCodingAgent(source)))
     limits.push(
       "the coding agent's own transcript still has the text; delete it too, with its forks, which may otherwise bring the text back",
@@ -80,16 +67,7 @@ export function limitsOf({ port, request: { user, prefix } }: Erasure, plans: re
 /** Returns a notice if the plan has conversations in which other users have spoken. */
 export function groupChatNotices(chats: readonly Chat[]): string[] {
   const groups = chats.filter(({ plans }) => plans.some(({ otherUsers = [] }) => otherUsers.length > 0));
-  const users = groups.flatMap(({ plans }) => plans.flatMap(({ otherUsers = [] }) => otherUsers));
-  if (users.length === 0) return [];
-  const ids = listText(groups.map(({ id }) => id));
-  return [
-    `group chat: the messages of ${listText(users.map((user) => quote(user)))} in ${ids} are erased too`,
-  ];
-}
-
-function listText(names: readonly string[]): string {
-  const distinct = [...new Set(names)];
-  const more = distinct.length > namedMax ? ` and ${distinct.length - namedMax} more` : "";
-  return distinct.slice(0, namedMax).join(", ") + more;
+  const users = plansOf(groups).flatMap(({ otherUsers = [] }) => otherUsers.map(quote));
+  const ids = someOf(groups.map(({ id }) => id));
+  return users.length === 0 ? [] : [`group chat: the messages of ${someOf(users)} in ${ids} are erased too`];
 }

@@ -8,7 +8,7 @@ import { create } from "@bufbuild/protobuf";
 import { type NameTable, noNames } from "../../core/attribute-names.ts";
 import type { NameRecords } from "../../readers/attribute-names/name-records.ts";
 import type { Pass } from "../../record/access/pass.ts";
-import { onContext, type Scope } from "../../record/access/scopes.ts";
+import { covers, onContext, type Scope, type Scopes } from "../../record/access/scopes.ts";
 import type { Catalog } from "../../indexes/catalog/catalog.ts";
 import type { ChatCount } from "../../indexes/catalog/catalog-port.ts";
 import { limits } from "../../core/limits.ts";
@@ -36,7 +36,7 @@ import { stateIn } from "./model/context-states.ts";
 import { duplicatesOf } from "./look-ups/duplicates.ts";
 import type { LinkParts } from "./links/link-recorder.ts";
 import { ServerChatLinks } from "./links/server-links.ts";
-import { NewEntries } from "./look-ups/new-entries.ts";
+import { NewEntries, recordKeys } from "./look-ups/new-entries.ts";
 import { testOfFilters } from "./look-ups/raw-words.ts";
 import type { Plan } from "./model/chat.ts";
 import {
@@ -46,17 +46,13 @@ import {
   type Matches,
   type ReadOptions,
   unansweredGap,
-  type UnrestrictedReads,
 } from "./model/port.ts";
 import type { ContextState } from "./model/parts.ts";
 import type { Range } from "./model/ranges.ts";
-import { readsWithin } from "./model/scopes.ts";
 import { ServerStayingCopies } from "./removal/staying-copies.ts";
 import { ServerUnconfirmedErasures } from "./removal/unconfirmed.ts";
-import { indexOfUserRecords } from "./look-ups/user-index.ts";
-import { type PhraseParts, quotersOf } from "./look-ups/phrases.ts";
+import { quotersOf } from "./look-ups/phrases.ts";
 import { straysOf } from "./look-ups/stray-traces.ts";
-import type { PassParts } from "./look-ups/pass.ts";
 
 /** Erases entries in the name of a caller whose scope has been checked. Rejects with LedgerError. */
 export type EraseEntries = (
@@ -79,6 +75,7 @@ const pageBytes = 256 * 1024;
 
 export class ServerErasurePort implements ErasurePort {
   readonly signal: AbortSignal;
+  readonly scopes: Scopes;
   readonly gaps = new Set<string>();
   readonly links: ServerChatLinks;
   readonly unconfirmed: ServerUnconfirmedErasures;
@@ -89,10 +86,11 @@ export class ServerErasurePort implements ErasurePort {
   protected readonly keptReaders: ConversationCall["readers"];
   readonly #parts: ServerPortParts;
   readonly #pass: Pass;
-  readonly #lookUps: PhraseParts;
+  readonly #entries: NewEntries;
 
   constructor(parts: ServerPortParts, pass: Pass, signal: AbortSignal) {
     this.signal = signal;
+    this.scopes = pass.caller.scopes;
     this.series = parts.notes.erasures.series();
     this.links = new ServerChatLinks(parts.notes, pass, signal, this.gaps, this.series);
     this.unconfirmed = new ServerUnconfirmedErasures(parts.notes, pass, signal, this.gaps);
@@ -102,19 +100,15 @@ export class ServerErasurePort implements ErasurePort {
     const call = conversationCall({ ...parts, prices: noPrices }, pass, signal);
     this.call = { ...call, catalog: parts.catalog?.of(pass) };
     this.keptReaders = call.readers;
-    const { searcher } = parts;
-    const reads: PassParts = {
+    const { searcher, attributeNames } = parts;
+    this.#entries = new NewEntries(searcher.indexOf(pass), {
       ledger: pass.ledger,
       holder: pass.caller,
       signal,
       pause: searcher.timeSlicesOf(pass),
-      attributeNames: async () => (await parts.attributeNames?.load()) ?? noNames,
-    };
-    this.#lookUps = {
-      ...reads,
-      newEntries: new NewEntries(searcher.indexOf(pass), reads),
+      attributeNames: async () => (await attributeNames?.load()) ?? noNames,
       newest: (...question) => searcher.candidates(pass, ...question, signal),
-    };
+    });
   }
 
   may(scope: Scope): boolean {
@@ -122,7 +116,8 @@ export class ServerErasurePort implements ErasurePort {
   }
 
   mayReadWithin(prefix: string): boolean {
-    return readsWithin(this.#pass.caller.scopes, prefix);
+    const asked: Scope = { verb: "read", id: prefix, isPrefix: true };
+    return covers(this.scopes, asked) || this.scopes.some((scope) => covers([asked], scope));
   }
 
   async read<Result>(
@@ -159,10 +154,9 @@ export class ServerErasurePort implements ErasurePort {
   async attributeNames(): Promise<NameTable> {
     const { attributeNames } = this.#parts;
     const table = (await attributeNames?.load()) ?? noNames;
-    if (attributeNames?.failure !== undefined)
-      this.gaps.add(
-        `the attribute names were not read, so traces may be missed: ${attributeNames.failure.message}`,
-      );
+    const failure = attributeNames?.failure;
+    if (failure !== undefined)
+      this.gaps.add(`the attribute names were not read, so traces may be missed: ${failure.message}`);
     return table;
   }
 
@@ -179,14 +173,8 @@ export class ServerErasurePort implements ErasurePort {
   }
 
   async *recordsOf(user: string, prefix = ""): AsyncGenerator<FoundEntry, void> {
-    const selected = { prefix, where: { key: ["span", "log"] } };
-    const test = testOfFilters([...selectionOf(selected).filters, { field: "json.user", values: [user] }]);
-    const index = indexOfUserRecords(
-      this.#lookUps.newEntries.indexFor(test),
-      user,
-      await this.attributeNames(),
-    );
-    yield* this.#scan({ ...this.call, index }, selected);
+    const index = this.#entries.indexOfRecords(user, await this.attributeNames());
+    yield* this.#scan({ ...this.call, index }, { prefix, where: { key: recordKeys } });
   }
 
   async *labelled(labels: readonly string[]): AsyncGenerator<string, void> {
@@ -206,23 +194,18 @@ export class ServerErasurePort implements ErasurePort {
     this.#addGaps(Array.from(reader.unanswered, unansweredGap));
   }
 
-  async countWithoutUser(prefix: string): Promise<number | undefined> {
+  async countWithoutUser(prefix: string, how: "exact" | "recent"): Promise<ChatCount | undefined> {
     using reader = new ScanReader(this.call);
-    return await this.call.catalog?.countWithoutUser(reader.reading, prefix);
-  }
-
-  async recentCountWithoutUser(prefix: string): Promise<ChatCount | undefined> {
-    using reader = new ScanReader(this.call);
-    return await this.call.catalog?.recentCountWithoutUser(reader.reading, prefix);
+    if (how === "recent") return await this.call.catalog?.recentCountWithoutUser(reader.reading, prefix);
+    const count = await this.call.catalog?.countWithoutUser(reader.reading, prefix);
+    return count === undefined ? undefined : { count, isExact: true };
   }
 
   #callFor(selected: EntrySelection): ScanCall {
     const { context } = selected;
     if (context !== undefined) return { ...this.call, ledger: this.contextsToRead(context) };
-    return {
-      ...this.call,
-      index: this.#lookUps.newEntries.indexFor(testOfFilters(selectionOf(selected).filters)),
-    };
+    const test = testOfFilters(selectionOf(selected).filters);
+    return { ...this.call, index: this.#entries.indexFor(test) };
   }
 
   async *#scan(call: ScanCall, selected: EntrySelection): AsyncGenerator<FoundEntry, void> {
@@ -265,26 +248,23 @@ export class ServerErasurePort implements ErasurePort {
   }
 
   quotersOf(contextIds: ReadonlySet<string>): Promise<Matches> {
-    return quotersOf(this.#lookUps, contextIds);
+    return quotersOf(this.#entries, contextIds);
   }
 
   straysOf(plans: readonly Plan[]): Promise<string[]> {
-    return straysOf(this, this.call, this.#lookUps, plans);
+    return straysOf(this, this.call, this.#entries, plans);
   }
 
   duplicatesOf(plans: readonly Plan[], isOfUser: boolean): Promise<Set<string>> {
-    return duplicatesOf(this.call, this.#lookUps.newEntries, plans, isOfUser);
+    return duplicatesOf(this.call, this.#entries, plans, isOfUser);
   }
 
   async hasFeedback(contextId: string): Promise<boolean> {
     return (await feedbackSequences(this.#parts.notes.ledger, contextId)).length > 0;
   }
 
-  unrestricted(): UnrestrictedReads {
-    return {
-      port: new ServerErasurePort(this.#parts, this.#pass.readingAll(), this.signal),
-      callersPrefixes: this.#pass.caller.scopes.filter(({ verb }) => verb === "read").map(({ id }) => id),
-    };
+  unrestricted(): ErasurePort {
+    return new ServerErasurePort(this.#parts, this.#pass.readingAll(), this.signal);
   }
 
   async silentNodes(): Promise<readonly string[]> {
@@ -311,10 +291,8 @@ export class ServerErasurePort implements ErasurePort {
     const { from, to } = range === "all" ? {} : range;
     // The key keeps a cluster's own retry from erasing newer entries.
     const input = { contextId, from, to, reason, idempotencyKey: crypto.randomUUID() };
-    return await this.#parts.eraseEntries(this.#pass, input, this.signal, {
-      series: this.series,
-      onlyRecords,
-    });
+    const { series, signal } = this;
+    return await this.#parts.eraseEntries(this.#pass, input, signal, { series, onlyRecords });
   }
 
   #addGaps(gaps: readonly string[]): void {

@@ -63,12 +63,8 @@ export class ExportPort extends ServerErasurePort {
     return patiently(this.signal, () => super.contextsWith(selected));
   }
 
-  override countWithoutUser(prefix: string): Promise<number | undefined> {
-    return patiently(this.signal, () => super.countWithoutUser(prefix));
-  }
-
-  override recentCountWithoutUser(prefix: string): Promise<ChatCount | undefined> {
-    return patiently(this.signal, () => super.recentCountWithoutUser(prefix));
+  override countWithoutUser(prefix: string, how: "exact" | "recent"): Promise<ChatCount | undefined> {
+    return patiently(this.signal, () => super.countWithoutUser(prefix, how));
   }
 
   override quotersOf(contextIds: ReadonlySet<string>): Promise<Matches> {

@@ -12,7 +12,7 @@ import type { Erasure, ErasurePort } from "../erasure/model/port.ts";
 import type { ErasureRequest } from "../erasure/model/request.ts";
 import { findSubject } from "../erasure/subject/subject.ts";
 import { missingScopes } from "../erasure/model/scopes.ts";
-import { usualStoresOf } from "../erasure/stores/unreadable-store.ts";
+import { usualStoresOf } from "../erasure/stores/store-items.ts";
 import { withoutCommonSpans } from "./common-spans.ts";
 
 export interface CopyPlan {
@@ -91,7 +91,7 @@ export function reworded(text: string): string {
 async function reportUnreadableStores({ port, request }: Erasure, chats: readonly Chat[]): Promise<void> {
   const plans = chats.flatMap((chat) => chat.plans);
   for (const store of usualStoresOf(request, plans).filter((each) => !port.mayReadWithin(each)))
-    await port.unrestricted().port.read(async (outlines) => {
+    await port.unrestricted().read(async (outlines) => {
       for await (const _ of outlines.contexts(store))
         return port.gaps.add(`the user's items need the scope read:${store}*`);
       return undefined;

@@ -6,13 +6,11 @@
 
 import { quote } from "../../../core/errors.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
-import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
 import { usersOfSpans } from "../../../readers/formats/otel/trace.ts";
-import { identify, type Identity, unlessDenied } from "../../../readers/members.ts";
-import { readTrace } from "../../../readers/read-context.ts";
+import { type Identity, unlessDenied } from "../../../readers/members.ts";
 import { type Chat, partsOf } from "../model/chat.ts";
 import { chatOfId } from "../subject/chats.ts";
-import type { KnownCopy, Part, Stay, UsersEntries } from "../model/parts.ts";
+import { contextsOf, type KnownCopy, type Part, type Stay } from "../model/parts.ts";
 import { rangesOf } from "../model/ranges.ts";
 import { takesRelated } from "../model/request.ts";
 import { usersIn } from "../model/conversation-users.ts";
@@ -20,6 +18,7 @@ import { copyGap } from "./known-copies.ts";
 import { findRelated, type Related } from "./related.ts";
 import type { Erasure } from "../model/port.ts";
 import { partsOfItem } from "../stores/store-items.ts";
+import { ownerOf, traceIn } from "../model/reads.ts";
 
 export class ChosenStays {
   /** Without the request's user and prefix: a chosen chat is erased as if its id were given. */
@@ -29,9 +28,10 @@ export class ChosenStays {
   readonly firstParts: Part[] = [];
   /** The rest of contexts that also have parts of a chat. They lead to that chat, so they are erased after it. */
   readonly lastParts: Part[] = [];
+  /** Those whom the chosen contexts name, perhaps with the request's user. */
+  readonly otherUsers: string[] = [];
   readonly #user: string | undefined;
   readonly #ownChats: readonly Chat[];
-  readonly #users = new Set<string>();
   readonly #stays = new Map<string, Stay>();
   /** The contexts that are erased whole, or chosen. */
   readonly #settled = new Set<string>();
@@ -73,35 +73,28 @@ export class ChosenStays {
     return this.#copies.filter(({ contextId }) => !this.#settled.has(contextId));
   }
 
-  get otherUsers(): string[] {
-    return [...this.#users].filter((user) => user !== this.#user);
-  }
-
   async #choose({ contextId, usersEntries }: Stay): Promise<void> {
     const { port } = this.erasure;
     this.#settled.add(contextId);
-    if (tracePrefixOf(contextId) !== undefined) return await this.#chooseTrace(contextId);
-    if (usersEntries !== undefined) return await this.#chooseEntries(contextId, usersEntries);
-    const apart = conversationSegmentOf(contextId);
-    const owner = await unlessDenied(port.read((outlines) => identify(outlines, contextId), { apart }));
+    if (tracePrefixOf(contextId) !== undefined) {
+      const { spans, logs, conversations } = await traceIn(port, contextId);
+      this.otherUsers.push(...usersOfSpans(spans), ...logs.flatMap(({ user }) => user ?? []));
+      return await this.#chooseWhole(contextId, conversations);
+    }
+    if (usersEntries !== undefined) {
+      const { keys, sequences } = usersEntries;
+      for (const key of keys) this.firstParts.push(...(await partsOfItem(port, contextId, key)));
+      if (sequences.size > 0) this.firstParts.push({ contextId, role: "logs", ranges: rangesOf(sequences) });
+      return;
+    }
+    const owner = await unlessDenied(ownerOf(port, contextId));
     if (owner?.id === contextId) return await this.#chooseChat(owner);
-    if (owner !== undefined) this.#addUsers(await usersIn(port, { ...owner, parts: [] }));
+    if (owner !== undefined) this.otherUsers.push(...(await usersIn(port, owner)));
     await this.#chooseWhole(contextId, owner === undefined ? [] : [owner.id]);
   }
 
-  async #chooseEntries(contextId: string, { keys, sequences }: UsersEntries): Promise<void> {
-    for (const key of keys) this.firstParts.push(...(await partsOfItem(this.erasure.port, contextId, key)));
-    if (sequences.size > 0) this.firstParts.push({ contextId, role: "logs", ranges: rangesOf(sequences) });
-  }
-
-  async #chooseTrace(contextId: string): Promise<void> {
-    const trace = await this.erasure.port.read((outlines) => readTrace(outlines, contextId));
-    this.#addUsers([...usersOfSpans(trace.spans), ...trace.logs.flatMap(({ user }) => user ?? [])]);
-    await this.#chooseWhole(contextId, trace.conversations);
-  }
-
   async #chooseWhole(contextId: string, conversations: readonly string[]): Promise<void> {
-    const planned = new Set(partsOf([...this.#ownChats, ...this.chats]).map((part) => part.contextId));
+    const planned = contextsOf(partsOf([...this.#ownChats, ...this.chats]));
     const entries = (await this.erasure.port.stateOf(contextId))?.size;
     const sharedWith = conversations.filter((id) => !planned.has(id));
     const parts = planned.has(contextId) ? this.lastParts : this.firstParts;
@@ -111,17 +104,15 @@ export class ChosenStays {
   /** Of a traced id that the user shares with others, it takes the user's turns. */
   async #chooseChat({ id, source }: Identity): Promise<void> {
     const { port, request } = this.erasure;
-    const traced = source === "otel" ? await usersIn(port, { id, source, parts: [] }) : [];
+    const traced = source === "otel" ? await usersIn(port, { id, source }) : [];
     const user = traced.length > 1 ? traced.find((each) => each === this.#user) : undefined;
-    const chat = await chatOfId({ ...this.erasure, request: { ...request, user } }, id, {
-      sparesOthers: true,
-    });
+    const ofUser = { ...this.erasure, request: { ...request, user } };
+    const chat = await chatOfId(ofUser, id, { sparesOthers: true });
     const plans = await Array.fromAsync(chat.plans, async (plan) => {
       // A mere fork names only the users of its original.
       if (this.#mereForks.has(plan.id)) return plan;
-      const users =
-        plan.sparedTurns === undefined ? await usersIn(this.erasure.port, plan) : (plan.otherUsers ?? []);
-      this.#addUsers(users);
+      const users = plan.sparedTurns === undefined ? await usersIn(port, plan) : (plan.otherUsers ?? []);
+      this.otherUsers.push(...users);
       return { ...plan, otherUsers: users.filter((user) => user !== this.#user) };
     });
     this.chats.push({ ...chat, plans });
@@ -139,9 +130,5 @@ export class ChosenStays {
 
   #settle(parts: readonly Part[]): void {
     for (const { contextId, ranges } of parts) if (ranges === undefined) this.#settled.add(contextId);
-  }
-
-  #addUsers(users: readonly string[]): void {
-    for (const user of users) this.#users.add(user);
   }
 }

@@ -49,11 +49,7 @@ type Original = Pick<Plan, "id" | "source">;
 export const sharesMessages = "shares messages with it, as a fork, an original or a copy";
 
 /** What a user's chat has from an older one that is not the user's, such as a template, is not known to be the user's. */
-export async function classifyForks(
-  port: ErasurePort,
-  plans: readonly Plan[],
-  isOfUser: boolean,
-): Promise<Forks> {
+export async function classifyForks(port: ErasurePort, plans: Original[], isOfUser: boolean): Promise<Forks> {
   const forks: Forks = { known: [], mere: [], all: await findForks(port, plans) };
   for (const plan of forks.all.size === 0 ? [] : plans) {
     const ids = [...(await findForks(port, [plan])).intersection(forks.all)];

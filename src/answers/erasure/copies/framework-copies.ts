@@ -4,7 +4,6 @@
  * @module
  */
 
-import { onContext } from "../../../record/access/scopes.ts";
 import { sha256Of } from "../../../adapters/text.ts";
 import { ledgerEntry } from "../../../client/entry.ts";
 import { partListOf } from "../../../client/value-calls.ts";
@@ -15,11 +14,15 @@ import type { Copies, EntrySelection } from "../../../readers/formats/format.ts"
 import { frameworkFormatOf, frameworks } from "../../../readers/formats/formats.ts";
 import { unlessDenied } from "../../../readers/members.ts";
 import { nameIn } from "../model/names.ts";
-import type { Part } from "../model/parts.ts";
+import { contextsOf, type Part } from "../model/parts.ts";
 import { rangesOf } from "../model/ranges.ts";
 import type { ErasurePort } from "../model/port.ts";
+import { mayRead } from "../model/reads.ts";
 
 export type CopyPort = Pick<ErasurePort, "gaps" | "may" | "scan" | "sequencesOf">;
+
+type Source = ConversationSource | undefined;
+type Members = readonly Part[];
 
 const agentSessionId = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
 const codexLogScope = "codex_otel.log_only";
@@ -28,12 +31,12 @@ const codexLogScope = "codex_otel.log_only";
 export async function copiesOf(
   port: CopyPort,
   id: string,
-  source: ConversationSource | undefined,
-  members: readonly Part[],
+  source: Source,
+  members: Members,
 ): Promise<Part[]> {
   const formats = source === undefined ? Object.values(frameworks) : [frameworkFormatOf(source)];
   const stored = formats.flatMap((format) => format?.copiesOf(id, nameIn(id)) ?? []);
-  const memberIds = new Set(members.map(({ contextId }) => contextId));
+  const memberIds = contextsOf(members);
   const parts: Part[] = [];
   for (const copies of [...stored, ...logsWithoutTrace(port, id, source, members)])
     for (const part of await selectedParts(port, copies.role, await selectionOf(copies))) {
@@ -46,26 +49,18 @@ export async function copiesOf(
 
 async function selectionOf({ selection, digest }: Copies): Promise<EntrySelection> {
   if (digest === undefined) return selection;
-  return {
-    ...selection,
-    where: { ...selection.where, [digest.field]: (await sha256Of(digest.text)).slice(0, 32) },
-  };
+  const value = (await sha256Of(digest.text)).slice(0, 32);
+  return { ...selection, where: { ...selection.where, [digest.field]: value } };
 }
 
 /**
  * The server stores a record that has only `session.id` with the service, and up to 0.5.0 also the events of coding agents. The others
  * must be gone before the user's id is.
  */
-function logsWithoutTrace(
-  port: CopyPort,
-  id: string,
-  source: ConversationSource | undefined,
-  members: readonly Part[],
-): Copies[] {
+function logsWithoutTrace(port: CopyPort, id: string, source: Source, members: Members): Copies[] {
   const serviceOf = (contextId: string): string => contextId.replace(/(?<=.)\/[^/]*$/, "");
   // An earlier erasure may have lacked the scope for the service.
-  const mayReadService = port.may(onContext("read", serviceOf(id)));
-  const isRepeated = members[0]?.isErased === true && mayReadService;
+  const isRepeated = members[0]?.isErased === true && mayRead(port, serviceOf(id));
   const name = nameIn(id);
   const mayBeOfAgent = agentSessionId.test(name);
   const mayHaveLogs =
@@ -91,11 +86,7 @@ export async function selectedParts(
     port.gaps.add(
       `no scope to read ${selection.context ?? `${selection.prefix}*`}, which may have copies; with that scope, erase the conversations again by their ids`,
     );
-  return Array.from(found ?? [], ([contextId, sequences]) => ({
-    contextId,
-    role,
-    ranges: rangesOf(sequences),
-  }));
+  return [...(found ?? [])].map(([contextId, own]) => ({ contextId, role, ranges: rangesOf(own) }));
 }
 
 async function sequencesByContext(port: CopyPort, selection: EntrySelection): Promise<Map<string, bigint[]>> {

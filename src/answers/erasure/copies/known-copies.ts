@@ -6,13 +6,14 @@
  */
 
 import { commandLine } from "../../../core/command-line.ts";
-import { onContext } from "../../../record/access/scopes.ts";
 import type { Plan } from "../model/chat.ts";
 import { hasEntry, type KnownCopy, type Part } from "../model/parts.ts";
 import type { Erasure, ErasurePort } from "../model/port.ts";
 import { keyOf, takesRelated } from "../model/request.ts";
 import { sharesMessages } from "./forks.ts";
 import type { Stays } from "./stays.ts";
+import { mayErase, mayRead } from "../model/reads.ts";
+import { folderOf } from "../model/names.ts";
 
 const contentsOfKind = { items: "items of the user", logs: "evaluations of the erased answers" };
 
@@ -25,7 +26,7 @@ export async function divideCopies(
 ): Promise<{ parts: Part[]; copies: KnownCopy[] }> {
   const { port, discloses = false } = erasure;
   const mayTake = ({ contextId }: { readonly contextId: string }): boolean =>
-    port.may(onContext("read", contextId)) && (discloses || port.may(onContext("erase", contextId)));
+    mayRead(port, contextId) && (discloses || mayErase(port, contextId));
   const [parts, copies] = [found.parts.filter(mayTake), [...found.forks]];
   for (const { contextId, role, ranges, entries = 1n } of found.parts.filter((part) => !mayTake(part)))
     for (const range of ranges ?? [{ from: 1n, to: entries }])
@@ -59,8 +60,7 @@ export async function rememberCopies(
   copies: readonly KnownCopy[],
 ): Promise<void> {
   const { port, request } = erasure;
-  const prefix =
-    request.user === undefined ? "" : (request.prefix ?? plans[0]?.id.replace(/[^/]*$/, "") ?? "");
+  const prefix = request.user === undefined ? "" : (request.prefix ?? folderOf(plans[0]?.id ?? ""));
   const remembered = copies.map((copy) => ({ ...copy, prefix }));
   for (const subject of keysOf(erasure, plans)) await port.copies.remember(subject, remembered);
 }
@@ -75,7 +75,7 @@ function keysOf({ request }: Erasure, plans: readonly Plan[]): Set<string> {
 
 /** Names no context that the caller may not read. */
 export function copyGap(port: ErasurePort, { contextId, kind }: KnownCopy): string {
-  if (!port.may(onContext("read", contextId))) {
+  if (!mayRead(port, contextId)) {
     const what = kind === "shared" ? "a fork with the same messages stays" : `${contentsOfKind[kind]} stay`;
     return `${what} where this token may not read; repeat the erasure with wider scopes`;
   }

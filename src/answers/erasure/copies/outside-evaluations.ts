@@ -41,11 +41,7 @@ export async function planOutsideEvaluations(
       await stays.addEntry("copy", contextId, "has evaluations that may be about its answers", { sequence });
     else found.getOrInsert(contextId, new Set()).add(sequence);
   }
-  return Array.from(found, ([contextId, sequences]) => ({
-    contextId,
-    role: "logs",
-    ranges: rangesOf(sequences),
-  }));
+  return Array.from(found, ([contextId, own]) => ({ contextId, role: "logs", ranges: rangesOf(own) }));
 }
 
 async function evaluationsOf(port: ErasurePort, parts: readonly Part[]): Promise<Evaluation[]> {

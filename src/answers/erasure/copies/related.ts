@@ -9,18 +9,17 @@ import { takesRelated } from "../model/request.ts";
 import { nameAdkUsers } from "../stores/adk-stays.ts";
 import { Application } from "../subject/application.ts";
 import { ChatUsers } from "./chat-users.ts";
-import type { Chat, Plan } from "../model/chat.ts";
+import { type Chat, partsOf, type Plan, plansOf } from "../model/chat.ts";
 import { feedbackPartsOf } from "../subject/feedback-parts.ts";
 import { classifyForks, sharesMessages } from "./forks.ts";
 import { divideCopies } from "./known-copies.ts";
 import { planOutsideEvaluations } from "./outside-evaluations.ts";
-import { type KnownCopy, type Part, type Stay, wholeContextsOf } from "../model/parts.ts";
+import { contextsOf, type KnownCopy, type Part, type Stay, wholeContextsOf } from "../model/parts.ts";
 import type { Erasure } from "../model/port.ts";
 import { SameIds } from "./same-ids.ts";
 import { Stays } from "./stays.ts";
-import { StoreItems } from "../stores/store-items.ts";
+import { planItems } from "../stores/store-items.ts";
 import { nameUnlinkedTraces } from "./traced-outside.ts";
-import { planItems } from "../stores/unreadable-store.ts";
 import { planUserRecords } from "./user-records.ts";
 import type { UserSearch } from "../subject/user-search.ts";
 import { lookUpLanes, mayErase, unlessFailed } from "../model/reads.ts";
@@ -46,17 +45,16 @@ const uncheckedText = "the search for copies has not reached all contexts; repea
 export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Promise<Related> {
   const { port, request } = erasure;
   const { user } = request;
-  const all = port.may(onAll("read")) ? port : port.unrestricted().port;
-  const plans = chats.flatMap((chat) => chat.plans);
+  const all = port.may(onAll("read")) ? port : port.unrestricted();
+  const plans = plansOf(chats);
   const planned = plans.flatMap((plan) => plan.parts);
   const erased = wholeContextsOf(planned);
   const ofChats = chats.flatMap((chat) => chat.stays);
   // Nobody should be led to erase an id that other people keep.
   const shared = plans.filter(({ sparedTurns }) => sparedTurns !== undefined).map(({ id }) => id);
   const stays = new Stays(erasure, [...erased, ...shared, ...ofChats.map(({ contextId }) => contextId)]);
-  const chatUsers = new ChatUsers(erasure.port);
-  const sameIds = new SameIds(erasure, chats, chatUsers);
-  const search = user === undefined ? undefined : searchOf(erasure, plans, { user, stays, chatUsers });
+  const search = user === undefined ? undefined : searchOf(erasure, chats, user, stays);
+  const sameIds = new SameIds(erasure, chats, search?.chatUsers ?? new ChatUsers(port));
 
   if (search) await nameUnlinkedTraces(erasure, chats, stays);
   const [, items, records, forks, quoters] = await lookUpLanes.all([
@@ -79,23 +77,19 @@ export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Pro
   if (quoters?.isComplete !== true) erasure.notices.add(unsearched.quotes);
 
   const alsoErased = wholeContextsOf(parts);
-  return {
-    parts,
-    copies,
-    mereForks:
-      takesRelated(request) && !erasure.discloses ? forks.mere.filter((id) => mayErase(port, id)) : [],
-    stays: [...ofChats, ...stays.all].filter(({ contextId }) => !alsoErased.has(contextId)),
-  };
+  const takesForks = takesRelated(request) && !erasure.discloses;
+  const mereForks = forks.mere.filter((id) => takesForks && mayErase(port, id));
+  const left = [...ofChats, ...stays.all].filter(({ contextId }) => !alsoErased.has(contextId));
+  return { parts, copies, mereForks, stays: left };
 }
 
 /** Returns only the user's items that the caller may erase, and only beside chats whose frameworks have stores. */
 export async function itemsOf(erasure: Erasure, chats: readonly Chat[]): Promise<Part[]> {
   const { port, request } = erasure;
-  const plans = chats.flatMap((chat) => chat.plans);
+  const plans = plansOf(chats);
   const hasStore = plans.some(({ source }) => source === "langgraph" || source === "adk");
   if (request.user === undefined || !hasStore || !takesRelated(request)) return [];
-  const given = { user: request.user, stays: new Stays(erasure, []), chatUsers: new ChatUsers(port) };
-  const parts = await new StoreItems(searchOf(erasure, plans, given), plans).plan();
+  const parts = await planItems(searchOf(erasure, chats, request.user, new Stays(erasure, [])), plans);
   return parts.filter((part) => mayErase(port, part.contextId));
 }
 
@@ -104,7 +98,7 @@ async function nameRepetitions(erasure: Erasure, plans: readonly Plan[], stays: 
   const { port, request, notices } = erasure;
   const whole = plans.filter(({ source, keepsTraces }) => source !== undefined && keepsTraces !== true);
   if (whole.length === 0) return;
-  const planned = new Set(plans.flatMap(({ parts }) => parts).map(({ contextId }) => contextId));
+  const planned = contextsOf(plans.flatMap(({ parts }) => parts));
   const duplicates = await unlessFailed(port, port.duplicatesOf(whole, request.user !== undefined));
   if (duplicates === undefined) notices.add(unsearched.duplicates);
   for (const id of duplicates?.difference(planned) ?? [])
@@ -115,25 +109,17 @@ async function nameRepetitions(erasure: Erasure, plans: readonly Plan[], stays: 
     await stays.add("certain", id, "names no conversation, and repeats a question of the chat at its time");
 }
 
-function searchOf(
-  erasure: Erasure,
-  plans: readonly Plan[],
-  given: Pick<UserSearch, "user" | "stays" | "chatUsers">,
-): UserSearch {
-  const application = new Application(erasure.request.prefix ?? "", plans);
-  const planned = Map.groupBy(
-    plans.flatMap((plan) => plan.parts),
-    ({ contextId }) => contextId,
-  );
-  return { ...erasure, ...given, application, planned };
+function searchOf(erasure: Erasure, chats: readonly Chat[], user: string, stays: Stays): UserSearch {
+  const application = new Application(erasure.request.prefix ?? "", plansOf(chats));
+  const planned = Map.groupBy(partsOf(chats), ({ contextId }) => contextId);
+  return { ...erasure, user, stays, chatUsers: new ChatUsers(erasure.port), application, planned };
 }
 
 async function recordPartsOf(search: UserSearch): Promise<Part[]> {
   const found = await planUserRecords(search);
   const parts = [...(await feedbackPartsOf(search.port, found, false)), ...found];
+  const sizeOf = async ({ contextId }: Part) => (await search.port.stateOf(contextId))?.size;
   return await Array.fromAsync(parts, async (part) =>
-    part.ranges === undefined
-      ? { ...part, entries: (await search.port.stateOf(part.contextId))?.size }
-      : part,
+    part.ranges ? part : { ...part, entries: await sizeOf(part) },
   );
 }

@@ -12,7 +12,7 @@ import { usersOfSpans } from "../../../readers/formats/otel/trace.ts";
 import { areApart, commonWords, prefixWordsOf } from "../../../readers/twins/prefixes.ts";
 import { looksRandom } from "../../../readers/twins/step-marks.ts";
 import { type ChatUsers, mayHaveContents } from "./chat-users.ts";
-import type { Chat, Plan } from "../model/chat.ts";
+import { type Chat, partsOf, type Plan, plansOf } from "../model/chat.ts";
 import { digestOf, usersOfLink } from "../model/chat-link.ts";
 import { wordsOfLabel } from "../stores/item-owner.ts";
 import { nameIn } from "../model/names.ts";
@@ -29,36 +29,33 @@ export class SameIds {
   readonly #erasure: Erasure;
   readonly #chats: readonly Chat[];
   readonly #users: ChatUsers;
-  /** By their names. */
-  readonly #plans: ReadonlyMap<string, readonly Plan[]>;
+  readonly #plans: readonly Plan[];
+  readonly #byName: ReadonlyMap<string, readonly Plan[]>;
   #ownUsers: Promise<Set<string>> | undefined;
 
   constructor(erasure: Erasure, chats: readonly Chat[], users: ChatUsers) {
     this.#erasure = erasure;
     this.#chats = chats;
     this.#users = users;
-    this.#plans = Map.groupBy(
-      chats.flatMap(({ plans }) => plans),
-      ({ id }) => nameIn(id),
-    );
+    this.#plans = plansOf(chats);
+    this.#byName = Map.groupBy(this.#plans, ({ id }) => nameIn(id));
   }
 
   async nameContexts(stays: Stays): Promise<void> {
     const { port } = this.#erasure;
-    const labels = new Set([...this.#plans.values()].flat().map(({ id }) => conversationSegmentOf(id)));
+    const labels = new Set(this.#plans.map(({ id }) => conversationSegmentOf(id)));
     if (labels.size === 0) return;
     const near = new Set<string>();
     for await (const contextId of port.labelled([...labels])) {
-      if (stays.isSettled(contextId) || !this.#plans.has(nameIn(contextId))) continue;
+      if (stays.isSettled(contextId) || !this.#byName.has(nameIn(contextId))) continue;
       if (stays.isChosen(contextId) || this.#isNear(contextId)) near.add(contextId);
     }
     for (const contextId of near) {
       if (stays.isCut("copy")) return;
-      if (
+      const isNamed =
         stays.isChosen(contextId) ||
-        (!(await this.#isOthers(contextId)) && (await mayHaveContents(port, contextId)))
-      )
-        await stays.add("copy", contextId, "has the same id");
+        (!(await this.#isOthers(contextId)) && (await mayHaveContents(port, contextId)));
+      if (isNamed) await stays.add("copy", contextId, "has the same id");
     }
     await this.#nameCombinedIds(stays);
   }
@@ -66,15 +63,14 @@ export class SameIds {
   /** A trace whose pointers have expired leads to no stored chat. The list has it as a conversation of its own. */
   async noteLoneTraces(): Promise<void> {
     const { port, request, notices } = this.#erasure;
-    if ([...this.#plans.values()].flat().every(({ source }) => source === "otel")) return;
+    if (this.#plans.every(({ source }) => source === "otel")) return;
     for (const prefix of foldersOf(request.prefix ?? "").map((folder) => `${folder}otel/traces/`)) {
       if (!port.mayReadWithin(prefix)) continue;
-      const owners: string[] = [];
-      for (const traceId of await this.#loneTracesIn(prefix)) {
-        const owner = await this.#ownerOf(traceId);
-        if (owner !== undefined) owners.push(owner);
-      }
-      if (owners.length > 0 && !(await port.countWithoutUser(prefix))) continue;
+      const traces = await this.#loneTracesIn(prefix);
+      const owners = (await Array.fromAsync(traces, (id) => this.#ownerOf(id))).filter(
+        (id) => id !== undefined,
+      );
+      if (owners.length > 0 && !(await port.countWithoutUser(prefix, "exact"))?.count) continue;
       for (const [id, { length }] of Map.groupBy(owners, (owner) => owner))
         notices.add(
           `traces in ${prefix} that have the id of an erased chat and name no user stay: ${length}; if they are that chat's, erase the conversation ${id}`,
@@ -83,10 +79,9 @@ export class SameIds {
   }
 
   async #nameCombinedIds(stays: Stays): Promise<void> {
-    const stored = [...this.#plans.values()].flat().filter(({ source }) => source !== "otel");
-    for (const id of await conversationsCombining(this.#erasure, [
-      ...new Set(stored.map((plan) => nameIn(plan.id))),
-    ])) {
+    const stored = this.#plans.filter(({ source }) => source !== "otel");
+    const names = new Set(stored.map((plan) => nameIn(plan.id)));
+    for (const id of await conversationsCombining(this.#erasure, [...names])) {
       const parts = nameIn(id).split(":");
       const isNear = (plan: Plan): boolean =>
         parts.includes(nameIn(plan.id)) && (looksRandom(nameIn(plan.id)) || mayShareTenant(plan.id, id));
@@ -100,11 +95,10 @@ export class SameIds {
   }
 
   async #loneTracesIn(prefix: string): Promise<Set<string>> {
-    const names = [...this.#plans.keys()];
+    const names = [...this.#byName.keys()];
     const traces = await contextsWithAny(this.#erasure.port, { prefix }, ["span.conversation"], names);
-    const plans = [...this.#plans.values()].flat();
-    for (const { contextId } of plans.flatMap(({ parts }) => parts)) traces.delete(contextId);
-    for (const { id } of plans)
+    for (const { contextId } of partsOf(this.#chats)) traces.delete(contextId);
+    for (const { id } of this.#plans)
       if (traces.size > 0)
         for (const member of (await this.#users.rowsNamed(id)).keys()) traces.delete(member);
     return traces;
@@ -114,23 +108,19 @@ export class SameIds {
   async #ownerOf(traceId: string): Promise<string | undefined> {
     const trace = await traceIn(this.#erasure.port, traceId);
     return trace.conversations.find((id) => {
-      const plans = this.#plans.get(nameIn(id)) ?? [];
+      const plans = this.#byName.get(nameIn(id)) ?? [];
       const words = prefixWordsOf({ id, source: "otel" });
-      return (
-        plans.some(
-          ({ id: main, source }) =>
-            source !== "otel" && !areApart(prefixWordsOf({ id: main, source }), words),
-        ) &&
-        plans.every((plan) => plan.id !== id) &&
-        usersOfSpans(spansOfConversation(id, [trace])).length === 0
-      );
+      const isNear = (plan: Plan): boolean =>
+        plan.source !== "otel" && !areApart(prefixWordsOf({ id: plan.id, source: plan.source }), words);
+      const hasUsers = usersOfSpans(spansOfConversation(id, [trace])).length > 0;
+      return plans.some(isNear) && plans.every((plan) => plan.id !== id) && !hasUsers;
     });
   }
 
   #isNear(contextId: string): boolean {
     const { prefix } = this.#erasure.request;
     const name = nameIn(contextId);
-    const plans = this.#plans.get(name) ?? [];
+    const plans = this.#byName.get(name) ?? [];
     if (looksRandom(name) || (prefix !== undefined && contextId.startsWith(prefix))) return true;
     return plans.some(({ id }) => mayShareTenant(id, contextId));
   }
@@ -154,8 +144,7 @@ export class SameIds {
     const { port, request } = this.#erasure;
     if (request.user !== undefined) return new Set([digestOf(request.user)]);
     const own = new Set(this.#chats.flatMap(({ links }) => links.flatMap((link) => [...usersOfLink(link)])));
-    for (const plan of this.#chats.flatMap(({ plans }) => plans))
-      for (const user of await usersIn(port, plan)) own.add(digestOf(user));
+    for (const plan of this.#plans) for (const user of await usersIn(port, plan)) own.add(digestOf(user));
     return own;
   }
 }
@@ -176,10 +165,7 @@ function tenantOf(id: string): string {
 }
 
 /** Returns the conversations of the traces in which an attribute of a combined id has one of the values. */
-async function conversationsCombining(
-  { port, notices }: Erasure,
-  values: readonly string[],
-): Promise<Set<string>> {
+async function conversationsCombining({ port, notices }: Erasure, values: string[]): Promise<Set<string>> {
   const combinations = rowsIn(await port.attributeNames())
     .flatMap(({ groupings }) => groupings.map(({ conversation }) => attributesOfConversation(conversation)))
     .filter(({ length }) => length > 1);

@@ -16,14 +16,19 @@ const kinds = {
   copy: { limit: 100, text: "that may be copies" },
 } as const;
 
+export const mayHoldUserData = "may hold data of the user";
+
 export type StayKind = keyof typeof kinds;
+
+type PartialStay = UsersEntries & { readonly reasons: Set<string> };
+type EntryName = { readonly key: string } | { readonly sequence: bigint };
 
 export class Stays {
   readonly #erasure: Erasure;
   readonly #settled: Set<string>;
   readonly #chosen: ReadonlySet<string>;
   readonly #named: Record<StayKind, Stay[]> = { certain: [], doubtful: [], copy: [] };
-  readonly #partial = new Map<string, UsersEntries & { readonly reasons: Set<string> }>();
+  readonly #partial = new Map<string, PartialStay>();
   readonly #cut = new Set<StayKind>();
 
   /** `settled` has the contexts that are erased whole, or named already. */
@@ -59,7 +64,7 @@ export class Stays {
   }
 
   /** A context is named once, and only if it has entries that the caller may read. It may be called during a scan. */
-  async add(kind: StayKind, contextId: string, why: string): Promise<void> {
+  async add(kind: StayKind, contextId: string, why: string, partial?: PartialStay): Promise<void> {
     const { port, notices } = this.#erasure;
     if (this.isSettled(contextId) || this.isCut(kind)) return;
     const state = await unlessDenied(port.stateOf(contextId));
@@ -69,6 +74,7 @@ export class Stays {
     if (this.#named[kind].length < limit) {
       this.#named[kind].push({ contextId, why });
       this.#settled.add(contextId);
+      if (partial !== undefined) this.#partial.set(contextId, partial);
     } else {
       this.#cut.add(kind);
       notices.add(`only the first ${limit} contexts ${text} are named; more stay`);
@@ -76,17 +82,8 @@ export class Stays {
   }
 
   /** Like `add`, for one item or one record in a context that also has those of others. */
-  async addEntry(
-    kind: StayKind,
-    contextId: string,
-    why: string,
-    entry: { readonly key: string } | { readonly sequence: bigint },
-  ): Promise<void> {
-    if (!this.#settled.has(contextId)) {
-      await this.add(kind, contextId, why);
-      if (this.#settled.has(contextId))
-        this.#partial.set(contextId, { reasons: new Set(), keys: new Set(), sequences: new Set() });
-    }
+  async addEntry(kind: StayKind, contextId: string, why: string, entry: EntryName): Promise<void> {
+    await this.add(kind, contextId, why, { reasons: new Set(), keys: new Set(), sequences: new Set() });
     const partial = this.#partial.get(contextId);
     partial?.reasons.add(why);
     if ("key" in entry) partial?.keys.add(entry.key);

@@ -6,16 +6,17 @@
 
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import type { Trace } from "../../../readers/formats/otel/trace.ts";
-import { readTrace } from "../../../readers/read-context.ts";
 import { chatNameOf } from "../../../readers/twins/chat-name.ts";
 import { areApart, prefixWordsOf } from "../../../readers/twins/prefixes.ts";
-import type { Chat } from "../model/chat.ts";
+import { type Chat, partsOf, plansOf } from "../model/chat.ts";
 import { haveOneTenant } from "../links/namesakes.ts";
 import { isTraced } from "../model/chat-link.ts";
-import { type Part, wholeContextsOf } from "../model/parts.ts";
+import { contextsOf, type Part, wholeContextsOf } from "../model/parts.ts";
 import type { Erasure } from "../model/port.ts";
 import type { Stays } from "./stays.ts";
 import { conversationsOfUser, servicesNaming } from "../subject/traces-without-pointers.ts";
+import { traceIn } from "../model/reads.ts";
+import { folderOf } from "../model/names.ts";
 
 const why = "names the user and the id of an erased chat, but no pointer links it to that chat";
 
@@ -26,25 +27,21 @@ export async function nameUnlinkedTraces(
   stays: Stays,
 ): Promise<void> {
   const { port, request, tracedOutside = [] } = erasure;
-  const plans = chats.flatMap((chat) => chat.plans);
-  const planned = new Set(plans.flatMap(({ parts }) => parts).map(({ contextId }) => contextId));
-  const stored = Map.groupBy(
-    plans.filter((plan) => !isTraced(plan)),
-    ({ id }) => chatNameOf(id),
-  );
-  const hasStoredChat = ({ id }: { readonly id: string }): boolean =>
-    (stored.get(chatNameOf(id)) ?? []).some(
-      (plan) =>
-        !areApart(prefixWordsOf({ id: plan.id, source: plan.source }), prefixWordsOf({ id, source: "otel" })),
+  const planned = contextsOf(partsOf(chats));
+  const stored = plansOf(chats).filter((plan) => !isTraced(plan));
+  const byName = Map.groupBy(stored, ({ id }) => chatNameOf(id));
+  const hasStoredChat = (traced: string): boolean =>
+    (byName.get(chatNameOf(traced)) ?? []).some(
+      ({ id, source }) =>
+        !areApart(prefixWordsOf({ id, source }), prefixWordsOf({ id: traced, source: "otel" })),
     );
   for (const contextId of tracedOutside) {
     // A repetition no longer has the stored chat.
     const isChosen = stays.isChosen(contextId);
     if (tracePrefixOf(contextId) === undefined || planned.has(contextId)) continue;
-    if (stored.size === 0 && !isChosen) continue;
-    const trace = await port.read((outlines) => readTrace(outlines, contextId));
-    const own = conversationsOfUser(trace, { user: request.user });
-    if (own.some((each) => isChosen || hasStoredChat(each))) await stays.add("certain", contextId, why);
+    if (stored.length === 0 && !isChosen) continue;
+    const own = conversationsOfUser(await traceIn(port, contextId), { user: request.user });
+    if (own.some(({ id }) => isChosen || hasStoredChat(id))) await stays.add("certain", contextId, why);
   }
 }
 
@@ -54,17 +51,15 @@ export async function noteTracedOutside(
   chats: readonly Chat[],
   otherParts: readonly Part[],
 ): Promise<void> {
-  const plans = chats.flatMap((chat) => chat.plans);
-  const parts = [...plans.flatMap((plan) => plan.parts), ...otherParts];
-  const touched = new Set(parts.map(({ contextId }) => contextId));
-  const taken = new Set([...plans.map(({ id }) => id), ...wholeContextsOf(parts)]);
+  const parts = [...partsOf(chats), ...otherParts];
+  const touched = contextsOf(parts);
+  const taken = new Set([...plansOf(chats).map(({ id }) => id), ...wholeContextsOf(parts)]);
   for (const id of tracedOutside.difference(taken)) {
-    const trace =
-      tracePrefixOf(id) === undefined ? undefined : await port.read((outlines) => readTrace(outlines, id));
+    const trace = tracePrefixOf(id) === undefined ? undefined : await traceIn(port, id);
     // Without a conversation, the planned records are the user's.
     if (trace?.conversations.length === 0 && touched.has(id)) continue;
     const ids = trace === undefined ? [id] : placesOf(trace, user).filter((each) => !taken.has(each));
-    for (const folder of ids.map((each) => each.replace(/[^/]*$/, "")))
+    for (const folder of ids.map(folderOf))
       if (haveOneTenant({ id: prefix, source: undefined }, { id: folder, source: "otel" }))
         notices.add(
           `traced conversations in ${folder} name this user too, and stay: they lack the prefix; repeat the call with the prefix ${folder}`,

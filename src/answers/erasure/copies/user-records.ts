@@ -10,20 +10,27 @@ import { conversationNameOf } from "../../../readers/formats/otel/own-dialect.ts
 import { sequencesOf } from "../../../readers/formats/otel/trace-reader.ts";
 import type { PlacedRecord, Span, Trace } from "../../../readers/formats/otel/trace.ts";
 import { unlessDenied } from "../../../readers/members.ts";
-import { DoubtfulRecords } from "./doubtful-records.ts";
 import { hasEntry, type Part } from "../model/parts.ts";
 import { rangesOf } from "../model/ranges.ts";
 import { mayErase, traceIn } from "../model/reads.ts";
 import { leavesUsersWords } from "../shared-ids/leftovers.ts";
 import { nameConversationsBeside, reportUnlistedConversations } from "../subject/traces-without-pointers.ts";
 import { hasRoom, listedTraces, recordNaming, type UserSearch } from "../subject/user-search.ts";
+import { folderOf } from "../model/names.ts";
+import { isTraced } from "../model/chat-link.ts";
+
+/** The folders of services, by context. */
+type Services = Map<string, Set<string>>;
+
+/** The records with the user's id in a service that may serve several tenants. `chat` is the context that leads to their chat. */
+type DoubtfulRecords = Readonly<Record<"contextId" | "folder" | "chat", string> & { sequences: bigint[] }>;
 
 const outerSpanText =
   "a span that names the user above a conversation in a shared trace stays, because that conversation is not erased";
 
 export async function planUserRecords(search: UserSearch): Promise<Part[]> {
   const { port, request, stays } = search;
-  const services = new Map<string, Set<string>>();
+  const services: Services = new Map();
   const found = await findRecords(search, services);
   for (const contextId of (await unlessDenied(loneTraces(search))) ?? []) found.getOrInsert(contextId, []);
   const parts: Part[] = [];
@@ -45,26 +52,23 @@ export async function planUserRecords(search: UserSearch): Promise<Part[]> {
 }
 
 /** Returns the sequences of the application's records that name the user and are not planned, by context. It adds their folders to `services`. */
-async function findRecords(
-  search: UserSearch,
-  services: Map<string, Set<string>>,
-): Promise<Map<string, bigint[]>> {
-  const { port, user, application, stays } = search;
+async function findRecords(search: UserSearch, services: Services): Promise<Map<string, bigint[]>> {
+  const { port, user, request, application, stays } = search;
   const found = new Map<string, bigint[]>();
-  const doubtful = new DoubtfulRecords(search);
+  const doubtful = new Map<string, DoubtfulRecords>();
   for await (const { contextId, entry } of port.recordsOf(user)) {
     if (isPlanned(search, contextId, entry.sequence)) continue;
     const record = await recordNaming(port, user, { contextId, entry });
     if (record === undefined) continue;
     const service = serviceSegmentOf(segmentStartOf(record.resourceAttributes["service.name"]));
-    const folder = folderOf(contextId, service);
-    const belonging = contextId.startsWith(search.request.prefix ?? "")
-      ? "own"
-      : application.ofService(folder);
+    const folder = serviceFolderOf(contextId, service);
+    const belonging = contextId.startsWith(request.prefix ?? "") ? "own" : application.ofService(folder);
     if (belonging === "other") continue;
     const named = segmentStartOf(conversationNameOf(record));
     if (belonging === "doubtful") {
-      doubtful.add({ contextId, folder, named }, entry.sequence);
+      const chat = named === undefined ? contextId : folder + named;
+      const records = { contextId, folder, chat, sequences: [] };
+      doubtful.getOrInsert(JSON.stringify(records), records).sequences.push(entry.sequence);
     } else if (found.has(contextId) || hasRoom(search, found.size)) {
       found.getOrInsert(contextId, []).push(entry.sequence);
       services.getOrInsert(contextId, new Set()).add(folder);
@@ -74,8 +78,21 @@ async function findRecords(
         await stays.add("doubtful", folder + named, "is named in a record of the user");
     }
   }
-  await doubtful.name();
+  for (const records of doubtful.values()) await nameDoubtful(search, records);
   return found;
+}
+
+/** Those of a chat that another tenant has stored are that tenant's user's, and are not named. */
+async function nameDoubtful(
+  { application, chatUsers, stays }: UserSearch,
+  records: DoubtfulRecords,
+): Promise<void> {
+  const { contextId, folder, chat, sequences } = records;
+  if (stays.isCut("doubtful") && !stays.isSettled(contextId)) return;
+  const stored = (await chatUsers.conversationsOf(chat)).find((each) => !isTraced(each));
+  if (stored && application.ofService(folderOf(stored.id)) === "other" && !stays.isChosen(contextId)) return;
+  const why = `has records with the user's id that may be another application's; the prefix ${folder} erases them`;
+  for (const sequence of sequences) await stays.addEntry("doubtful", contextId, why, { sequence });
 }
 
 /** The list has a trace without a conversation outside its service's prefix. It also knows the users of very large spans. */
@@ -99,7 +116,7 @@ async function partsOfTrace(search: UserSearch, contextId: string): Promise<Part
   const isInPrefix = contextId.startsWith(request.prefix ?? "");
   const namesUser = (record: PlacedRecord): boolean =>
     record.user === user &&
-    (isInPrefix || application.ofService(folderOf(contextId, record.service)) === "own");
+    (isInPrefix || application.ofService(serviceFolderOf(contextId, record.service)) === "own");
   const links = linksToConversations(spans, user);
   const isInPlan = ({ sequence }: PlacedRecord): boolean => isPlanned(search, contextId, sequence);
   const own = recordsOfUser(trace, user, namesUser, links);
@@ -116,12 +133,8 @@ async function partsOfTrace(search: UserSearch, contextId: string): Promise<Part
     rest.length === 0 || (spans.some(namesUser) && rest.every((record) => record.user === undefined));
   const isWhole = own.length > 0 && isUsers && conversations.length === 0;
   const parts: Part[] = isWhole ? [{ contextId, role: "trace", ...state }] : partsOf(own);
-  if (
-    !isWhole &&
-    own.length > 0 &&
-    conversations.length === 0 &&
-    (await leavesUsersWords(search, contextId, parts))
-  )
+  const isInPart = !isWhole && own.length > 0 && conversations.length === 0;
+  if (isInPart && (await leavesUsersWords(search, contextId, parts)))
     await search.stays.add("doubtful", contextId, "has the user's words in spans that do not name the user");
   if (!rest.some(namesUser)) return parts;
 
@@ -160,7 +173,7 @@ function recordsOfUser(
     if (isOwn) own.add(span);
   }
   const inConversations = new Set(
-    spans.flatMap((span) => (span.conversation === undefined ? [] : span.logs)),
+    spans.flatMap(({ conversation, logs }) => (conversation === undefined ? [] : logs)),
   );
   return [
     ...[...own.difference(links)].toReversed().flatMap((span) => [...span.logs.filter(inherits), span]),
@@ -186,10 +199,10 @@ function withAncestors(spans: readonly Span[], isWanted: (span: Span) => boolean
 }
 
 /** Returns the folder of a service's conversations. A record lies in a trace, in the service's context, or in that folder. */
-function folderOf(contextId: string, service: string): string {
+function serviceFolderOf(contextId: string, service: string): string {
   const prefix = tracePrefixOf(contextId);
   if (prefix !== undefined) return `${prefix}${service}/`;
-  const parent = contextId.replace(/[^/]*$/, "");
+  const parent = folderOf(contextId);
   return parent.endsWith(`${service}/`) && contextId !== parent + service ? parent : `${contextId}/`;
 }
 

@@ -11,7 +11,11 @@ import type { SequenceRange } from "../../../indexes/derived/segments.ts";
 import type { CallerIndex, IndexConditions, Located, OrderSpan } from "../../../indexes/search/index-port.ts";
 import { type ContextPart, isInPart } from "../../../indexes/search/selection.ts";
 import { EntryPass, type PassParts } from "./pass.ts";
-import { type RawTest, testOfValues } from "./raw-words.ts";
+import { type RawTest, testOfFilters, testOfValues } from "./raw-words.ts";
+import { type NameTable, rowsIn } from "../../../core/attribute-names.ts";
+import { equalityTerms, overflowTerm } from "../../../indexes/search/documents/terms.ts";
+import { personAttributes } from "../../../readers/formats/otel/coding-agents/person.ts";
+import { namesOf } from "../../../readers/formats/otel/dialects.ts";
 
 /** The entries that the index lacks, as of the last look-up. */
 interface Tail {
@@ -19,18 +23,19 @@ interface Tail {
   readonly ranges: ReadonlyMap<string, SequenceRange>;
 }
 
+export const recordKeys = ["span", "log"];
 /** A context with more ranges has many matches, which the look-up reads in fewer calls than the pass. */
 const narrowedRangesMax = 16;
 
 export class NewEntries {
+  readonly parts: PassParts;
   readonly #index: CallerIndex;
-  readonly #parts: PassParts;
   #pass: EntryPass;
   #tail: Tail | undefined;
 
   constructor(index: CallerIndex, parts: PassParts) {
     this.#index = index;
-    this.#parts = parts;
+    this.parts = parts;
     this.#pass = new EntryPass(parts);
   }
 
@@ -41,6 +46,39 @@ export class NewEntries {
       locate: async (contexts, conditions, signal) =>
         (test && (await this.#locateApart(contexts, conditions, test, signal))) ??
         (await this.#locateTogether(contexts, conditions, test, signal)),
+    };
+  }
+
+  /** Returns the index for a scan of the records that may name a user. Any of many attributes may do so, which no filter of a scan can say. */
+  indexOfRecords(user: string, names: NameTable): CallerIndex | undefined {
+    const quoted = JSON.stringify(user);
+    const terms = new Set<string>();
+    const ownNames = rowsIn(names).flatMap((row) => row.names.user ?? []);
+    // The index has no positions in lists.
+    if (ownNames.some((name) => /\.\d+(?:\.|$)/.test(name))) return undefined;
+    for (const name of new Set([
+      ...ownNames,
+      ...namesOf("user"),
+      ...namesOf("pseudonym"),
+      ...personAttributes,
+    ]))
+      for (const field of [`json.attributes.${name}`, `json.resource.attributes.${name}`]) {
+        // Some tracers write the value as JSON.
+        const ofField = equalityTerms({ field, values: [user, quoted] });
+        if (ofField === undefined) return undefined;
+        for (const term of ofField) terms.add(term);
+      }
+    // Most spans of long chats have more fields than the index takes. The catalog knows their users, so only such log records are read.
+    const exact = [...terms].filter((term) => term !== overflowTerm);
+    const required = [[...terms], [...exact, ...(equalityTerms({ field: "key", values: ["log"] }) ?? [])]];
+    const filters = [
+      { field: "key", values: recordKeys },
+      { field: "json.attributes", values: [user] },
+    ];
+    const index = this.indexFor(testOfFilters(filters));
+    return {
+      ...index,
+      locate: (part, conditions, signal) => index.locate(part, { ...conditions, required }, signal),
     };
   }
 
@@ -78,7 +116,7 @@ export class NewEntries {
     if (found === undefined) return undefined;
     const { ranges, patterns, appended, span, continues } = found;
     const isReplaced = known !== undefined && (known.span.order !== span.order || known.span.end > span.end);
-    if (isReplaced || (!continues && this.#pass.isFull)) this.#pass = new EntryPass(this.#parts);
+    if (isReplaced || (!continues && this.#pass.isFull)) this.#pass = new EntryPass(this.parts);
     const tail = { span, ranges: joined(continues ? known?.ranges : undefined, appended) };
     this.#tail = tail;
     const isSelected = ({ contextId }: SequenceRange): boolean =>

@@ -23,6 +23,8 @@ import { getDefaults, type LedgerApi } from "../../../record/ledger/ledger-api.t
 import { inLanes } from "../../../system/in-lanes.ts";
 import { type RawTest, RawWords } from "./raw-words.ts";
 import { SerialQueue } from "../../../system/tasks/serial.ts";
+import type { IndexAnswer, IndexConditions } from "../../../indexes/search/index-port.ts";
+import type { ContextPart } from "../../../indexes/search/selection.ts";
 
 export interface PassParts {
   /** With the rights of the caller. */
@@ -31,6 +33,8 @@ export interface PassParts {
   readonly signal: AbortSignal;
   readonly pause: () => Promise<void> | undefined;
   readonly attributeNames: () => Promise<NameTable>;
+  /** Has the new entries indexed, and returns the newest that may meet the conditions. */
+  readonly newest: (part: ContextPart, conditions: IndexConditions, limit: number) => Promise<IndexAnswer>;
 }
 
 interface Page extends SequenceRange {

@@ -18,7 +18,9 @@ import type { Plan } from "../model/chat.ts";
 import { folderOf } from "../model/names.ts";
 import type { ErasurePort } from "../model/port.ts";
 import { traceIn } from "../model/reads.ts";
-import { contextsWithPhrases, type PhraseParts, type PhraseQuery } from "./phrases.ts";
+import { contextsWithPhrases, type PhraseQuery } from "./phrases.ts";
+import type { NewEntries } from "./new-entries.ts";
+import type { TraceNarrowing } from "../../../indexes/catalog/catalog-port.ts";
 
 /** The first words of a user's message, and the arrival of its trace. */
 interface Question {
@@ -47,29 +49,25 @@ export const questionsTask: ReadingTask<string, Promise<Question[]>> = {
 export async function straysOf(
   port: ErasurePort,
   call: ConversationCall,
-  parts: PhraseParts,
+  newEntries: NewEntries,
   plans: readonly Plan[],
 ): Promise<string[]> {
   const seen = new Set(plans.flatMap((plan) => plan.parts).map(({ contextId }) => contextId));
+  const unrelatedAmong = (ids: readonly string[]): Promise<Set<string>> => newEntries.unrelatedAmong(ids, []);
   const leftOutAmong = async (ids: readonly string[]): Promise<Set<string>> =>
-    seen.union(
-      await parts.newEntries.unrelatedAmong(
-        ids.filter((id) => !seen.has(id)),
-        [],
-      ),
-    );
+    seen.union(await unrelatedAmong(ids.filter((id) => !seen.has(id))));
   const traced = plans.filter(({ source, keepsTraces }) => source === "otel" && keepsTraces !== true);
   const strays: string[] = [];
   for (const [service, ofService] of Map.groupBy(traced, ({ id }) => folderOf(id))) {
     const prefix = service.replace(/[^/]+\/$/, "traces/");
-    let probes = (await mayHaveLoneTraces(call, parts, prefix)) ? probesMax : 0;
+    let probes = (await mayHaveLoneTraces(call, prefix, { ids: [], unrelatedAmong })) ? probesMax : 0;
     for (const { id } of ofService) {
       const questions = probes > 0 ? await questionsOf(call, id) : [];
       if (questions.length === 0) probes -= 1;
       for (const question of questions) {
         if (probes-- <= 0) break;
         const query = { ...queryOf(question, prefix), leftOutAmong };
-        for (const contextId of (await contextsWithPhrases(parts, query)).contextIds) {
+        for (const contextId of (await contextsWithPhrases(newEntries, query)).contextIds) {
           seen.add(contextId);
           const { conversations, spans } = await traceIn(port, contextId);
           if (conversations.length > 0 || spans.some(({ user }) => user !== undefined)) continue;
@@ -85,14 +83,10 @@ export async function straysOf(
 /** False if every trace with the prefix names a conversation. Phrases cost much more than this question. */
 async function mayHaveLoneTraces(
   call: ConversationCall,
-  parts: PhraseParts,
   prefix: string,
+  traces: TraceNarrowing,
 ): Promise<boolean> {
   using reader = new ScanReader(call);
-  const traces = {
-    ids: [],
-    unrelatedAmong: (ids: readonly string[]) => parts.newEntries.unrelatedAmong(ids, []),
-  };
   const request = { prefix, by: "main", traces, waitMs: catalogWaitMs, onBacklog: "read-entries" } as const;
   const { view } = await openRows({ ...reader.slot.reading, ledger: call.ledger }, call.catalog, request);
   for await (const page of view?.pages({ order: "id", limit: 1 }) ?? []) if (page.length > 0) return true;
@@ -106,15 +100,8 @@ async function questionsOf(call: ConversationCall, id: string): Promise<Question
 
 function queryOf({ phrase, atNs }: Question, prefix: string): Omit<PhraseQuery, "leftOutAmong"> {
   const [sinceNs, untilNs] = [atNs - nearNs, atNs + nearNs];
-  const contexts = { id: prefix, isPrefix: true };
-  const matcher = new Matcher({
-    contexts,
-    text: `"${phrase}"`,
-    filters: [],
-    sinceNs,
-    untilNs,
-    timeField: "",
-  });
+  const selection = { contexts: { id: prefix, isPrefix: true }, filters: [], timeField: "" };
+  const matcher = new Matcher({ ...selection, text: `"${phrase}"`, sinceNs, untilNs });
   const [fromMs, throughMs] = [sinceNs, untilNs].map((ns) => Number(ns / 1_000_000n));
   return { prefix, fromMs, throughMs, phrases: [phrase], matches: (entry) => matcher.matches(entry) };
 }

@@ -65,10 +65,8 @@ export interface Plan extends Start {
   readonly otherUsers?: readonly string[];
   /** True if `takes` has refused a trace. The contexts that list the traces then stay too. */
   readonly keepsTraces?: boolean;
-  readonly stayingDelegates?: readonly Stay[];
-  readonly stayingFeedback?: readonly Stay[];
-  /** The conversations to which a regrouping has moved its traces. */
-  readonly successors?: readonly Stay[];
+  /** Its delegates, feedback and regrouped traces that may also be those of others. */
+  readonly stays?: readonly Stay[];
   /** Set if other people's turns are to be spared. */
   readonly person?: Person;
   /** The number of traces, and parts of traces, that stay because they are other people's. Missing if there are none. */
@@ -80,6 +78,10 @@ export interface Plan extends Start {
   readonly doubtfulRefused?: readonly Stay[];
 }
 
+export function plansOf(chats: readonly Chat[]): Plan[] {
+  return chats.flatMap(({ plans }) => plans);
+}
+
 export function partsOf(chats: readonly Chat[]): Part[] {
-  return chats.flatMap(({ plans }) => plans.flatMap(({ parts }) => parts));
+  return plansOf(chats).flatMap(({ parts }) => parts);
 }

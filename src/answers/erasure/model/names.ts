@@ -13,3 +13,15 @@ export function nameIn(contextId: string): string {
 export function folderOf(contextId: string): string {
   return contextId.slice(0, contextId.lastIndexOf("/") + 1);
 }
+
+/** Names the first five for a message, and counts the rest. */
+export function someOf(names: readonly string[], separator = ", "): string {
+  const distinct = [...new Set(names)];
+  return (
+    distinct.slice(0, 5).join(separator) + (distinct.length > 5 ? ` and ${distinct.length - 5} more` : "")
+  );
+}
+
+export function overlap(prefix: string, other: string): boolean {
+  return prefix.startsWith(other) || other.startsWith(prefix);
+}

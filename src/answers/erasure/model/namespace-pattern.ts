@@ -33,6 +33,12 @@ export interface DeclaredPlace {
 const anyLabel = "*";
 const placeholder = "{user}";
 const lengthMax = 1024;
+const bracketRemedy = "put a key at the end, as in profiles[{user}], or write %5B and %5D for brackets";
+const misplaced = [
+  [/[{}]/, "has an unknown placeholder", "use {user}, * for any label, and %7B and %7D for braces"],
+  [/\*/, "has a * that is not a whole label", "put * between slashes, or write %2A for a star"],
+  [/[[\]]/, "has a misplaced bracket", bracketRemedy],
+] as const;
 
 export function parsePattern(text: string): NamespacePattern | PatternFault {
   if (text.length > lengthMax)
@@ -63,22 +69,8 @@ function faultOf(label: string): PatternFault | undefined {
       remedy: "join the labels with single slashes, as in users/{user}",
     };
   const texts = label.split(placeholder);
-  const has = (characters: RegExp): boolean => texts.some((text) => characters.test(text));
-  if (has(/[{}]/))
-    return {
-      fault: "has an unknown placeholder",
-      remedy: "use {user}, * for any label, and %7B and %7D for braces",
-    };
-  if (has(/\*/))
-    return {
-      fault: "has a * that is not a whole label",
-      remedy: "put * between slashes, or write %2A for a star",
-    };
-  if (has(/[[\]]/))
-    return {
-      fault: "has a misplaced bracket",
-      remedy: "put a key at the end, as in profiles[{user}], or write %5B and %5D for brackets",
-    };
+  for (const [characters, fault, remedy] of misplaced)
+    if (texts.some((text) => characters.test(text))) return { fault, remedy };
   if (texts.some((text) => unlessThrown(() => decodeURIComponent(text)) === undefined))
     return { fault: "has a % that begins no escape", remedy: "write %25 for a percent sign" };
   return undefined;

@@ -100,6 +100,10 @@ export function wholeContextsOf(parts: readonly Part[]): Set<string> {
   return new Set(parts.filter(({ ranges }) => ranges === undefined).map(({ contextId }) => contextId));
 }
 
+export function contextsOf(parts: readonly { readonly contextId: string }[]): Set<string> {
+  return new Set(parts.map(({ contextId }) => contextId));
+}
+
 /** A plan with such a part is refused. */
 export function hasWithheldPart(parts: readonly Part[]): boolean {
   return parts.some(({ isWithheld }) => isWithheld === true);

@@ -5,7 +5,7 @@
  */
 
 import type { NameTable } from "../../../core/attribute-names.ts";
-import type { Scope } from "../../../record/access/scopes.ts";
+import type { Scope, Scopes } from "../../../record/access/scopes.ts";
 import type { ErasureSeries } from "../../../record/erasure/series.ts";
 import type { EntryReference } from "../../../core/causes.ts";
 import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
@@ -75,14 +75,6 @@ export interface StayingCopies {
   remember(subject: string, copies: readonly RememberedCopy[]): Promise<RememberedCopy[]>;
 }
 
-/** Reads beyond the rights of a caller, who must learn only that something of its own stays. */
-export interface UnrestrictedReads {
-  /** It may not erase, and has gaps of its own. */
-  readonly port: ErasurePort;
-  /** The ids and prefixes that the caller may read. */
-  readonly callersPrefixes: readonly string[];
-}
-
 /** The marks by which one erasure keeps out what is still on its way. Methods reject with LedgerError. */
 export interface ErasureMarkers {
   /** Before the erasure of the chats. */
@@ -142,6 +134,7 @@ export interface ErasurePort {
   readonly copies: StayingCopies;
   /** `erase` leaves indexes and files to its clean-up. */
   readonly series: ErasureSeries;
+  readonly scopes: Scopes;
   may(scope: Scope): boolean;
   /** Tells if the caller may read any context with the prefix. */
   mayReadWithin(prefix: string): boolean;
@@ -160,10 +153,8 @@ export interface ErasurePort {
   labelled(labels: readonly string[]): AsyncIterable<string>;
   /** Yields the spans and log records with the prefix that name the user, among others. It may leave out spans with very many attributes. */
   recordsOf(user: string, prefix?: string): AsyncIterable<FoundEntry>;
-  /** Counts the listed chats that name no user. Returns undefined if that is not known. */
-  countWithoutUser(prefix: string): Promise<number | undefined>;
-  /** Like `countWithoutUser`, but it does not wait for other people's running chats. */
-  recentCountWithoutUser(prefix: string): Promise<ChatCount | undefined>;
+  /** Counts the listed chats that name no user; undefined if that is not known. `recent` does not wait for other people's running chats. */
+  countWithoutUser(prefix: string, how: "exact" | "recent"): Promise<ChatCount | undefined>;
   /** Returns the other contexts that quote entries of these. */
   quotersOf(contextIds: ReadonlySet<string>): Promise<Matches>;
   /** Returns the traces without a conversation or a user that repeat a question of the traced conversations. */
@@ -172,7 +163,8 @@ export interface ErasurePort {
   duplicatesOf(plans: readonly Plan[], isOfUser: boolean): Promise<Set<string>>;
   /** Answers for any context, whatever the caller's scopes. */
   hasFeedback(contextId: string): Promise<boolean>;
-  unrestricted(): UnrestrictedReads;
+  /** Returns a port that reads everything, erases nothing, and has gaps of its own. The caller must learn only that something of its own stays. */
+  unrestricted(): ErasurePort;
   /** Returns the nodes of a cluster that do not answer, dead ones too. */
   silentNodes(): Promise<readonly string[]>;
   chatsOf(query: { user: string; prefix: string; pageToken: string }): Promise<ListedPage>;

@@ -9,29 +9,23 @@ import { type LedgerError, quote } from "../../../core/errors.ts";
 import { refused } from "../../../core/reasons.ts";
 import { checkContextId } from "../../../core/validate.ts";
 import { checkReason } from "../../../record/erasure/erasures.ts";
-import type { EraseConversationsResponse } from "../../../gen/converge/ledger/v1/erasure_pb.ts";
+import type {
+  EraseConversationsRequest,
+  EraseConversationsResponse,
+} from "../../../gen/converge/ledger/v1/erasure_pb.ts";
 import { parsePattern } from "./namespace-pattern.ts";
 
+type Fields = Omit<EraseConversationsRequest, "$typeName" | "$unknown">;
+
 /** As EraseConversationsRequest. */
-export interface ErasureRequest {
-  readonly conversationId?: string | undefined;
-  readonly user?: string | undefined;
-  readonly prefix?: string | undefined;
-  readonly allApplications?: boolean | undefined;
-  readonly dryRun?: boolean | undefined;
-  readonly reason?: string | undefined;
-  readonly wholeTraces?: boolean | undefined;
-  readonly related?: boolean | undefined;
-  readonly keepDeniedHalves?: boolean | undefined;
-  readonly also?: string[] | undefined;
-  readonly onlyTraces?: boolean | undefined;
-  readonly namespaces?: string[] | undefined;
-}
+export type ErasureRequest = { readonly [Name in keyof Fields]?: Fields[Name] | undefined };
 
 export type ErasureEvent = EraseConversationsResponse["event"];
 
 /** At a pause the erasure has nothing to do but wait. */
 export type ErasureStep = ErasureEvent | { readonly case: "pause"; readonly until: Promise<unknown> };
+
+type Value = string | undefined;
 
 const alsoMax = 2000;
 const namespacesMax = 32;
@@ -58,13 +52,9 @@ export function checkRequest(request: ErasureRequest): void {
   }
   if (conversationId !== undefined) {
     checkContextId(conversationId);
+    const field = prefix ? "prefix" : "all_applications";
     if (prefix !== undefined || request.allApplications === true)
-      throw wrongSubject(
-        prefix ? "prefix" : "all_applications",
-        prefix,
-        "needs a user, and no conversation",
-        "leave it out",
-      );
+      throw wrongSubject(field, prefix, "needs a user, and no conversation", "leave it out");
   }
   if (request.onlyTraces === true && (related === true || also.length > 0))
     throw wrongSubject("only_traces", "true", "excludes related and also", "make two calls");
@@ -78,7 +68,7 @@ export function checkRequest(request: ErasureRequest): void {
 /** The texts do not name the field, because the command and HTTP call it `namespace`. */
 function checkNamespaces(request: ErasureRequest): void {
   const { namespaces = [], user } = request;
-  const wrong = (value: string | undefined, text: string, remedy: string): LedgerError =>
+  const wrong = (value: Value, text: string, remedy: string): LedgerError =>
     invalid("namespaces", value, text, remedy);
   if (namespaces.length > 0 && (user === undefined || !takesRelated(request)))
     throw wrong(namespaces[0], "a namespace pattern needs related and a user", "leave the pattern out");
@@ -93,15 +83,10 @@ function checkNamespaces(request: ErasureRequest): void {
   }
 }
 
-export function wrongSubject(
-  field: string,
-  value: string | undefined,
-  fault: string,
-  remedy: string,
-): LedgerError {
+export function wrongSubject(field: string, value: Value, fault: string, remedy: string): LedgerError {
   return invalid(field, value, `${field} ${fault}`, remedy);
 }
 
-function invalid(field: string, value: string | undefined, text: string, remedy: string): LedgerError {
+function invalid(field: string, value: Value, text: string, remedy: string): LedgerError {
   return refused("ERASURE_SUBJECT_INVALID", text, { field, value: value?.slice(0, 64) ?? "", remedy });
 }

@@ -4,28 +4,19 @@
  * @module
  */
 
-import { covers, type Scope, type Scopes } from "../../../record/access/scopes.ts";
 import { quote } from "../../../core/errors.ts";
 import { refused } from "../../../core/reasons.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import type { Part } from "./parts.ts";
 import type { Erasure, ErasurePort } from "./port.ts";
 import { mayErase } from "./reads.ts";
-
-const namedScopesMax = 5;
-
-export function readsWithin(scopes: Scopes, prefix: string): boolean {
-  const asked: Scope = { verb: "read", id: prefix, isPrefix: true };
-  return covers(scopes, asked) || scopes.some((scope) => covers([asked], scope));
-}
+import { someOf } from "./names.ts";
 
 /** Throws PERMISSION_DENIED. With another tenant's token, an empty list would pass for a complete erasure. */
 export function requireReadablePrefix({ port, discloses }: Erasure, prefix: string | undefined): void {
   if (prefix === undefined || port.mayReadWithin(prefix)) return;
-  throw refused(
-    "SCOPE_MISSING",
-    `the ${discloses ? "export" : "erasure"} needs the scope ${quote(`read:${prefix}*`)}`,
-  );
+  const call = discloses ? "export" : "erasure";
+  throw refused("SCOPE_MISSING", `the ${call} needs the scope ${quote(`read:${prefix}*`)}`);
 }
 
 export function missingScopes(port: ErasurePort, parts: readonly Part[]): string[] {
@@ -40,11 +31,9 @@ export function missingScopes(port: ErasurePort, parts: readonly Part[]): string
 
 /** Throws PERMISSION_DENIED. */
 export function requireScopes(port: ErasurePort, parts: readonly Part[]): void {
-  const missing = missingScopes(port, parts);
-  if (missing.length === 0) return;
-  const named = missing
-    .slice(0, namedScopesMax)
-    .map((scope) => (/\s/.test(scope) ? JSON.stringify(scope) : scope));
-  const more = missing.length > named.length ? ` and ${missing.length - named.length} more` : "";
-  throw refused("SCOPE_MISSING", `the erasure needs the scopes ${named.join(" ")}${more}`);
+  const missing = missingScopes(port, parts).map((scope) =>
+    /\s/.test(scope) ? JSON.stringify(scope) : scope,
+  );
+  if (missing.length > 0)
+    throw refused("SCOPE_MISSING", `the erasure needs the scopes ${someOf(missing, " ")}`);
 }

@@ -12,8 +12,8 @@ import {
 } from "../../../gen/converge/ledger/v1/erasure_pb.ts";
 import { inLanes } from "../../../system/in-lanes.ts";
 import { withOnlyTraces } from "../subject/only-traces.ts";
-import { type Part, wholeContextsOf } from "../model/parts.ts";
-import type { Chat, Plan } from "../model/chat.ts";
+import { contextsOf, type Part, wholeContextsOf } from "../model/parts.ts";
+import { type Chat, partsOf, type Plan } from "../model/chat.ts";
 import { planOf } from "../subject/plan.ts";
 import { usersIn } from "../model/conversation-users.ts";
 import type { Range } from "../model/ranges.ts";
@@ -33,13 +33,14 @@ const chatsMax = 16;
 const contextsMax = 256;
 const rangesMax = 256;
 
-type Erased = AsyncGenerator<ContextErasure, void>;
+export type Erased = AsyncGenerator<ContextErasure, void>;
 
 /** Each plan of a chat leads to the earlier ones, so it is begun only when these are erased. */
 export async function* carryOutChats(erasure: Erasure, chats: readonly Chat[]): Erased {
   for (let group of independentGroups(chats))
     while (group.length > 0) {
-      const stopped = yield* carryOut(erasure, ...group.flatMap((plans) => plans.slice(0, 1)));
+      const firsts = group.flatMap((plans) => plans.slice(0, 1));
+      const stopped = yield* carryOut(erasure, firsts);
       group = group
         .filter((plans) => plans.length > 1 && !plans.some((plan) => stopped.includes(plan)))
         .map((plans) => plans.slice(1));
@@ -47,10 +48,7 @@ export async function* carryOutChats(erasure: Erasure, chats: readonly Chat[]): 
 }
 
 /** Takes plans without a context in common. Returns those that another user's entries have stopped. */
-async function* carryOut(
-  erasure: Erasure,
-  ...plans: readonly Plan[]
-): AsyncGenerator<ContextErasure, Plan[]> {
+async function* carryOut(erasure: Erasure, plans: readonly Plan[]): AsyncGenerator<ContextErasure, Plan[]> {
   const { port } = erasure;
   // Erased parts are erased again once: the answer says whether all nodes have finished.
   const left = new Map(
@@ -87,10 +85,8 @@ function newUserGap(id: string): string {
   return `another user has written to ${id} during its erasure; check it with a dry run`;
 }
 
-async function plannedAgain(
-  erasure: Erasure,
-  { id, source, trace, lastTrace, takes, refusedTraces, person, quotingTraces }: Plan,
-): Promise<Plan> {
+async function plannedAgain(erasure: Erasure, former: Plan): Promise<Plan> {
+  const { id, source, trace, lastTrace, takes, refusedTraces, person, quotingTraces } = former;
   let plan = await planOf(erasure, { id, source, trace, lastTrace, takes, refusedTraces });
   // Otherwise the person's words may be erased unread, and a new user stops the erasure.
   if (person?.isCompared === true) plan = await withoutOthersTurns(erasure, plan, person);
@@ -98,11 +94,8 @@ async function plannedAgain(
   return erasure.request.onlyTraces === true ? await withOnlyTraces(erasure.port, plan) : plan;
 }
 
-async function hasNewUser(
-  { port, request }: Erasure,
-  { otherUsers = [], person }: Plan,
-  next: Plan,
-): Promise<boolean> {
+async function hasNewUser({ port, request }: Erasure, former: Plan, next: Plan): Promise<boolean> {
+  const { otherUsers = [], person } = former;
   if (request.user === undefined && person === undefined) return false;
   const users = next.sparedTurns === undefined ? await usersIn(port, next) : (next.otherUsers ?? []);
   return users.some(
@@ -118,7 +111,7 @@ export async function* carryOutParts(
 ): Erased {
   for (let [parts, round] = [planned, 0]; ; round += 1) {
     const isForced = planAgain === undefined || round >= firstForcedRound;
-    const left = new Set(parts.filter(({ size }) => size !== undefined).map(({ contextId }) => contextId));
+    const left = contextsOf(parts.filter(({ size }) => size !== undefined));
     for await (const erased of eraseParts(erasure, [parts], isForced)) {
       left.delete(erased.contextId);
       yield erased;
@@ -137,10 +130,8 @@ export async function* carryOutParts(
 /** Erases the lists side by side, each in its order. Nothing runs while the consumer has a result. */
 async function* eraseParts(erasure: Erasure, lists: readonly (readonly Part[])[], isForced: boolean): Erased {
   const batchMax = Math.floor(contextsMax / Math.min(chatsMax, lists.length));
-  for (
-    let running = lists.map((parts) => stepsOf(erasure, batchesOf(parts, batchMax), isForced));
-    running.length > 0;
-  ) {
+  let running = lists.map((parts) => stepsOf(erasure, batchesOf(parts, batchMax), isForced));
+  while (running.length > 0) {
     const steps = await inLanes(running, chatsMax, (each) => each.next());
     yield* steps.flatMap(({ value }) => value ?? []);
     running = running.filter((_, at) => steps[at]?.done === false);
@@ -161,9 +152,7 @@ async function* stepsOf(
     const [first] = batch;
     if (first?.ranges === undefined)
       yield await inLanes(batch, batch.length, (part) =>
-        part.hasPointers === true && changed[batch.indexOf(part)]
-          ? erasePlanned(erasure, part)
-          : eraseWhole(erasure, part),
+        eraseWhole(erasure, part, changed[batch.indexOf(part)]),
       );
     else
       for (let at = 0; at < first.ranges.length; at += rangesMax)
@@ -171,8 +160,8 @@ async function* stepsOf(
   }
 }
 
-/** The note cannot wait for the consumer: the stream may break, or another lane fail, before it has the result. */
-async function eraseAndNote(
+/** A pending record cannot wait for the consumer: the stream may break, or another lane fail, before it has the result. */
+async function eraseAndRemember(
   { port, request, notePending }: Erasure,
   contextId: string,
   range: Range | "all",
@@ -183,21 +172,20 @@ async function eraseAndNote(
   return result;
 }
 
-async function eraseWhole(erasure: Erasure, part: Part): Promise<ContextErasure> {
+async function eraseWhole(erasure: Erasure, part: Part, hasChanged = false): Promise<ContextErasure> {
   const { port } = erasure;
-  const { contextId, role } = part;
-  let result = await eraseAndNote(erasure, contextId, "all");
+  const { contextId, role, hasPointers, size = 1n } = part;
+  // A newer pointer must stay for the next plan.
+  let result = await eraseAndRemember(
+    erasure,
+    contextId,
+    hasPointers && hasChanged ? { from: 1n, to: size } : "all",
+  );
   // The receiver keeps out the spans after the record, but not those between the erased range and the record.
   if (role === "trace" && result.recordSequence > result.toSequence + 1n)
-    result = await eraseAndNote(erasure, contextId, "all");
+    result = await eraseAndRemember(erasure, contextId, "all");
   if (role === "trace" && (await hasUnplannedEntries(port, part, result.toSequence)))
     port.gaps.add(`${contextId} got records during its erasure, which are erased too; check whose they were`);
-  return create(ContextErasureSchema, { contextId, result });
-}
-
-/** A newer pointer must stay for the next plan. */
-async function erasePlanned(erasure: Erasure, { contextId, size = 1n }: Part): Promise<ContextErasure> {
-  const result = await eraseAndNote(erasure, contextId, { from: 1n, to: size });
   return create(ContextErasureSchema, { contextId, result });
 }
 
@@ -207,7 +195,7 @@ async function eraseRanges(
   ranges: readonly Range[],
 ): Promise<ContextErasure[]> {
   const results = await Array.fromAsync(ranges, (range, at) =>
-    eraseAndNote(erasure, contextId, range, at < ranges.length - 1),
+    eraseAndRemember(erasure, contextId, range, at < ranges.length - 1),
   );
   const pending = results.at(-1)?.pending ?? [];
   return results.map((result) => create(ContextErasureSchema, { contextId, result: { ...result, pending } }));
@@ -217,13 +205,13 @@ async function eraseRanges(
 function* independentGroups(chats: readonly Chat[]): Generator<(readonly Plan[])[], void> {
   const group: (readonly Plan[])[] = [];
   const taken = new Set<string>();
-  for (const { plans } of chats) {
-    const contextIds = plans.flatMap(({ parts }) => parts.map(({ contextId }) => contextId));
-    if (group.length === chatsMax || contextIds.some((contextId) => taken.has(contextId))) {
+  for (const chat of chats) {
+    const contextIds = contextsOf(partsOf([chat]));
+    if (group.length === chatsMax || !contextIds.isDisjointFrom(taken)) {
       yield group.splice(0);
       taken.clear();
     }
-    group.push(plans);
+    group.push(chat.plans);
     for (const contextId of contextIds) taken.add(contextId);
   }
   yield group;
@@ -245,11 +233,8 @@ export function batchesOf(parts: readonly Part[], batchMax: number): Part[][] {
 }
 
 /** Tells if entries beyond the plan are erased. The records of concurrent erasures do not count: a double click makes two. */
-async function hasUnplannedEntries(
-  port: ErasurePort,
-  { contextId, size, isErased }: Part,
-  erasedTo: bigint,
-): Promise<boolean> {
+async function hasUnplannedEntries(port: ErasurePort, part: Part, erasedTo: bigint): Promise<boolean> {
+  const { contextId, size, isErased } = part;
   if (isErased === true || size === undefined || erasedTo <= size) return false;
   const records = await port.sequencesOf(contextId, erasureKey, erasedTo + 1n);
   return records.filter((sequence) => sequence > size).length < erasedTo - size;

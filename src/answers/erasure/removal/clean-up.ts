@@ -48,9 +48,10 @@ export async function* cleanedUp(
 
 /** Marks the results whose clean-up has failed. */
 async function* cleanUp(
-  { port, notePending }: Erasure,
+  erasure: Erasure,
   results: readonly ContextErasure[],
 ): AsyncGenerator<ErasureStep, void> {
+  const { port, notePending } = erasure;
   const cleaning = port.series.cleanUp(port.signal);
   yield { case: "pause", until: cleaning };
   const { unfinished, earlierFailure } = await cleaning;

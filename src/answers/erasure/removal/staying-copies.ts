@@ -52,7 +52,7 @@ export class ServerStayingCopies implements StayingCopies {
   }
 
   #isLeft({ contextId, from, to }: KnownCopy): Promise<boolean> {
-    return this.#port.unrestricted().port.read(async (outlines) => {
+    return this.#port.unrestricted().read(async (outlines) => {
       for await (const entry of outlines.entries(contextId, from - 1n))
         if (entry.sequence > to || hasContents(entry)) return entry.sequence <= to;
       return false;

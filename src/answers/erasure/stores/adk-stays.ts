@@ -12,8 +12,8 @@ import { adkUserPrefixOf } from "../../../readers/formats/adk/copies.ts";
 import type { Plan } from "../model/chat.ts";
 import { hasContents } from "../model/parts.ts";
 import type { ErasurePort } from "../model/port.ts";
-import type { Stays } from "../copies/stays.ts";
-import { mayHoldUserData } from "./user-labels.ts";
+import { mayHoldUserData, type Stays } from "../copies/stays.ts";
+import { unlessFailed } from "../model/reads.ts";
 
 type Check = (outlines: ConversationPort) => Promise<boolean>;
 
@@ -21,9 +21,8 @@ export async function nameAdkUsers(port: ErasurePort, plans: readonly Plan[], st
   const nameIf = async (contextId: string, check: Check): Promise<void> => {
     if (stays.isSettled(contextId)) return;
     // A context that cannot be checked is named.
-    const isLeft = await port.read(check).catch(() => true);
-    port.signal.throwIfAborted();
-    if (isLeft) await stays.add("doubtful", contextId, mayHoldUserData);
+    if ((await unlessFailed(port, port.read(check))) !== false)
+      await stays.add("doubtful", contextId, mayHoldUserData);
   };
   for (const [user, sessions] of Map.groupBy(plans, ({ id }) => adkUserPrefixOf(id))) {
     if (user === undefined) continue;
@@ -41,11 +40,7 @@ async function hasLooseMemory(outlines: ConversationPort, memory: string): Promi
 }
 
 /** The key of a change has the hash of the session's entry, which outlasts its erasure. A moved session has other hashes. */
-async function hasChangeBy(
-  outlines: ConversationPort,
-  state: string,
-  sessions: readonly Plan[],
-): Promise<boolean> {
+async function hasChangeBy(outlines: ConversationPort, state: string, sessions: Plan[]): Promise<boolean> {
   const keys = new Set<string>();
   for await (const entry of outlines.entries(state, 0n, true)) if (hasContents(entry)) keys.add(entry.key);
   if (keys.size === 0) return false;

@@ -6,12 +6,13 @@
  */
 
 import { labelsOf } from "../../../indexes/catalog/labels.ts";
-import { Tenants } from "./tenants.ts";
+import type { Folders } from "./folders.ts";
 import { Application, type Belonging, withoutStore } from "../subject/application.ts";
 import { mentionInNamespace, storeLabelIn } from "./item-owner.ts";
 import { type DeclaredPlace, parsePattern, placeOf, startsOf } from "../model/namespace-pattern.ts";
 import type { Plan } from "../model/chat.ts";
 import type { UserSearch } from "../subject/user-search.ts";
+import { folderOf } from "../model/names.ts";
 
 export interface DeclaredMatch {
   readonly belonging: Exclude<Belonging, "other">;
@@ -34,20 +35,19 @@ export class DeclaredPlaces {
   readonly #places: readonly DeclaredPlace[];
   /** The application's folders, in which a store may have any name. */
   readonly #homes: ReadonlySet<string>;
-  readonly #tenants: Tenants;
+  readonly #folders: Folders;
 
   /** Takes a checked request. */
-  constructor(search: UserSearch, plans: readonly Plan[]) {
+  constructor(search: UserSearch, plans: readonly Plan[], folders: Folders) {
     const { prefix = "", namespaces = [] } = search.request;
     this.#search = search;
     this.#prefix = prefix;
-    this.#tenants = new Tenants(search.port);
+    this.#folders = folders;
     this.#places = namespaces
       .map(parsePattern)
       .flatMap((pattern) => ("fault" in pattern ? [] : [placeOf(pattern, search.user)]));
-    const ofChats = plans
-      .filter(({ source }) => source === "langgraph")
-      .flatMap(({ id }) => new Application(id.replace(/[^/]*$/, ""), []).homes);
+    const threads = plans.filter(({ source }) => source === "langgraph");
+    const ofChats = threads.flatMap(({ id }) => new Application(folderOf(id), []).homes);
     this.#homes = new Set([
       ...search.application.homes,
       ...ofChats.filter((home) => home.startsWith(prefix)),
@@ -82,17 +82,12 @@ export class DeclaredPlaces {
   #candidatesIn(contextId: string, key?: string): Candidate[] {
     if (this.#places.length === 0 || !contextId.endsWith("/")) return [];
     const labels = labelsOf(contextId);
-    return this.#places
-      .filter((place) => place.key === key)
-      .flatMap((place) =>
-        startsOf(place, labels).map((start) => ({
-          contextId,
-          place,
-          store: `${contextId.split("/", start).join("/")}/`,
-          root: labels.slice(0, start),
-          namespace: labels.slice(start),
-        })),
-      );
+    return this.#places.flatMap((place) =>
+      (place.key === key ? startsOf(place, labels) : []).map((start) => {
+        const store = `${contextId.split("/", start).join("/")}/`;
+        return { contextId, place, store, root: labels.slice(0, start), namespace: labels.slice(start) };
+      }),
+    );
   }
 
   async #belongingOf(candidate: Candidate): Promise<Belonging> {
@@ -100,7 +95,7 @@ export class DeclaredPlaces {
     const { contextId, place, store, root, namespace } = candidate;
     const endsStore = storeLabelIn(root) === root.length - 1;
     if (application.isOwnStore(contextId, root)) return "own";
-    if (store === this.#prefix && (place.textAt === 0 || !(await this.#tenants.hasChats(store))))
+    if (store === this.#prefix && (place.textAt === 0 || !(await this.#folders.hasChats(store))))
       return "own";
     const outer = place.labels.slice(0, place.userAt);
     if (endsStore && application.isTenantIn(root, namespace, outer)) return "own";
@@ -117,9 +112,9 @@ export class DeclaredPlaces {
     const home = store.replace(/[^/]*\/$/, "");
     if (!this.#homes.has(home)) return undefined;
     // A prefix without conversations is that of the store itself.
-    if (home !== "" && home === this.#prefix && !(await this.#tenants.hasChats(home))) return undefined;
+    if (home !== "" && home === this.#prefix && !(await this.#folders.hasChats(home))) return undefined;
     const name = withoutStore(store.slice(home.length, -1));
-    if (!store.startsWith(this.#prefix) && (await this.#tenants.has(home, name))) return "other";
+    if (!store.startsWith(this.#prefix) && (await this.#folders.hasTenant(home, name))) return "other";
     // The folder may as well be the first label of a namespace.
     const isSure =
       place.textAt >= 0 ||

@@ -7,7 +7,7 @@
 
 import { encodeName, nameOf } from "../../../adapters/names.ts";
 import { decodedLabel, labelsOf } from "../../../indexes/catalog/labels.ts";
-import { adkUserOf } from "../../../readers/formats/adk/copies.ts";
+import { adkUserOf, adkUserPrefixOf } from "../../../readers/formats/adk/copies.ts";
 import { versionKinds } from "../../../readers/formats/langgraph/store-words.ts";
 import type { Belonging } from "../subject/application.ts";
 import { mayHaveContents } from "../copies/chat-users.ts";
@@ -17,10 +17,12 @@ import { keysOf, type Mention, mentionInKey, mentionInNamespace, storeLabelIn } 
 import type { Part } from "../model/parts.ts";
 import type { Plan } from "../model/chat.ts";
 import type { ErasurePort } from "../model/port.ts";
-import { takesRelated } from "../model/request.ts";
-import type { StayKind } from "../copies/stays.ts";
-import { mayHoldUserData, UserLabels } from "./user-labels.ts";
+import { type ErasureRequest, takesRelated } from "../model/request.ts";
+import { mayHoldUserData, type StayKind, Stays } from "../copies/stays.ts";
 import { hasRoom, listedIds, type UserSearch } from "../subject/user-search.ts";
+import { lookUpLanes, mayRead } from "../model/reads.ts";
+import { folderOf } from "../model/names.ts";
+import { Folders } from "./folders.ts";
 
 /** A whole context, or the item of one key in it. */
 interface Place {
@@ -37,28 +39,38 @@ interface Items extends Place {
 }
 
 /** The entries that have an item's key: its versions, indexed texts and deletion markers. */
-export const ofStore = { "meta.kind": [...versionKinds, "deleteditem"] };
+const ofStore = { "meta.kind": [...versionKinds, "deleteditem"] };
 const certain: Mention = { isClear: true, before: [], rivals: [] };
 
-export class StoreItems {
+class StoreItems {
   readonly #search: UserSearch;
   readonly #declared: DeclaredPlaces;
   readonly #isDeclared: boolean;
-  readonly #labels: UserLabels;
+  readonly #folders: Folders;
   /** The items that the paths show to be the user's, by context. */
   readonly #found = new Map<string, Items[]>();
   readonly #areUsers = new Map<string, Promise<boolean>>();
 
   constructor(search: UserSearch, plans: readonly Plan[]) {
     this.#search = search;
-    this.#declared = new DeclaredPlaces(search, plans);
+    this.#folders = new Folders(search.port);
+    this.#declared = new DeclaredPlaces(search, plans, this.#folders);
     this.#isDeclared = (search.request.namespaces ?? []).length > 0;
-    this.#labels = new UserLabels(search);
   }
 
   async plan(): Promise<Part[]> {
-    await this.#findNamespaces();
-    await this.#findKeys();
+    const { user, application } = this.#search;
+    const [, declared, usual] = await lookUpLanes.all([
+      () => this.#findNamespaces(),
+      () => this.#itemsWith(this.#declared.keys),
+      () => this.#itemsWith(keysOf(user)),
+    ]);
+    for (const [place, key] of declared) await this.#addDeclared(place, key);
+    for (const [place, key] of usual) {
+      const mention = mentionInKey(labelsOf(place.contextId), key, user);
+      const belonging = mention && application.ofItems(place.contextId, mention.before);
+      if (mention && belonging) await this.#add({ ...place, mention, belonging });
+    }
     const parts: Part[] = [];
     for (const contextId of [...this.#found.keys()].sort())
       for (const items of this.#found.get(contextId) ?? []) parts.push(...(await this.#partsOf(items)));
@@ -66,7 +78,7 @@ export class StoreItems {
   }
 
   async #findNamespaces(): Promise<void> {
-    const { port, user, application } = this.#search;
+    const { port, user, application, chatUsers } = this.#search;
     const name = await nameOf(user);
     const userAt = (labels: readonly string[]): number =>
       labels.findIndex((label) => label === user || label === decodedLabel(name));
@@ -87,27 +99,28 @@ export class StoreItems {
         await this.#add({ contextId, mention: certain, belonging, isKnown: true });
       } else if (mention !== undefined) {
         // A tenant may have the user's number.
-        const isInPrefix = mention.before.length < storeLabelIn(labels);
-        if (isInPrefix && (await this.#labels.isCoincidence(contextId, mention.before.length))) continue;
+        const { length } = mention.before;
+        if (
+          length < storeLabelIn(labels) &&
+          (await this.#folders.isCoincidence(contextId, length, user, chatUsers))
+        )
+          continue;
         await this.#add({ contextId, mention, belonging: application.ofItems(contextId, mention.before) });
       } else if (at >= 0 && application.ofItems(contextId, labels.slice(0, at)) !== "other")
-        await this.#labels.name(contextId, at);
+        await this.#nameLabelled(contextId, at);
     }
   }
 
-  async #findKeys(): Promise<void> {
-    const { user, application } = this.#search;
-    for (const [place, key] of await this.#itemsWith(this.#declared.keys))
-      await this.#addDeclared(place, key);
-    for (const [place, key] of await this.#itemsWith(keysOf(user))) {
-      const mention = mentionInKey(labelsOf(place.contextId), key, user);
-      if (mention !== undefined)
-        await this.#add({
-          ...place,
-          mention,
-          belonging: application.ofItems(place.contextId, mention.before),
-        });
+  /** Names a context outside stores that has the user's id as the label `at`, such as `customers/42`, or a chat that is named after its user. */
+  async #nameLabelled(contextId: string, at: number): Promise<void> {
+    const { port, user, stays, chatUsers } = this.#search;
+    if (stays.isSettled(contextId) || stays.isCut("doubtful")) return;
+    if (!stays.isChosen(contextId)) {
+      if (await this.#folders.isCoincidence(contextId, at, user, chatUsers)) return;
+      const users = await chatUsers.of(contextId);
+      if ((users.length > 0 && !users.includes(user)) || !(await mayHaveContents(port, contextId))) return;
     }
+    await stays.add("doubtful", contextId, mayHoldUserData);
   }
 
   /** Returns each item of a store that has one of the keys, with that key. */
@@ -161,15 +174,11 @@ export class StoreItems {
     const { contextId, key } = items;
     const what = key === undefined ? "the user's items" : `the user's item with the key ${key}`;
     if (!(await this.#isConfirmed(items))) await this.#nameAsDoubtful(items);
-    else if (this.#isUndeclared(items)) {
+    else if (this.#isUndeclared(items))
       await this.#name("certain", items, `seems to have ${what}, in a place that is not declared`);
-    } else if (!takesRelated(request)) {
-      await this.#name(
-        "certain",
-        items,
-        `has ${what}; --related erases ${key === undefined ? "them" : "only that"}`,
-      );
-    } else if (key === undefined)
+    else if (!takesRelated(request))
+      await this.#name("certain", items, `has ${what}; --related erases ${key ? "only that" : "them"}`);
+    else if (key === undefined)
       return [{ contextId, role: "items", entries: (await port.stateOf(contextId))?.size }];
     else return await partsOfItem(port, contextId, key);
     return [];
@@ -213,4 +222,38 @@ export class StoreItems {
 /** The versions are in their order, so an interrupted erasure makes no earlier one current. */
 export async function partsOfItem(port: ErasurePort, contextId: string, key: string): Promise<Part[]> {
   return await selectedParts(port, "items", { context: contextId, key, where: ofStore });
+}
+
+/** A token may lack the scopes for the store beside its chats. `all`, which reads every context, then looks for the items, so that the erasure does not pass for complete. */
+export async function planItems(
+  search: UserSearch,
+  plans: readonly Plan[],
+  all = search.port,
+): Promise<Part[]> {
+  const { port, request } = search;
+  const readable = await new StoreItems(search, plans).plan();
+  const stores = [...usualStoresOf(request, plans), ...plans.flatMap(({ id }) => adkUserPrefixOf(id) ?? [])];
+  if (
+    all === port ||
+    !takesRelated(request) ||
+    stores.every((id) => port.may({ verb: "read", id, isPrefix: true }))
+  )
+    return readable;
+  const unrestricted = { ...search, port: all, notices: new Set<string>() };
+  const parts = await new StoreItems({ ...unrestricted, stays: new Stays(unrestricted, []) }, plans).plan();
+  const isInStore = (id: string): boolean => stores.some((store) => id.startsWith(store));
+  return [...readable, ...parts.filter(({ contextId: id }) => !mayRead(port, id) && isInStore(id))];
+}
+
+/** Returns the prefixes that the stores beside the planned threads have by default. */
+export function usualStoresOf(request: ErasureRequest, plans: readonly Plan[]): string[] {
+  const { prefix = "", namespaces = [] } = request;
+  const threads = plans.filter(({ source }) => source === "langgraph").map(({ id }) => folderOf(id));
+  // Without a thread, only a declaration or the prefix shows that the application has a store.
+  const hasStore = namespaces.length > 0 || prefix.includes("langgraph/");
+  return [...new Set((threads.length === 0 && hasStore ? [prefix] : threads).map(usualStoreOf))];
+}
+
+function usualStoreOf(folder: string): string {
+  return folder.replace(folder.includes("langgraph/") ? "langgraph/" : /[^/]*\/?$/, "langgraph-store/");
 }

@@ -10,6 +10,8 @@ import { labelsOf } from "../../../indexes/catalog/labels.ts";
 import { commonWords } from "../../../readers/twins/prefixes.ts";
 import { isKindLabel, storeLabelIn, wordsOfLabel } from "../stores/item-owner.ts";
 import type { Plan } from "../model/chat.ts";
+import { folderOf } from "../model/names.ts";
+import type { DeclaredPlace } from "../model/namespace-pattern.ts";
 
 export type Belonging = "own" | "doubtful" | "other";
 
@@ -28,10 +30,10 @@ export class Application {
     this.#prefix = prefix;
     this.#names = namesIn(labelsOf(prefix));
     this.#usesLangGraph = prefix.includes("langgraph") || plans.some(({ source }) => source === "langgraph");
-    const mains = plans
-      .flatMap(({ parts }) => parts)
-      .filter(({ role }) => role === "main" || role === "service");
-    this.#folders = new Set(mains.map(({ contextId }) => contextId.replace(/[^/]*$/, "")));
+    const mains = plans.flatMap(({ parts }) =>
+      parts.filter(({ role }) => role === "main" || role === "service"),
+    );
+    this.#folders = new Set(mains.map(({ contextId }) => folderOf(contextId)));
   }
 
   /** `before` has the context's labels before the user's id. Any of them may be a tenant. */
@@ -63,11 +65,7 @@ export class Application {
   }
 
   /** Tells if a store that tenants share has it as the tenant of a namespace: in the `fixed` labels of a pattern, or first in the open ones. */
-  isTenantIn(
-    root: readonly string[],
-    namespace: readonly string[],
-    fixed: readonly (string | undefined)[],
-  ): boolean {
+  isTenantIn(root: readonly string[], namespace: readonly string[], fixed: DeclaredPlace["labels"]): boolean {
     const own = this.#names;
     if (namesOfStore(root).length > 0) return false;
     const open = namespace.slice(0, fixed.length).filter((_, at) => fixed[at] === undefined);
@@ -76,8 +74,7 @@ export class Application {
 
   /** `sessions` is the folder of the user's sessions in the ADK application `app`. */
   ofAdkUser(app: string, sessions: string): Belonging {
-    if (sessions.startsWith(this.#prefix)) return "own";
-    return this.#ofFolder(sessions, app);
+    return sessions.startsWith(this.#prefix) ? "own" : this.#ofFolder(sessions, app);
   }
 
   /** Takes the folder of a service's conversations. */
@@ -91,9 +88,8 @@ export class Application {
     if (this.#folders.has(folder))
       return this.#names.every((name) => names.includes(name)) ? "own" : "doubtful";
     const isNeighbour = this.#prefix.startsWith(root.replace(/[^/]+\/$/, ""));
-    return !isNeighbour && names.length > 0 && areEqual(names, this.#names)
-      ? "own"
-      : this.#unlessApart(names);
+    const isOwn = !isNeighbour && names.length > 0 && areEqual(names, this.#names);
+    return isOwn ? "own" : this.#unlessApart(names);
   }
 
   #unlessApart(names: readonly string[]): Belonging {

@@ -11,7 +11,7 @@ import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { noConversation } from "../../../readers/members.ts";
 import { type IdUse, isAnothers, isInNamedUse, ownMarksOf, storedStateOf } from "../links/id-uses.ts";
 import { linkedChatsOf, type SameName, sameNameOf } from "../links/find-links.ts";
-import { unjoinedTracesOf } from "../links/namesakes.ts";
+import { doubtfulOf, unjoinedTracesOf } from "../links/namesakes.ts";
 import {
   type ChatLink,
   digestOf,
@@ -21,15 +21,24 @@ import {
   usersOfLink,
 } from "../model/chat-link.ts";
 import { withOnlyTraces } from "./only-traces.ts";
-import type { Chat, ChatConversation, Plan, Start, TraceFilter } from "../model/chat.ts";
+import {
+  type Chat,
+  type ChatConversation,
+  partsOf,
+  type Plan,
+  type Start,
+  type TraceFilter,
+} from "../model/chat.ts";
 import { planOf } from "./plan.ts";
 import { usersIn } from "../model/conversation-users.ts";
 import type { Erasure, ErasurePort, ListedChat } from "../model/port.ts";
 import { missingScopes } from "../model/scopes.ts";
 import { withoutOtherPeople } from "../shared-ids/other-people.ts";
-import { staysOfDoubt, staysOfPlan } from "./chat-stays.ts";
 import { halvesAmong } from "../../list-halves.ts";
 import { lookUpLanes, ownerOf } from "../model/reads.ts";
+import { type Stay, wholeContextsOf } from "../model/parts.ts";
+
+type Conversations = readonly ChatConversation[];
 
 const chatsPerStep = 4;
 
@@ -43,12 +52,9 @@ export async function chatOfId(erasure: Erasure, id: string, { sparesOthers = fa
   const isLinked = sameName.links.some((link) => hasConversation(link, id));
   const given = await planOfGiven(erasure, id, isLinked);
   const conversations: ChatConversation[] = [{ plan: given, isNamed: true, standsForUsers: sparesOthers }];
-  for (const conversation of halvesAmong(sameName.namesakes, id))
-    if (conversation.id !== id)
-      conversations.push({
-        plan: await planOf(erasure, { id: conversation.id, lastTrace: conversation.matchingTrace }),
-        isNamed: false,
-      });
+  for (const { id: twin, matchingTrace: lastTrace } of halvesAmong(sameName.namesakes, id))
+    if (twin !== id)
+      conversations.push({ plan: await planOf(erasure, { id: twin, lastTrace }), isNamed: false });
   if (sparesOthers)
     conversations.push(...(await plannedUnjoined(erasure, unjoinedTracesOf(id, sameName.namesakes))));
   const ids = conversations.map(({ plan }) => plan.id);
@@ -93,13 +99,11 @@ async function listedChatOf(erasure: Erasure, { id, twins }: ListedChat, user: s
   };
   if (hasPassedOn(conversations, uses)) return await chatOf(erasure, id, [], sameName, uses);
   if (await hasPassedOnWithoutLink(port, conversations)) {
-    const ownTraces = await Array.fromAsync(
-      conversations.filter(({ isNamed }) => isNamed),
-      async ({ plan }) => ({
-        plan: await planOf(erasure, { id: plan.id, takes: () => false }),
-        isNamed: true,
-      }),
-    );
+    const named = conversations.filter(({ isNamed }) => isNamed);
+    const ownTraces = await Array.fromAsync(named, async ({ plan }) => ({
+      plan: await planOf(erasure, { id: plan.id, takes: () => false }),
+      isNamed: true,
+    }));
     return { ...(await chatOf(erasure, id, ownTraces, sameName, [])), currentId: undefined };
   }
   // Those with the prefix are listed themselves.
@@ -120,10 +124,7 @@ function plannedUnjoined(erasure: Erasure, rows: readonly Row[]): Promise<ChatCo
 }
 
 /** True if the stored chat was deleted once, and names only other users since. */
-async function hasPassedOnWithoutLink(
-  port: ErasurePort,
-  conversations: readonly ChatConversation[],
-): Promise<boolean> {
+async function hasPassedOnWithoutLink(port: ErasurePort, conversations: Conversations): Promise<boolean> {
   const stored = conversations.find(({ plan }) => !isTraced(plan));
   if (stored === undefined || stored.isNamed || stored.plan.otherUsers?.length === 0) return false;
   return await port.read(async (outlines) => {
@@ -133,7 +134,7 @@ async function hasPassedOnWithoutLink(
 }
 
 /** True if the list has the chat only because of the traces of a deleted thread, whose id another user has had since. */
-function hasPassedOn(conversations: readonly ChatConversation[], uses: readonly IdUse[]): boolean {
+function hasPassedOn(conversations: Conversations, uses: readonly IdUse[]): boolean {
   const own = uses.filter(({ isNamed }) => isNamed);
   if (own.length === 0 || own.some(({ stored }) => stored === "intact")) return false;
   const isCovered = ({ plan }: ChatConversation): boolean =>
@@ -152,10 +153,11 @@ function usersOfUses(uses: readonly IdUse[]): Set<string> {
 
 /** Returns the uses of the ids, and of those that their links name. */
 async function usesOf(
-  { port, request: { user } }: Erasure,
+  erasure: Erasure,
   { links, namesakes }: SameName,
   ids: readonly string[],
 ): Promise<IdUse[]> {
+  const { user } = erasure.request;
   const isAbout = (link: ChatLink, ownIds: readonly string[]): boolean =>
     ownIds.some((id) => hasConversation(link, id));
   const linked = links
@@ -165,7 +167,7 @@ async function usesOf(
   const ownMarks = ownMarksOf(related, namesakes);
   return await Array.fromAsync(related, async (link) => ({
     link,
-    stored: await storedStateOf(port, link),
+    stored: await storedStateOf(erasure.port, link),
     isNamed: user === undefined ? isAbout(link, ids) : namesUser(link, user),
     sinceMs: user === undefined ? 0 : (link.sinceMs ?? 0),
     marks: ownMarks.get(link) ?? [],
@@ -207,7 +209,7 @@ async function plannedFromLinks(
 async function chatOf(
   erasure: Erasure,
   id: string,
-  current: readonly ChatConversation[],
+  current: Conversations,
   sameName: SameName,
   uses: readonly IdUse[],
 ): Promise<Chat> {
@@ -218,13 +220,13 @@ async function chatOf(
   const found = [...current, ...(await plannedFromLinks(erasure, sameName, uses, currentIds))];
   const namedLinks = uses.filter(({ isNamed }) => isNamed).map(({ link }) => link);
   const { links, ...spared } = await withoutOtherPeople(erasure, found, namedLinks);
-  const conversations =
-    request.onlyTraces === true ? await onlyTracesOf(port, spared.conversations) : spared.conversations;
   const rankOf = ({ plan, isNamed }: ChatConversation): number =>
     plan.source !== "otel" ? 1 : isNamed ? 2 : 0;
   const plans = new Map<string, Plan>();
   const stays = request.onlyTraces === true ? [] : [...spared.stays];
-  for (const { plan, isNamed } of conversations.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+  for (const { plan: whole, isNamed } of spared.conversations.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+    const plan = request.onlyTraces === true ? await withOnlyTraces(port, whole) : whole;
+    if (request.onlyTraces === true && plan.parts.length === 0) continue;
     const missing = !isNamed && request.keepDeniedHalves === true ? missingScopes(port, plan.parts) : [];
     if (missing.length === 0) plans.set(plan.id, plan);
     else {
@@ -234,15 +236,11 @@ async function chatOf(
   }
   const namesPlanned = ({ conversations, doubtful, unrelated = [] }: ChatLink): boolean =>
     [...conversations.map((each) => each.id), ...doubtful, ...unrelated].some((each) => plans.has(each));
+  stays.push(...(sameName.stays ?? []), ...plans.values().flatMap(staysOfPlan));
   return {
     id,
     plans: [...plans.values()],
-    stays: [
-      ...stays,
-      ...(sameName.stays ?? []),
-      ...plans.values().flatMap(staysOfPlan),
-      ...staysOfDoubt(erasure, compared, currentIds, links),
-    ],
+    stays: [...stays, ...staysOfDoubt(erasure, compared, currentIds, links)],
     currentId: current.length > 0 && !spared.keepsStored && tracePrefixOf(id) === undefined ? id : undefined,
     links,
     otherLinks: sameName.links.filter((link) => !links.includes(link) && namesPlanned(link)),
@@ -250,17 +248,6 @@ async function chatOf(
       .filter((row) => plans.has(row.id) && plans.get(row.id)?.keepsTraces !== true && isLoneWithoutUser(row))
       .map((row) => row.id),
   };
-}
-
-async function onlyTracesOf(
-  port: ErasurePort,
-  conversations: readonly ChatConversation[],
-): Promise<ChatConversation[]> {
-  const traced = await Array.fromAsync(conversations, async (each) => ({
-    ...each,
-    plan: await withOnlyTraces(port, each.plan),
-  }));
-  return traced.filter(({ plan }) => plan.parts.length > 0);
 }
 
 /** A conversation without talk may be missing from the list. */
@@ -283,4 +270,45 @@ async function planOfGiven(erasure: Erasure, id: string, isLinked: boolean): Pro
 function wrongConversation(id: string, fault: string, remedy: string): LedgerError {
   const facts = { field: "conversation_id", value: id, remedy };
   return refused("ERASURE_SUBJECT_INVALID", `${quote(id)} ${fault}`, facts);
+}
+
+function staysOfPlan(plan: Plan): Stay[] {
+  const { id, parts, keepsTraces, sparedTurns, doubtfulTurns = [], doubtfulRefused = [], stays = [] } = plan;
+  const why = "has spans that are common to this chat and others, and may quote it";
+  const kept = parts.flatMap(({ contextId, commonSpans = 0 }) => (commonSpans > 0 ? { contextId, why } : []));
+  if (keepsTraces === true && sparedTurns === undefined)
+    kept.push({ contextId: id, why: "keeps its log records, and the traces of another use of this id" });
+  return [...kept, ...doubtfulTurns, ...doubtfulRefused, ...stays];
+}
+
+/** Names the namesakes that may belong to the chat. It is a gap if damage or size has prevented the comparison. */
+function staysOfDoubt(
+  { port, request }: Erasure,
+  namesakes: readonly Row[],
+  ownIds: readonly string[],
+  links: readonly ChatLink[],
+): Stay[] {
+  const doubtful = new Set(links.flatMap((link) => link.doubtful));
+  for (const conversation of namesakes.filter(({ id }) => ownIds.includes(id)))
+    for (const other of doubtfulOf(conversation, namesakes)) {
+      doubtful.add(other.id);
+      const gap = conversation.gap ?? other.gap;
+      if (gap !== undefined && !other.users.some((user) => user === request.user))
+        port.gaps.add(`${other.id} may be the other half of ${conversation.id}, and stays: ${gap.text}`);
+    }
+  const whyOf = (row: Row): string =>
+    isTraced(row) && row.users.length > 1
+      ? "may have turns of the chat beside those of other users; erase it by its id with its user"
+      : "may be the other half of the chat; erase it by its id if it is";
+  return namesakes.flatMap((row) => (doubtful.has(row.id) ? { contextId: row.id, why: whyOf(row) } : []));
+}
+
+/** Names each context once, and none that another of the chats erases whole. */
+export function withoutErasedStays(chats: readonly Chat[]): Chat[] {
+  const taken = wholeContextsOf(partsOf(chats));
+  return chats.map((chat) => {
+    const stays = chat.stays.filter(({ contextId }) => !taken.has(contextId));
+    for (const { contextId } of stays) taken.add(contextId);
+    return { ...chat, stays };
+  });
 }

@@ -5,20 +5,19 @@
  * @module
  */
 
-import { onAll, onContext } from "../../../record/access/scopes.ts";
+import { onAll } from "../../../record/access/scopes.ts";
 import { foldersOf } from "../../../indexes/catalog/keys.ts";
 import { LedgerError } from "../../../core/errors.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
-import type { Trace } from "../../../readers/formats/otel/trace.ts";
-import { readTrace } from "../../../readers/read-context.ts";
-import type { Chat, Plan } from "../model/chat.ts";
+import { type Chat, type Plan, plansOf } from "../model/chat.ts";
 import { hasWithheldPart } from "../model/parts.ts";
 import { layoutsOf, tracesNaming } from "./plan.ts";
-import type { Erasure, ErasurePort, UnrestrictedReads } from "../model/port.ts";
+import type { Erasure, ErasurePort } from "../model/port.ts";
 import { conversationsOfUser } from "./traces-without-pointers.ts";
 import { listedTraces, recordNaming } from "./user-search.ts";
-import { type ConversationPort } from "../../../readers/conversation.ts";
 import { copiesOf } from "../copies/framework-copies.ts";
+import { firstContexts, mayErase, mayRead, traceIn } from "../model/reads.ts";
+import { folderOf } from "../model/names.ts";
 
 const uncheckedText =
   "traces that this token may not read could not all be checked; repeat the erasure, or use a token that may read them";
@@ -26,17 +25,16 @@ const uncheckedText =
 /** Adds a gap for the traces and log records of the chats, and of the request's user, that the caller may not read. */
 export async function reportHiddenRecords(erasure: Erasure, chats: readonly Chat[]): Promise<void> {
   const { port, request } = erasure;
-  const reads = port.may(onAll("read")) ? undefined : port.unrestricted();
-  if (reads === undefined) return;
+  const all = port.may(onAll("read")) ? undefined : port.unrestricted();
+  if (all === undefined) return;
   try {
-    for (const chat of chats)
-      for (const plan of chat.plans) {
-        const traceId = await hiddenTraceOf(port, reads, plan);
-        if (traceId !== undefined) port.gaps.add(hiddenText(plan.id, neededScopes(port, plan.id, traceId)));
-      }
-    if (request.user !== undefined) await reportTracesOfUser(erasure, reads, request.user);
-    await reportHiddenLogs(erasure, reads, chats);
-    if (reads.port.gaps.size > 0) port.gaps.add(uncheckedText);
+    for (const plan of plansOf(chats)) {
+      const traceId = await hiddenTraceOf(port, all, plan);
+      if (traceId !== undefined) port.gaps.add(hiddenText(plan.id, neededScopes(port, plan.id, traceId)));
+    }
+    if (request.user !== undefined) await reportTracesOfUser(erasure, all, request.user);
+    await reportHiddenLogs(erasure, all, plansOf(chats));
+    if (all.gaps.size > 0) port.gaps.add(uncheckedText);
   } catch (error) {
     // The message may name a context that the caller may not read.
     if (port.signal.aborted || !(error instanceof LedgerError)) throw error;
@@ -44,28 +42,24 @@ export async function reportHiddenRecords(erasure: Erasure, chats: readonly Chat
   }
 }
 
-async function hiddenTraceOf(
-  port: ErasurePort,
-  reads: UnrestrictedReads,
-  { id, source, parts, keepsTraces }: Plan,
-): Promise<string | undefined> {
+async function hiddenTraceOf(port: ErasurePort, all: ErasurePort, plan: Plan): Promise<string | undefined> {
+  const { id, source, parts, keepsTraces } = plan;
   if (!layoutsOf(source).includes("otel") || keepsTraces === true || hasWithheldPart(parts)) return undefined;
-  for (const traceId of await tracesNaming(reads.port, id))
-    if ((await hiddenTrace(port, reads, traceId))?.conversations.includes(id) === true) return traceId;
+  for (const traceId of await tracesNaming(all, id))
+    if (!mayRead(port, traceId) && (await traceIn(all, traceId)).conversations.includes(id)) return traceId;
   return undefined;
 }
 
 /** Only the traces tell which conversation is the user's, so the gap names none, and needs the right to erase it. */
-async function reportTracesOfUser(erasure: Erasure, reads: UnrestrictedReads, user: string): Promise<void> {
+async function reportTracesOfUser(erasure: Erasure, all: ErasurePort, user: string): Promise<void> {
   const { port, request } = erasure;
-  const isCallers = ({ id }: { readonly id: string }): boolean =>
-    port.may(onContext("read", id)) && port.may(onContext("erase", id));
-  const prefixes = request.prefix === undefined ? reads.callersPrefixes : [request.prefix];
+  const isCallers = ({ id }: { readonly id: string }): boolean => mayRead(port, id) && mayErase(port, id);
+  const prefixes = request.prefix === undefined ? readablePrefixes(port) : [request.prefix];
   for (const root of new Set(prefixes.flatMap(foldersOf))) {
     if (port.may({ verb: "read", id: `${root}traces/`, isPrefix: true })) continue;
-    for (const traceId of await tracesOfUser({ ...erasure, port: reads.port }, user, root)) {
-      const trace = await hiddenTrace(port, reads, traceId);
-      const own = trace && conversationsOfUser(trace, request).find(isCallers);
+    for (const traceId of await tracesOfUser({ ...erasure, port: all }, user, root)) {
+      if (mayRead(port, traceId)) continue;
+      const own = conversationsOfUser(await traceIn(all, traceId), request).find(isCallers);
       if (own === undefined) continue;
       port.gaps.add(hiddenText("the user", neededScopes(port, own.id, traceId)));
       break;
@@ -82,24 +76,15 @@ async function tracesOfUser(erasure: Erasure, user: string, root: string): Promi
   return [...ids].filter((id) => tracePrefixOf(id) === root);
 }
 
-/** Returns undefined if the caller may read the trace. */
-async function hiddenTrace(
-  port: ErasurePort,
-  reads: UnrestrictedReads,
-  traceId: string,
-): Promise<Trace | undefined> {
-  if (port.may(onContext("read", traceId))) return undefined;
-  return await reads.port.read((outlines) => readTrace(outlines, traceId));
-}
-
 /** The service's own context has the log records without a trace. */
 function neededScopes(port: ErasurePort, conversationId: string, traceId: string): string {
   const service = conversationId.slice(0, conversationId.lastIndexOf("/"));
-  const patterns = [
-    `${tracePrefixOf(traceId)}traces/*`,
-    ...(port.may(onContext("read", service)) ? [] : [service]),
-  ];
+  const patterns = [`${tracePrefixOf(traceId)}traces/*`, ...(mayRead(port, service) ? [] : [service])];
   return patterns.map((pattern) => `read:${pattern} erase:${pattern}`).join(" ");
+}
+
+function readablePrefixes({ scopes }: ErasurePort): string[] {
+  return scopes.filter(({ verb }) => verb === "read").map(({ id }) => id);
 }
 
 function hiddenText(subject: string, scopes: string): string {
@@ -107,24 +92,22 @@ function hiddenText(subject: string, scopes: string): string {
 }
 
 /** Log records without a trace are in their service's own context. Adds a gap for each that the caller may not read, and that has records of an erased chat or of the request's user. */
-async function reportHiddenLogs(
-  { port, request: { user, prefix } }: Erasure,
-  reads: UnrestrictedReads,
-  chats: readonly Chat[],
-): Promise<void> {
-  for (const { id, parts } of chats.flatMap(({ plans }) => plans)) {
+async function reportHiddenLogs(erasure: Erasure, all: ErasurePort, plans: readonly Plan[]): Promise<void> {
+  const { port, request } = erasure;
+  const { user, prefix = "" } = request;
+  for (const { id, parts } of plans) {
     // The plan of a conversation that is not erased yet has its own gap.
     const erased = parts.filter(({ role, isErased }) => role === "main" && isErased === true);
-    const service = hiddenServiceOf(port, id.replace(/[^/]*$/, ""));
+    const service = hiddenServiceOf(port, folderOf(id));
     if (erased.length === 0 || service === undefined) continue;
-    const copies = await copiesOf(reads.port, id, "otel", erased);
+    const copies = await copiesOf(all, id, "otel", erased);
     if (copies.some(({ contextId }) => contextId === service)) port.gaps.add(hiddenLogsText(id, service));
   }
   if (user === undefined) return;
-  const within = reads.callersPrefixes.filter((folder) => folder.startsWith(prefix ?? ""));
-  for (const folder of new Set([prefix ?? "", ...within])) {
+  const within = readablePrefixes(port).filter((folder) => folder.startsWith(prefix));
+  for (const folder of new Set([prefix, ...within])) {
     const service = hiddenServiceOf(port, folder);
-    if (service !== undefined && (await hasRecordOf(reads.port, service, user)))
+    if (service !== undefined && (await hasRecordOf(all, service, user)))
       port.gaps.add(hiddenLogsText("the user", service));
   }
 }
@@ -132,20 +115,15 @@ async function reportHiddenLogs(
 /** Returns the context of the service whose conversations are in `folder`, if the caller may erase these but not read the context. */
 function hiddenServiceOf(port: ErasurePort, folder: string): string | undefined {
   const service = folder.slice(0, -1);
-  if (!folder.endsWith("/") || service === "" || port.may(onContext("read", service))) return undefined;
+  if (!folder.endsWith("/") || service === "" || mayRead(port, service)) return undefined;
   return port.may({ verb: "erase", id: folder, isPrefix: true }) ? service : undefined;
 }
 
 async function hasRecordOf(port: ErasurePort, service: string, user: string): Promise<boolean> {
   // The scan takes a prefix. For a folder that is no service's, it would only go through that folder and its neighbours.
-  if (!(await port.read((outlines) => exists(outlines, service)))) return false;
+  if ((await firstContexts(port, service, 1))[0] !== service) return false;
   for await (const found of port.recordsOf(user, service))
     if (found.contextId === service && (await recordNaming(port, user, found)) !== undefined) return true;
-  return false;
-}
-
-async function exists(port: ConversationPort, contextId: string): Promise<boolean> {
-  for await (const first of port.contexts(contextId)) return first === contextId;
   return false;
 }
 

@@ -19,11 +19,14 @@ import { type ErasureRequest, wrongSubject } from "../model/request.ts";
 import { requireReadablePrefix } from "../model/scopes.ts";
 import { Person } from "../shared-ids/person.ts";
 import { withoutOthersTurns } from "../shared-ids/sparing.ts";
-import { applicationsOf, overlap, type UsersApplication } from "./places.ts";
+import { applicationsOf, type UsersApplication } from "./places.ts";
 import { listedIds } from "./user-search.ts";
+import { firstContexts } from "../model/reads.ts";
+import { overlap } from "../model/names.ts";
 
 /** A failure travels in headers, which proxies limit. */
 const choicesBytesMax = 1000;
+const prefixRemedy = "end it with / for a folder, or with * for any ids that begin so";
 
 /** A prefix that ends within a name stands for the folder of that name. A final star makes it plain text, unless ids begin with it. */
 export async function withCheckedPrefix(erasure: Erasure): Promise<ErasureRequest> {
@@ -31,10 +34,7 @@ export async function withCheckedPrefix(erasure: Erasure): Promise<ErasureReques
   const { user = "", prefix: given } = request;
   if (given === undefined) return request;
   const text = patternPrefix(given);
-  const isLiteral = await port.read(async (outlines) => {
-    if (text !== undefined) for await (const _ of outlines.contexts(given)) return true;
-    return text === undefined;
-  });
+  const isLiteral = text === undefined || (await firstContexts(port, given, 1)).length > 0;
   const isName = /[\p{L}\p{N}\p{M}]$/u.test(given);
   const prefix = isName ? `${given}/` : isLiteral ? given : text;
   requireReadablePrefix(erasure, prefix);
@@ -43,12 +43,7 @@ export async function withCheckedPrefix(erasure: Erasure): Promise<ErasureReques
     ? await Array.fromAsync(listedIds(erasure, user, given), (id) => id.slice(given.length))
     : [];
   if (!rests.some((rest) => rest.startsWith("/")) && rests.some((rest) => !/^[\p{L}\p{N}].*\//u.test(rest)))
-    throw wrongSubject(
-      "prefix",
-      given,
-      "ends within a name",
-      "end it with / for a folder, or with * for any ids that begin so",
-    );
+    throw wrongSubject("prefix", given, "ends within a name", prefixRemedy);
   return { ...request, prefix };
 }
 
@@ -62,12 +57,8 @@ export async function requireOneApplication(
   const applications = user === undefined ? [] : await applicationsOf(erasure, user, chats, otherParts);
   const doubt = allApplications === true ? undefined : await doubtAbout(erasure, user ?? "", applications);
   if (doubt === undefined) return applications.map(({ name }) => name);
-  throw ambiguous(
-    `the user ${quote(user ?? "")} ${doubt}`,
-    applications.map(({ name, prefixes }) => [name, prefixes]),
-    "prefix",
-    "all_applications (--all-applications)",
-  );
+  const people = applications.map(({ name, prefixes }) => [name, prefixes] as const);
+  throw ambiguous(`the user ${quote(user ?? "")} ${doubt}`, people, "prefix", "all_applications");
 }
 
 /** After one person of two is erased, a request that repeats the refused one must not take the other. */
@@ -98,40 +89,29 @@ export async function requireOneGroup(erasure: Erasure, chat: Chat): Promise<Cha
     const traces = plan.parts.filter(({ role, isErased }) => role === "trace" && isErased !== true);
     const isAnybodys = isScrubbed(plan.id) && named.size === 0 && traces.length > 1;
     if (users.length < 2 && !isAnybodys) return plan;
-    const isGroup =
-      erasure.request.wholeTraces === true ||
-      (!isAnybodys &&
-        (
-          await withoutOthersTurns(
-            { ...erasure, notices: new Set() },
-            plan,
-            new Person(users.slice(0, 1), []),
-          )
-        ).sparedTurns === undefined);
-    if (isGroup) return { ...plan, otherUsers: users };
-    throw ambiguous(
-      `users who may be unrelated share the conversation id ${quote(plan.id)}`,
-      users.map((user) => [user, [user]]),
-      "user",
-      "whole_traces (--whole-traces)",
-    );
+    const spared = async (): Promise<number | undefined> => {
+      const first = new Person(users.slice(0, 1), []);
+      return (await withoutOthersTurns({ ...erasure, notices: new Set() }, plan, first)).sparedTurns;
+    };
+    if (erasure.request.wholeTraces === true || (!isAnybodys && (await spared()) === undefined))
+      return { ...plan, otherUsers: users };
+    const fault = `users who may be unrelated share the conversation id ${quote(plan.id)}`;
+    const people = users.map((user): Choice => [user, [user]]);
+    throw ambiguous(fault, people, "user", "whole_traces");
   });
   return { ...chat, plans };
 }
 
-/** Each person has a name, and the values of `field` that select them. */
-function ambiguous(
-  fault: string,
-  people: readonly (readonly [string, readonly string[]])[],
-  field: string,
-  all: string,
-): LedgerError {
+/** A name, and the values of the field that select that person. */
+type Choice = readonly [string, readonly string[]];
+
+function ambiguous(fault: string, people: readonly Choice[], field: string, all: string): LedgerError {
   let bytes = 0;
   const told = people.filter((each) => (bytes += encodeURI(JSON.stringify(each)).length) <= choicesBytesMax);
   const names = [...told.map(([name]) => quote(name)), ...(told.length < people.length ? ["…"] : [])];
   return refused("SUBJECT_AMBIGUOUS", names.length === 0 ? fault : `${fault}: ${names.join(", ")}`, {
     field,
     value: JSON.stringify(told.map(([, values]) => values)),
-    remedy: `nothing was done; choose one with ${field} (--${field}), or all of them with ${all}`,
+    remedy: `nothing was done; choose one with ${field} (--${field}), or all of them with ${all} (--${all.replace("_", "-")})`,
   });
 }

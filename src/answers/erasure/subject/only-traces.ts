@@ -5,14 +5,13 @@
  */
 
 import { partsKeyPrefix } from "../../../client/split-value.ts";
-import { erasesMetadataName } from "../../../core/erasure.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { feedbackOwnerOf, isSessionFeedbackContext } from "../../../readers/feedback/contexts.ts";
 import type { ConversationPort } from "../../../readers/conversation.ts";
 import { pointedTrace } from "../../../readers/formats/otel/pointers.ts";
 import { recordIn } from "../../../readers/formats/otel/telemetry-record.ts";
 import { parseJson } from "../../../readers/formats/values.ts";
-import { type Part, type Stay, wholeContextsOf } from "../model/parts.ts";
+import { hasContents, type Part, type Stay, wholeContextsOf } from "../model/parts.ts";
 import { layoutsOf } from "./plan.ts";
 import type { Plan } from "../model/chat.ts";
 import type { ErasurePort } from "../model/port.ts";
@@ -47,9 +46,9 @@ async function tracingEntriesOf(outlines: ConversationPort, part: Part): Promise
   const sequences: bigint[] = [];
   let hasOthers = false;
   for await (const entry of outlines.entries(contextId, 0n)) {
-    const { key, payload, erased, metadata, sequence } = entry;
+    const { key, payload, sequence } = entry;
     // The parts of a large value count as the entry that has its key.
-    if (erased !== undefined || erasesMetadataName in metadata || key.startsWith(partsKeyPrefix)) continue;
+    if (!hasContents(entry) || key.startsWith(partsKeyPrefix)) continue;
     if (pointedTrace(contextId, entry) !== undefined) sequences.push(sequence);
     else if (key !== "log") hasOthers = true;
     else if (recordIn(parseJson(payload)) !== undefined) sequences.push(sequence);

@@ -10,12 +10,12 @@ import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { adkUserOf } from "../../../readers/formats/adk/copies.ts";
 import { frameworkFormatOf } from "../../../readers/formats/formats.ts";
 import { isTraced } from "../model/chat-link.ts";
-import type { Chat, Start } from "../model/chat.ts";
-import { folderOf, nameIn } from "../model/names.ts";
+import { type Chat, partsOf, type Start } from "../model/chat.ts";
+import { folderOf, nameIn, overlap } from "../model/names.ts";
 import type { Part } from "../model/parts.ts";
 import type { Erasure } from "../model/port.ts";
 import { isKindLabel, mentionInNamespace, storeLabelIn } from "../stores/item-owner.ts";
-import { Tenants } from "../stores/tenants.ts";
+import { Folders } from "../stores/folders.ts";
 import { namesOfStore } from "./application.ts";
 
 interface Place {
@@ -44,20 +44,17 @@ export async function applicationsOf(
   chats: readonly Chat[],
   otherParts: readonly Part[],
 ): Promise<UsersApplication[]> {
-  const left = chats.filter(({ plans }) =>
-    plans.some(({ parts }) => parts.some(({ isErased }) => !isErased)),
-  );
+  const left = chats.filter((chat) => partsOf([chat]).some(({ isErased }) => !isErased));
   const declared = new Set(namespaces.flatMap((pattern) => labelsOf(pattern.replace(/\[.*/s, ""))));
   // What lies outside the prefix is planned only if it is known to belong to it.
-  const sites = [
-    ...left.map((chat) => placesOfChat(chat, user, prefix)),
-    ...otherParts.map((part) =>
-      placesOfPart(part, user, declared).filter((place) => overlap(place.prefix, prefix)),
-    ),
-  ].flatMap((places): Site[] => {
-    const [first, ...rest] = places.toSorted((a, b) => rankOf(a) - rankOf(b));
-    return first === undefined ? [] : [[first, ...rest]];
-  });
+  const isAsked = (place: Place): boolean => overlap(place.prefix, prefix);
+  const ofParts = otherParts.map((part) => placesOfPart(part, user, declared).filter(isAsked));
+  const sites = [...left.map((chat) => placesOfChat(chat, user, prefix)), ...ofParts].flatMap(
+    (places): Site[] => {
+      const [first, ...rest] = places.toSorted((a, b) => rankOf(a) - rankOf(b));
+      return first === undefined ? [] : [[first, ...rest]];
+    },
+  );
   const joined = new Map<string, Set<string>>();
   for (const [first, ...rest] of sites.filter(({ length }) => length > 1))
     for (const place of [first, ...rest]) joined.getOrInsert(keyOf(place), new Set()).add(keyOf(first));
@@ -66,11 +63,11 @@ export async function applicationsOf(
     const [only, other] = rankOf(first) === 0 ? [] : (joined.get(keyOf(first)) ?? []);
     return only === undefined || other !== undefined ? keyOf(first) : only;
   });
-  const tenants = new Tenants(port);
+  const folders = new Folders(port);
   for (const [key, group] of groups) {
     const owners = [...groups.values()].filter((each) => each !== group && isBeside(group, each, groups));
     const { kind, home, names } = group[0]?.[0] ?? {};
-    if (owners.length !== 1 || (kind === "items" && !home && names && (await tenants.has("", names))))
+    if (owners.length !== 1 || (kind === "items" && !home && names && (await folders.hasTenant("", names))))
       continue;
     for (const site of group) owners[0]?.push(site);
     groups.delete(key);
@@ -106,7 +103,9 @@ function choiceOf(group: readonly Site[], all: readonly (readonly Site[])[]): Us
     prefix !== "" && !others.some((other) => other.startsWith(prefix));
   const chosen = new Map<string, Place>();
   for (const site of group.toSorted((a, b) => rankOf(a[0]) - rankOf(b[0]))) {
-    const place = site.toSorted((a, b) => Number(isTracedPlace(a)) - Number(isTracedPlace(b))).find(isOwn);
+    const place = site
+      .toSorted((a, b) => Number(a.kind === "traced") - Number(b.kind === "traced"))
+      .find(isOwn);
     if (place === undefined) return { name: site[0].prefix, prefixes: [] };
     // The prefix of the chats also reaches the items and records with its names.
     const reaches = ({ prefix, names }: Place): boolean =>
@@ -119,12 +118,9 @@ function choiceOf(group: readonly Site[], all: readonly (readonly Site[])[]): Us
 
 function placesOfChat({ plans, links }: Chat, user: string, asked: string): Place[] {
   const conversations: Start[] = [...plans, ...links.flatMap((link) => link.conversations)];
-  return [
-    ...conversations
-      .filter(({ id }) => tracePrefixOf(id) === undefined)
-      .map((each) => placeOf(each, user, asked)),
-    ...plans.flatMap(({ parts }) => parts).flatMap(({ services = [] }) => services.map(placeOfService)),
-  ];
+  const named = conversations.filter(({ id }) => tracePrefixOf(id) === undefined);
+  const folders = plans.flatMap(({ parts }) => parts).flatMap(({ services = [] }) => services);
+  return [...named.map((each) => placeOf(each, user, asked)), ...folders.map(placeOfService)];
 }
 
 /** `asked` is the request's prefix. */
@@ -152,11 +148,8 @@ function placeOfService(prefix: string): Place {
 }
 
 /** The `declared` labels are those of the request's namespaces, and so name no application. */
-function placesOfPart(
-  { contextId, role, services = [] }: Part,
-  user: string,
-  declared: ReadonlySet<string>,
-): Place[] {
+function placesOfPart(part: Part, user: string, declared: ReadonlySet<string>): Place[] {
+  const { contextId, role, services = [] } = part;
   if (role !== "items") return services.map(placeOfService);
   const app = adkUserOf(contextId)?.app;
   const labels = labelsOf(app ?? contextId);
@@ -185,12 +178,4 @@ function rankOf({ kind, names }: Place): number {
 
 function keyOf({ kind, names, prefix }: Place): string {
   return names || `/${kind === "items" ? prefix.replace(/\/.*/s, "") : prefix}`;
-}
-
-function isTracedPlace({ kind }: Place): boolean {
-  return kind === "traced";
-}
-
-export function overlap(one: string, other: string): boolean {
-  return one.startsWith(other) || other.startsWith(one);
 }

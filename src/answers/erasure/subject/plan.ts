@@ -37,6 +37,7 @@ import { ownRecords, type Part, type Stay } from "../model/parts.ts";
 import type { Erasure, ErasurePort } from "../model/port.ts";
 import type { Plan, Start, TraceFacts, TraceFilter } from "../model/chat.ts";
 import { conversationsToErase, servicesNaming, sharedTraceGap } from "./traces-without-pointers.ts";
+import { traceIn } from "../model/reads.ts";
 
 const successorsMax = 100;
 
@@ -44,8 +45,7 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
   const { port } = erasure;
   const { id } = start;
   // The list also has a trace as a conversation if the pointers to it are gone.
-  const trace =
-    tracePrefixOf(id) === undefined ? undefined : await port.read((outlines) => readTrace(outlines, id));
+  const trace = tracePrefixOf(id) === undefined ? undefined : await traceIn(port, id);
   if (trace !== undefined && trace.conversations.length > 0 && !(await standsAlone(port, trace)))
     return await planFromTrace(erasure, trace);
 
@@ -88,7 +88,7 @@ export async function planOf(erasure: Erasure, start: Start): Promise<Plan> {
   const feedback = await feedbackPartsOf(port, [...delegates.parts, ...members], mayBeTraced);
   const parts = [...feedback, ...delegates.parts, ...copies, ...ordered];
   const stayingFeedback = await stayingFeedbackOf(port, trace?.conversations ?? []);
-  return { ...start, source, parts, stayingDelegates: delegates.stays, stayingFeedback, successors };
+  return { ...start, source, parts, stays: [...delegates.stays, ...stayingFeedback, ...successors] };
 }
 
 /** Servers up to 0.6.0 stored such a trace as a conversation of its own. It is still listed so, and its erasure must not take more. */
@@ -132,14 +132,10 @@ async function refusedTraces(
 }
 
 /** Returns undefined for an erased trace. */
-async function factsOf(
-  outlines: ConversationPort,
-  id: string,
-  traceId: string,
-): Promise<TraceFacts | undefined> {
-  const [first] = await sampleOf(outlines, traceId);
+async function factsOf(port: ConversationPort, id: string, traceId: string): Promise<TraceFacts | undefined> {
+  const [first] = await sampleOf(port, traceId);
   if (first === undefined) return undefined;
-  const spans = spansOfConversation(id, [await readTrace(outlines, traceId)]);
+  const spans = spansOfConversation(id, [await readTrace(port, traceId)]);
   const arrivalMs = Number(first.appendedAtNs) / 1e6;
   const startMs = spans.reduce((least, { startNs }) => Math.min(least, Number(startNs) / 1e6), arrivalMs);
   return { arrivalMs, startMs, users: usersOfSpans(spans), responseIds: responseIdsOf(spans) };
@@ -180,22 +176,15 @@ async function membersOf(
     successors.add(found.conversations[0] ?? found.contextId);
   };
   const members = new Map<string, Part>();
-  for (const layout of layoutsOf(source))
-    for (const member of await port.read(
-      (outlines) =>
-        membersOfKnown(
-          outlines,
-          { id, source: layout },
-          { marksWithheld: true, furtherTraces, onUnconfirmed },
-          onTrace,
-        ),
-      { apart: segment, states },
-    ))
-      members.set(member.contextId, {
-        ...member,
-        ...states.get(member.contextId),
-        ...facts.get(member.contextId),
-      });
+  const options = { marksWithheld: true, furtherTraces, onUnconfirmed };
+  for (const layout of layoutsOf(source)) {
+    const read = (outlines: ConversationPort) =>
+      membersOfKnown(outlines, { id, source: layout }, options, onTrace);
+    for (const member of await port.read(read, { apart: segment, states })) {
+      const { contextId } = member;
+      members.set(contextId, { ...member, ...states.get(contextId), ...facts.get(contextId) });
+    }
+  }
   const why = `has traces that ${id} lists, but that are grouped otherwise by today's attribute names`;
   return {
     members: [...members.values()].filter(({ size, isWithheld }) => size !== undefined || isWithheld),
@@ -239,14 +228,11 @@ function filtersOfName(names: NameTable, prefix: string, contextId: string): Rec
   const name = nameIn(contextId);
   const [service = ""] = contextId.slice(prefix.length).split("/");
   const groupings = rowsFor(names, service, contextId).flatMap((row) => row.groupings);
-  const own = [...new Set(groupings.flatMap(({ conversation }) => conversation || []))].flatMap(
-    (conversation) => {
-      const attributes = attributesOfConversation(conversation);
-      const fields = valuesOfId(name, attributes.length)?.map(
-        (value, at) => [`json.attributes.${attributes[at]}`, value] as const,
-      );
-      return fields === undefined ? [] : [Object.fromEntries(fields)];
-    },
-  );
+  const conversations = new Set(groupings.flatMap(({ conversation }) => conversation || []));
+  const own = [...conversations].flatMap((conversation) => {
+    const fields = attributesOfConversation(conversation).map((attribute) => `json.attributes.${attribute}`);
+    const values = valuesOfId(name, fields.length);
+    return values ? [Object.fromEntries(values.map((value, at) => [fields[at] ?? "", value]))] : [];
+  });
   return [{ "span.conversation": name }, ...own];
 }

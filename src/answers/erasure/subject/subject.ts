@@ -7,16 +7,19 @@
 import { ChosenStays } from "../copies/chosen-stays.ts";
 import { findRelated, type Related } from "../copies/related.ts";
 import { noteTracedOutside } from "../copies/traced-outside.ts";
-import type { Chat } from "../model/chat.ts";
-import type { Erasure, ErasurePort } from "../model/port.ts";
+import { type Chat, partsOf, plansOf } from "../model/chat.ts";
+import type { Erasure, ErasurePort, ListedChat } from "../model/port.ts";
 import { checkRequest, type ErasureEvent, type ErasureRequest } from "../model/request.ts";
 import { plannedConversations } from "../report.ts";
-import { withoutErasedStays } from "./chat-stays.ts";
+import { chatOfId, chatsOfUser, withoutErasedStays } from "./chats.ts";
 import { reportHiddenRecords } from "./hidden-records.ts";
-import { planChats } from "./named-chats.ts";
-import { requireOneApplication, withCheckedPrefix } from "./one-person.ts";
+import { requireOneApplication, requireOneGroup, withCheckedPrefix } from "./one-person.ts";
 import { countStayingWithoutUser } from "./without-user.ts";
 import { lookUpLanes } from "../model/reads.ts";
+import { usersIn } from "../model/conversation-users.ts";
+import { hasWithheldPart } from "../model/parts.ts";
+import { leadsNowhere } from "./plan.ts";
+import { tracesWithoutPointers } from "./traces-without-pointers.ts";
 
 /** One person, or one chat. A part without ranges is theirs alone; one with ranges is their share of a context. */
 export interface Subject {
@@ -56,4 +59,57 @@ export async function* findSubject(
   await noteTracedOutside(erasure, allChats, [...chosen.firstParts, ...related.parts, ...chosen.lastParts]);
   yield* chosen.chats.flatMap(plannedConversations);
   return { erasure, chats, related, chosen, applications, conversationsWithoutUser };
+}
+
+/** Of a conversation, it takes only the turns of `speaker`, if that is given. */
+async function* planChats(erasure: Erasure, speaker?: string): AsyncGenerator<ErasureEvent, Chat[]> {
+  const { request, port, notices } = erasure;
+  const { conversationId: id = "", user } = request;
+  if (user === undefined) {
+    const ofSpeaker = { ...erasure, request: { ...request, user: speaker } };
+    const found = await chatOfId(ofSpeaker, id, { sparesOthers: true });
+    const chat = speaker === undefined ? await requireOneGroup(erasure, found) : found;
+    if (speaker !== undefined && !hasWithheldPart(partsOf([chat]))) {
+      const users = await Array.fromAsync(chat.plans, (plan) => usersIn(port, plan));
+      if (users.flat().length > 0 && !users.flat().includes(speaker)) {
+        notices.add(`no turn of ${id} names this user, so it is left as it is`);
+        return [];
+      }
+    }
+    yield* plannedConversations(chat);
+    return [chat];
+  }
+  const chats: Chat[] = [];
+  const planned = new Set<string>();
+  for await (const found of chatsOfUser(erasure, yield* listChats(erasure, user), user)) {
+    // The list has each trace of a conversation whose pointers are gone.
+    const plans = found.plans.filter((plan) => !planned.has(plan.id) && !leadsNowhere(plan));
+    const chat = { ...found, plans };
+    for (const { id } of chat.plans) planned.add(id);
+    chats.push(chat);
+    yield* plannedConversations(chat);
+  }
+  return chats;
+}
+
+/** Returns the user's chats after their erasure. With `onlyTraces` the stored ones are meant to stay. */
+export async function* leftChats(erasure: Erasure, user: string): AsyncGenerator<ErasureEvent, string[]> {
+  const listed = yield* listChats(erasure, user);
+  if (erasure.request.onlyTraces !== true) return listed.map(({ id }) => id);
+  const chats = await Array.fromAsync(chatsOfUser(erasure, listed, user));
+  return plansOf(chats).flatMap(({ id, parts }) => (parts.some(({ isErased }) => !isErased) ? id : []));
+}
+
+async function* listChats(erasure: Erasure, user: string): AsyncGenerator<ErasureEvent, ListedChat[]> {
+  const { port, request } = erasure;
+  const chats: ListedChat[] = [];
+  let [pageToken, examined] = ["", 0];
+  for (;;) {
+    const page = await port.chatsOf({ user, prefix: request.prefix ?? "", pageToken });
+    chats.push(...page.chats.map(({ id, twins }) => ({ id, twins })));
+    pageToken = page.nextPageToken;
+    if (pageToken === "") return [...chats, ...(await tracesWithoutPointers(erasure, user, chats))];
+    examined += page.examined;
+    yield { case: "examined", value: examined };
+  }
 }

@@ -10,10 +10,10 @@ import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
 import { type Span, type Trace, usersOfSpans } from "../../../readers/formats/otel/trace.ts";
 import { unlessDenied } from "../../../readers/members.ts";
-import { readTrace } from "../../../readers/read-context.ts";
 import type { Erasure, ListedChat } from "../model/port.ts";
 import type { ErasureRequest } from "../model/request.ts";
 import { listedTraces, type UserSearch } from "./user-search.ts";
+import { traceIn } from "../model/reads.ts";
 
 const sharesTrace = "shares a trace with records of the user, which stay";
 
@@ -31,7 +31,7 @@ export async function tracesWithoutPointers(
     const traces = `${root}traces/`;
     if (traces.startsWith(prefix) || !port.mayReadWithin(traces)) continue;
     for await (const id of listedTraces(erasure, user, root)) {
-      const trace = await port.read((outlines) => readTrace(outlines, id));
+      const trace = await traceIn(port, id);
       if (conversationsOfUser(trace, erasure.request).some((each) => !known.has(each.id)))
         found.push({ id, twins: [] });
     }
@@ -54,13 +54,9 @@ function conversationsIn(trace: Trace): ConversationInTrace[] {
 }
 
 /** Returns the conversations of a trace that have the request's prefix, and whose own spans name its user. */
-export function conversationsOfUser(
-  trace: Trace,
-  { user, prefix = "" }: ErasureRequest,
-): ConversationInTrace[] {
-  return conversationsIn(trace).filter(
-    ({ id, users }) => id.startsWith(prefix) && users.some((each) => each === user),
-  );
+export function conversationsOfUser(trace: Trace, request: ErasureRequest): ConversationInTrace[] {
+  const { user = "", prefix = "" } = request;
+  return conversationsIn(trace).filter(({ id, users }) => id.startsWith(prefix) && users.includes(user));
 }
 
 /** Returns the conversations to which a trace leads. The list also has a trace for the user of a root above others' conversations. */
@@ -74,16 +70,12 @@ export function conversationsToErase(trace: Trace, { user, prefix = "" }: Erasur
   return isShared && withPrefix.length > 0 ? withPrefix : own;
 }
 
-export function sharedTraceGap(
-  traceId: string,
-  conversations: readonly string[],
-  { user }: ErasureRequest,
-): string {
+export function sharedTraceGap(traceId: string, ids: readonly string[], { user }: ErasureRequest): string {
   const remedy =
     user === undefined
       ? "give one of these to --conversation, or to the call"
       : 'these are the user\'s: erase each with "converge-ledger erase --conversation CTX", or with the call, and then repeat this erasure';
-  return `${traceId} has records of ${conversations.join(", ")}; ${remedy}`;
+  return `${traceId} has records of ${ids.join(", ")}; ${remedy}`;
 }
 
 /** Names the conversations of a trace in which records of the user stay. Those of other users are left out, so that nobody erases them. */

@@ -32,11 +32,7 @@ export function hasRoom({ port }: Erasure, contexts: number): boolean {
 }
 
 /** Yields the ids that the list has for a user. */
-export async function* listedIds(
-  { port }: Erasure,
-  user: string,
-  prefix: string,
-): AsyncGenerator<string, void> {
+export async function* listedIds({ port }: Erasure, user: string, prefix: string): AsyncGenerator<string> {
   let pageToken = "";
   do {
     const page = await port.chatsOf({ user, prefix, pageToken });
@@ -46,11 +42,7 @@ export async function* listedIds(
 }
 
 /** Yields the traces in `ROOT + traces/` that the list has for a user. */
-export async function* listedTraces(
-  erasure: Erasure,
-  user: string,
-  root: string,
-): AsyncGenerator<string, void> {
+export async function* listedTraces(erasure: Erasure, user: string, root: string): AsyncGenerator<string> {
   for await (const id of listedIds(erasure, user, `${root}traces/`)) if (tracePrefixOf(id) === root) yield id;
 }
 

@@ -1,4 +1,4 @@
-import type { Chat } from "../model/chat.ts";
+import { type Chat, plansOf } from "../model/chat.ts";
 import { wholeContextsOf } from "../model/parts.ts";
 import type { Erasure } from "../model/port.ts";
 
@@ -10,20 +10,19 @@ export async function countStayingWithoutUser(
   { port, notices, request: { user, prefix = "" } }: Erasure,
   chats: readonly Chat[],
 ): Promise<number | undefined> {
-  const listed = user === undefined ? undefined : await port.recentCountWithoutUser(prefix);
+  const listed = user === undefined ? undefined : await port.countWithoutUser(prefix, "recent");
   if (listed?.isExact === false)
     notices.add("the number of conversations that name no user may lack the newest changes of other chats");
   if (!listed?.count) return listed?.count;
   const hasPrefix = (id: string): boolean => id.startsWith(prefix);
   let erased = new Set(chats.flatMap((chat) => chat.idsWithoutUser).filter(hasPrefix)).size;
   // The list has a trace whose pointers are gone as a chat of its own.
-  const traces = chats
-    .flatMap(({ plans }) => plans)
+  const traces = plansOf(chats)
     .flatMap(({ trace, parts }) => (trace === undefined ? [] : parts))
     .filter(
       ({ role, userAt, contextId }) => role === "trace" && userAt === undefined && hasPrefix(contextId),
     );
   for (const contextId of wholeContextsOf(traces).values().take(loneTraceLookUpsMax))
-    erased += (await port.countWithoutUser(contextId)) ?? 0;
+    erased += (await port.countWithoutUser(contextId, "exact"))?.count ?? 0;
   return Math.max(0, listed.count - erased);
 }
