@@ -7,6 +7,7 @@
 import { IncompleteErasureError, type LedgerClient, readFailure } from "../../src/client/index.ts";
 import { SeededRandom } from "../../src/server/demo/random.ts";
 import { until } from "../../test/support/until.ts";
+import { median } from "../bench/measure/statistics.ts";
 import { patienceMs } from "./applications.ts";
 import type { Crowd } from "./crowd.ts";
 import type { Journal } from "./journal.ts";
@@ -22,6 +23,7 @@ export interface ForgettingSettings {
   readonly outages: Outages;
   readonly crowd: Crowd;
   readonly journal: Journal;
+  readonly upgradeBegun: Promise<void>;
   /** Resolves when all servers are new. */
   readonly upgraded: Promise<void>;
 }
@@ -30,6 +32,8 @@ export class Forgetting {
   readonly #settings: ForgettingSettings;
   readonly #random: SeededRandom;
   readonly #requests: Promise<void>[] = [];
+  /** The seconds until the first report for each person, if one version has served all that time. */
+  readonly #seconds = { before: [] as number[], after: [] as number[] };
 
   constructor(settings: ForgettingSettings) {
     this.#settings = settings;
@@ -61,8 +65,16 @@ export class Forgetting {
     await Promise.all(this.#requests);
   }
 
+  timesText(): string {
+    const texts = Object.entries(this.#seconds).map(([when, seconds]) => {
+      const each = seconds.map((value) => value.toFixed(1)).join(", ");
+      return `${seconds.length === 0 ? "none" : `${median(seconds).toFixed(1)} s (${each})`} ${when} the upgrade`;
+    });
+    return `the median erasure: ${texts.join("; ")}`;
+  }
+
   async #forget(person: Person): Promise<void> {
-    const { crowd, journal, upgraded } = this.#settings;
+    const { crowd, journal, upgradeBegun, upgraded } = this.#settings;
     const running = this.#answeringChats(person);
     const answers = running.flatMap((chat) => crowd.answering.get(chat) ?? []);
     const meetsOldServer = this.#hasOldServer();
@@ -74,7 +86,11 @@ export class Forgetting {
     journal.count("people forgotten");
     journal.count("  of them in mid-turn", Number(running.length > 0));
     journal.record(`forgetting ${person.id}; running: ${running.map(({ id }) => id).join(", ")}`);
+    const startMs = Date.now();
     const isComplete = await this.#erase(person, meetsOldServer || running.some(isStored) || isExporting);
+    const seconds = (Date.now() - startMs) / 1000;
+    if (!meetsOldServer) this.#seconds.after.push(seconds);
+    else if (Bun.peek.status(upgradeBegun) === "pending") this.#seconds.before.push(seconds);
     if (meetsOldServer) journal.count("  erased again after the upgrade");
     else if (running.some(({ application }) => application === "graph"))
       journal.count("  erased again after a running graph");

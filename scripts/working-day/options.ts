@@ -9,13 +9,15 @@ import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 
 export const usage =
-  "npm run working-day -- [--minutes 30] [--chats 100] [--postgres | --cluster] [--memory-mib 512] [--seed N] [--from OLD_EXECUTABLE] [--to EXECUTABLE] [--folder DIR]";
+  "npm run working-day -- [--minutes 30] [--chats 100] [--postgres | --cluster] [--calm] [--memory-mib 512] [--seed N] [--from OLD_EXECUTABLE] [--to EXECUTABLE] [--folder DIR]";
 
 export interface Options {
   readonly minutes: number;
   readonly chats: number;
   readonly onPostgres: boolean;
   readonly onCluster: boolean;
+  /** True for a day without failures, of which each version serves about half. */
+  readonly isCalm: boolean;
   readonly memoryMib: number;
   readonly seed: number;
   readonly from: string | undefined;
@@ -32,6 +34,7 @@ export function parseOptions(args: readonly string[]): Options {
       chats: { type: "string", default: "100" },
       postgres: { type: "boolean", default: false },
       cluster: { type: "boolean", default: false },
+      calm: { type: "boolean", default: false },
       "memory-mib": { type: "string", default: "512" },
       seed: { type: "string", default: String(Math.floor(Math.random() * 1e6)) },
       from: { type: "string" },
@@ -45,6 +48,7 @@ export function parseOptions(args: readonly string[]): Options {
     chats: wholeNumber("--chats", values.chats, { min: 10, max: 1000 }),
     onPostgres: values.postgres,
     onCluster: values.cluster,
+    isCalm: values.calm,
     memoryMib: wholeNumber("--memory-mib", values["memory-mib"], { min: 256, max: 65_536 }),
     seed: wholeNumber("--seed", values.seed, { min: 0, max: 2 ** 32 }),
     from: executable("--from", values.from),

@@ -18,6 +18,7 @@ import { startOwned } from "./start-owned.ts";
 import { type Chat, conversationIdOf, isTraced } from "./truth.ts";
 
 const upgradeAt = [0.12, 0.22, 0.26];
+const calmUpgradeAt = 0.45;
 /** The second half has no restart, so that memory and lag can level off. */
 const killAt = { alone: 0.3, inErasure: 0.37, inBackup: 0.44 };
 const nodeFailsAt = { paused: 0.46, replaced: 0.48 };
@@ -34,10 +35,12 @@ export async function workingHours(stage: Stage): Promise<Levels[]> {
   stack.defer(() => closing.abort());
   const startMs = Date.now();
   const at = (share: number): Promise<void> => pause(startMs + share * durationMs - Date.now(), signal);
-  const upgraded = upgrade(stage, at);
-  const forgetting = new Forgetting({ seed, ledger, outages, crowd, journal, upgraded });
+  const upgradeBegun = at(stage.isCalm ? calmUpgradeAt : (upgradeAt[0] ?? 0));
+  const upgraded = upgradeBegun.then(() => upgrade(stage, at));
+  const forgetting = new Forgetting({ seed, ledger, outages, crowd, journal, upgradeBegun, upgraded });
   const afterTurn = turnFollower(stage, forgetting, upgraded);
   const killed = upgraded.then(async () => {
+    if (stage.isCalm) return;
     await kill(stage, forgetting, at);
     if (stage.onCluster) await pauseAndReplace(stage, forgetting, at);
   });
@@ -52,6 +55,7 @@ export async function workingHours(stage: Stage): Promise<Levels[]> {
     backUp(stage, signal),
   ]);
   await Promise.all([forgetting.finish(), applications.flush(), browser.close()]);
+  journal.note(forgetting.timesText());
   return levels;
 }
 

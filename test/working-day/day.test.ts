@@ -56,6 +56,7 @@ function expectGoodDay({ code, printed, left }: EndedDay): void {
   const watched = ["running chats compared", "running conversations followed in the console"];
   for (const event of ["people forgotten", "kills", "backups", ...watched, "messages"])
     expect(printed).toMatch(new RegExp(`^${event} +[1-9]`, "m"));
+  expect(printed).toMatch(/the median erasure: .* before the upgrade; [\d.]+ s .* after the upgrade/);
   expect({ code, left }).toEqual({ code: 0, left: [] });
 }
 
