@@ -5,6 +5,7 @@ import { ServerErasurePort } from "../../src/answers/erasure/server-port.ts";
 import { createLedgerClient } from "../../src/client/index.ts";
 import type { JsonObject } from "../../src/core/json-values.ts";
 import { Refresher } from "../../src/indexes/catalog/refresher.ts";
+import { StoreIndex } from "../../src/indexes/search/index/store-index.ts";
 import { FreshSegments } from "../../src/indexes/search/index/fresh-segments.ts";
 import { Ledger } from "../../src/record/ledger/ledger.ts";
 import { Foreground } from "../../src/system/tasks/foreground.ts";
@@ -75,7 +76,10 @@ beforeAll(() => send(server.url, [callOf("old", { chat: "old", user: "leaver", q
 test.each([
   ["a chat", "first", () => client.eraseConversation("otel/shop/old", { dryRun: true })],
   ["a user", "second", () => client.eraseUser("leaver", ofAll)],
+  ["a user, with an index as in a cluster,", "third", () => client.eraseUser("leaver", ofAll)],
 ] as const)("the plan for %s decodes and indexes no other chat", async (subject, round, plan) => {
+  using apart = spyOn(StoreIndex.prototype, "locateApart");
+  if (round === "third") apart.mockResolvedValue(undefined);
   await holdJobsAtRest();
   const names = Array.from({ length: 80 }, (_, at) => `${round}-${at}`);
   await send(
