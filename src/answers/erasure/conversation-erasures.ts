@@ -8,9 +8,9 @@ import type { Pass } from "../../record/access/pass.ts";
 import { FairQueue } from "../../system/tasks/fair-queue.ts";
 import { Foreground } from "../../system/tasks/foreground.ts";
 import { JobLine } from "../../system/tasks/job-line.ts";
-import type { ExportEvent, ExportRequest } from "../export/export-user.ts";
 import type { ErasureEvent, ErasureRequest } from "./model/request.ts";
 import type { ServerPortParts } from "./server-port.ts";
+import { type ExportUser, userExporter } from "../export/user-exports.ts";
 
 type Erasing = AsyncGenerator<ErasureEvent, void>;
 
@@ -19,15 +19,16 @@ const runningMax = 4;
 const waitingMax = 1024;
 
 export class ConversationErasures {
+  readonly exportUser: ExportUser;
   readonly #parts: ServerPortParts;
   readonly #steps = new FairQueue({ runningMax, waitingMax, calls: "erasures of conversations" });
-  readonly #exportSteps = new FairQueue({ runningMax: 2, waitingMax, calls: "exports of users" });
   readonly #userErasures: JobLine;
   readonly #foreground: Foreground;
 
   constructor(parts: ServerPortParts, foreground: Foreground = new Foreground()) {
     this.#parts = parts;
     this.#foreground = foreground;
+    this.exportUser = userExporter(parts, foreground);
     const line = { runningMax, waitingMax, calls: "erasures of users" };
     this.#userErasures = new JobLine(parts.notes.clock, line);
   }
@@ -52,27 +53,6 @@ export class ConversationErasures {
       // Erasures that wait for a clean-up hold no place, so any number can share it.
       if (value.case === "pause") await this.#foreground.during(value.until);
       else yield value;
-    }
-  }
-
-  /** Like `erase`. While the consumer takes a conversation's files, the export has a place among the scans. */
-  async *exportUser(
-    pass: Pass,
-    request: ExportRequest,
-    signal: AbortSignal,
-  ): AsyncGenerator<ExportEvent, void> {
-    const { exportUser } = await import("../export/export-user.ts");
-    const { ExportPort } = await import("../export/export-port.ts");
-    const events = exportUser(new ExportPort(this.#parts, pass, signal), request);
-    try {
-      for (;;) {
-        const step = this.#exportSteps.run(pass.caller, signal, () => events.next());
-        const { done, value } = await this.#foreground.during(step);
-        if (done === true) return;
-        yield value;
-      }
-    } finally {
-      await events.return();
     }
   }
 }

@@ -32,7 +32,7 @@ import { listConversations } from "../list.ts";
 import { outlinePort } from "../../readers/read-context.ts";
 import { type ConversationCall, conversationCall } from "../conversation-call.ts";
 import { ScanReader } from "../scan-reader.ts";
-import { stateIn } from "./model/context-states.ts";
+import { stateIn } from "./model/reads.ts";
 import { duplicatesOf } from "./look-ups/duplicates.ts";
 import type { LinkParts } from "./links/link-recorder.ts";
 import { ServerChatLinks } from "./links/server-links.ts";

@@ -8,7 +8,9 @@ import type { Erasures } from "../../record/erasure/erasures.ts";
 import type { LedgerApi } from "../../record/ledger/ledger-api.ts";
 import { retentionAuthor } from "../../core/erasure.ts";
 import { batchesOf } from "../erasure/removal/carry-out.ts";
-import { stateIn, statesOf } from "../erasure/model/context-states.ts";
+import { stateIn } from "../erasure/model/reads.ts";
+import { contextsPerSet } from "../../record/ledger/context-set.ts";
+import { inLanes } from "../../system/in-lanes.ts";
 import type { Part } from "../erasure/model/parts.ts";
 import type { Range } from "../erasure/model/ranges.ts";
 import { isAmongOthers } from "./activity.ts";
@@ -57,11 +59,9 @@ export class ExpiryRecords {
   }
 
   async #hasChanged(contextIds: readonly string[]): Promise<boolean> {
-    const states = await statesOf(
-      { stateOf: (contextId) => stateIn(this.#parts.ledger, contextId) },
-      contextIds,
-    );
-    return contextIds.some((id) => states.get(id)?.size !== (this.#sizes.get(id) ?? this.#seen.get(id)));
+    // A database answers many at once in one statement.
+    const states = await inLanes(contextIds, contextsPerSet, (id) => stateIn(this.#parts.ledger, id));
+    return contextIds.some((id, at) => states[at]?.size !== (this.#sizes.get(id) ?? this.#seen.get(id)));
   }
 
   async #recordPart({ contextId, role, ranges }: Part): Promise<void> {

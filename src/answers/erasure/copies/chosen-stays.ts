@@ -10,7 +10,7 @@ import { usersOfSpans } from "../../../readers/formats/otel/trace.ts";
 import { type Identity, unlessDenied } from "../../../readers/members.ts";
 import { type Chat, partsOf } from "../model/chat.ts";
 import { chatOfId } from "../subject/chats.ts";
-import { contextsOf, type KnownCopy, type Part, type Stay } from "../model/parts.ts";
+import { contextsOf, type KnownCopy, type Part, type Stay, wholeContextsOf } from "../model/parts.ts";
 import { rangesOf } from "../model/ranges.ts";
 import { takesRelated } from "../model/request.ts";
 import { usersIn } from "../model/conversation-users.ts";
@@ -129,6 +129,6 @@ export class ChosenStays {
   }
 
   #settle(parts: readonly Part[]): void {
-    for (const { contextId, ranges } of parts) if (ranges === undefined) this.#settled.add(contextId);
+    for (const contextId of wholeContextsOf(parts)) this.#settled.add(contextId);
   }
 }

@@ -19,7 +19,7 @@ import type { Erasure } from "../model/port.ts";
 import { SameIds } from "./same-ids.ts";
 import { Stays } from "./stays.ts";
 import { planItems } from "../stores/store-items.ts";
-import { nameUnlinkedTraces } from "./traced-outside.ts";
+import { nameUnlinkedTraces } from "../subject/traces-without-pointers.ts";
 import { planUserRecords } from "./user-records.ts";
 import type { UserSearch } from "../subject/user-search.ts";
 import { lookUpLanes, mayErase, unlessFailed } from "../model/reads.ts";

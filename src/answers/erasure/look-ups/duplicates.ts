@@ -62,9 +62,11 @@ export async function duplicatesOf(
   rows ??= await new LiveOverlaps(reading).around(ids);
   const withText = new Set(rows.filter(hasTextIn).map(({ id }) => id));
   const own = new Set(ids);
-  return new Set(
-    rows.flatMap(pairsOf).flatMap(([one, other]) => (own.has(one) && withText.has(other) ? other : [])),
+  // Only the conversation whose sums change has the overlap.
+  const found = rows.flatMap(({ id, overlaps = [] }) =>
+    overlaps.flatMap((other) => (other.isSameCall ? [own.has(id) && other.id, own.has(other.id) && id] : [])),
   );
+  return withText.intersection(new Set(found));
 }
 
 /** A trace that names no conversation shares a call with any stored chat that has its response id. */
@@ -80,11 +82,4 @@ function isFoundBy(responseIds: readonly string[], row: Row): boolean {
   const marks = new Set(responseIds.map((id) => idMarkOf("model", id)));
   const calls = [...telling.calls.values()].flat();
   return calls.every(({ id, layer }) => layer !== "inner" && (id === undefined || marks.has(id)));
-}
-
-/** Only the conversation whose sums change has the overlap. */
-function pairsOf({ id, overlaps = [] }: Row): (readonly [string, string])[] {
-  return overlaps
-    .filter(({ isSameCall }) => isSameCall)
-    .flatMap((other) => [[id, other.id] as const, [other.id, id] as const]);
 }

@@ -12,6 +12,9 @@ import { readTrace, type ReadTrace } from "../../../readers/read-context.ts";
 import { onContext } from "../../../record/access/scopes.ts";
 import { SpareLanes } from "../../../system/spare-lanes.ts";
 import type { ErasurePort } from "./port.ts";
+import { LedgerError } from "../../../core/errors.ts";
+import type { LedgerApi } from "../../../record/ledger/ledger-api.ts";
+import type { ContextState } from "./parts.ts";
 
 /** For look-ups that do not depend on each other. All erasures and exports share them, because each takes up to two places among the scans. */
 export const lookUpLanes = new SpareLanes(5);
@@ -60,4 +63,18 @@ export async function contextsWithAny(
       for (const id of (await unlessDenied(port.contextsWith({ ...selection, where }))) ?? []) found.add(id);
     }
   return found;
+}
+
+/** Returns undefined if the context has no entries. Rejects with LedgerError. */
+export async function stateIn(
+  ledger: Pick<LedgerApi, "describe">,
+  contextId: string,
+): Promise<ContextState | undefined> {
+  try {
+    const { head, hiddenAt } = await ledger.describe(contextId);
+    return { size: BigInt(head.latest), isErased: hiddenAt === head.latest };
+  } catch (error) {
+    if (error instanceof LedgerError && error.facts.reason === "CONTEXT_NOT_FOUND") return undefined;
+    throw error;
+  }
 }

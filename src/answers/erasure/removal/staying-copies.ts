@@ -64,9 +64,8 @@ export class ServerStayingCopies implements StayingCopies {
       return await work();
     } catch (error) {
       this.#port.signal.throwIfAborted();
-      this.#port.gaps.add(
-        `the copies that stay could not be checked (${causeOf(error)}); repeat the erasure`,
-      );
+      const cause = causeOf(error);
+      this.#port.gaps.add(`the copies that stay could not be checked (${cause}); repeat the erasure`);
       return undefined;
     }
   }

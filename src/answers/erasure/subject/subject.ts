@@ -6,7 +6,7 @@
 
 import { ChosenStays } from "../copies/chosen-stays.ts";
 import { findRelated, type Related } from "../copies/related.ts";
-import { noteTracedOutside } from "../copies/traced-outside.ts";
+import { noteTracedOutside, tracesWithoutPointers } from "./traces-without-pointers.ts";
 import { type Chat, partsOf, plansOf } from "../model/chat.ts";
 import type { Erasure, ErasurePort, ListedChat } from "../model/port.ts";
 import { checkRequest, type ErasureEvent, type ErasureRequest } from "../model/request.ts";
@@ -14,12 +14,13 @@ import { plannedConversations } from "../report.ts";
 import { chatOfId, chatsOfUser, withoutErasedStays } from "./chats.ts";
 import { reportHiddenRecords } from "./hidden-records.ts";
 import { requireOneApplication, requireOneGroup, withCheckedPrefix } from "./one-person.ts";
-import { countStayingWithoutUser } from "./without-user.ts";
 import { lookUpLanes } from "../model/reads.ts";
 import { usersIn } from "../model/conversation-users.ts";
-import { hasWithheldPart } from "../model/parts.ts";
+import { hasWithheldPart, wholeContextsOf } from "../model/parts.ts";
 import { leadsNowhere } from "./plan.ts";
-import { tracesWithoutPointers } from "./traces-without-pointers.ts";
+
+/** Each is a question to the catalog. Further traces count as staying. */
+const loneTraceLookUpsMax = 64;
 
 /** One person, or one chat. A part without ranges is theirs alone; one with ranges is their share of a context. */
 export interface Subject {
@@ -112,4 +113,26 @@ async function* listChats(erasure: Erasure, user: string): AsyncGenerator<Erasur
     examined += page.examined;
     yield { case: "examined", value: examined };
   }
+}
+
+/** Counts the chats with the prefix that name no user, and stay after the erasure of a user. Returns undefined if that is not known. */
+async function countStayingWithoutUser(
+  { port, notices, request: { user, prefix = "" } }: Erasure,
+  chats: readonly Chat[],
+): Promise<number | undefined> {
+  const listed = user === undefined ? undefined : await port.countWithoutUser(prefix, "recent");
+  if (listed?.isExact === false)
+    notices.add("the number of conversations that name no user may lack the newest changes of other chats");
+  if (!listed?.count) return listed?.count;
+  const hasPrefix = (id: string): boolean => id.startsWith(prefix);
+  let erased = new Set(chats.flatMap((chat) => chat.idsWithoutUser).filter(hasPrefix)).size;
+  // The list has a trace whose pointers are gone as a chat of its own.
+  const traces = plansOf(chats)
+    .flatMap(({ trace, parts }) => (trace === undefined ? [] : parts))
+    .filter(
+      ({ role, userAt, contextId }) => role === "trace" && userAt === undefined && hasPrefix(contextId),
+    );
+  for (const contextId of wholeContextsOf(traces).values().take(loneTraceLookUpsMax))
+    erased += (await port.countWithoutUser(contextId, "exact"))?.count ?? 0;
+  return Math.max(0, listed.count - erased);
 }
