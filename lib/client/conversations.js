@@ -53,6 +53,12 @@ export function conversationCalls(service, call) {
                 responses.push(response);
             return readableTranscript(responses);
         }),
+        stepRecord: (contextId) => call(undefined, async (how) => {
+            let record = "";
+            for await (const response of service.readConversation({ contextId, stepRecord: true }, how))
+                record += response.stepRecord;
+            return record;
+        }),
         async setTitle(conversationId, title, { idempotencyKey = randomKey(), signal } = {}) {
             // A missing title must not pass for an empty one.
             if (typeof title !== "string")

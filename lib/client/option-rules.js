@@ -267,6 +267,7 @@ export const callTable = {
     },
     setTitle: [null, null, { ...call, idempotencyKey: text }],
     halves: [null, call],
+    stepRecord: [null],
     senders: [{ ...call, prefix: text, since: time }],
     sealExtract: [null, call],
     addFeedback: [

@@ -77,7 +77,7 @@ export interface ConversationsOptions extends FilterOptions<typeof listFilters> 
 export type ConversationPage = Omit<Readable<wire.ListConversationsResponse>, "examined" | "revision">;
 export type ConversationSummary = Readable<wire.ConversationSummary>;
 export type Transcript = ConversationSummary &
-  Omit<Readable<wire.ReadConversationResponse>, "summary" | "view">;
+  Omit<Readable<wire.ReadConversationResponse>, "summary" | "view" | "stepRecord">;
 export type TranscriptMessage = Readable<wire.ConversationMessage>;
 export type TranscriptPart = Readable<wire.MessagePart>;
 
@@ -114,6 +114,8 @@ export interface ConversationCalls {
   countConversations(options?: ConversationCountOptions): Promise<ConversationCounts>;
   /** Reads the conversation that a context belongs to; throws NOT_FOUND if there is none. */
   conversation(contextId: string, options?: Pick<ConversationsOptions, "signal">): Promise<Transcript>;
+  /** Returns the facts of a LangGraph thread's steps, which `LedgerSaver.prune` stores. It is empty if the server has none. */
+  stepRecord(contextId: string): Promise<string>;
   /**
    * Sets the title of the conversation that a context belongs to; throws NOT_FOUND if there is none. An empty title returns to that of
    * its source.
@@ -166,6 +168,13 @@ export function conversationCalls(
         const responses: wire.ReadConversationResponse[] = [];
         for await (const response of service.readConversation({ contextId }, how)) responses.push(response);
         return readableTranscript(responses);
+      }),
+    stepRecord: (contextId) =>
+      call(undefined, async (how) => {
+        let record = "";
+        for await (const response of service.readConversation({ contextId, stepRecord: true }, how))
+          record += response.stepRecord;
+        return record;
       }),
     async setTitle(conversationId, title, { idempotencyKey = randomKey(), signal } = {}) {
       // A missing title must not pass for an empty one.

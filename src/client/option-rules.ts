@@ -348,6 +348,7 @@ export const callTable: CallTable<LedgerClient> = {
   },
   setTitle: [null, null, { ...call, idempotencyKey: text }],
   halves: [null, call],
+  stepRecord: [null],
   senders: [{ ...call, prefix: text, since: time }],
   sealExtract: [null, call],
   addFeedback: [

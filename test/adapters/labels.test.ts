@@ -89,7 +89,7 @@ test("a run does not fail if its labels have more bytes than an entry's metadata
   expect((await stepsIn("langgraph/wide"))[0]).toStartWith("user left-out=(too many) release=1.5 名");
 });
 
-test("a prune does not give old turns the newest release", async () => {
+test("old turns keep their release through a prune", async () => {
   const checkpointer = new LedgerSaver({ url });
   for (const release of ["1.4", "1.5"])
     await graphOf(checkpointer).invoke(
@@ -97,7 +97,7 @@ test("a prune does not give old turns the newest release", async () => {
       { metadata: { release }, configurable: { thread_id: "pruned" } },
     );
   await checkpointer.prune(["pruned"]);
-  expect((await stepsIn("langgraph/pruned")).slice(0, 2)).toEqual(["user", "model"]);
+  expect((await stepsIn("langgraph/pruned")).slice(0, 2)).toEqual(["user release=1.4", "model release=1.4"]);
 });
 
 test("a saver with a serializer of its own records no label beside it", async () => {

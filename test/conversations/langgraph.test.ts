@@ -298,7 +298,7 @@ describe("caveats", () => {
     expect(conversationOf(recorded("langchain").slice(0, 2)).caveats).toEqual([]);
   });
 
-  test("a pruned supervisor's thread keeps its turns", () => {
+  test("a supervisor's thread that is pruned without a record keeps its turns", () => {
     const entries = recorded("supervisor-python");
     const kept = [...new Map(entries.map((entry) => [entry.key, entry])).values()].filter(({ key }) =>
       key.startsWith("checkpoint:"),

@@ -30,10 +30,16 @@ export async function isErased({ ledger, contextId }, { sequence }) {
     return false;
 }
 export async function newestCheckpoint(namespace) {
-    const last = await namespace.ledger.last(namespace.contextId, {
-        key: checkpointKey(namespace),
-        limit: window,
-    });
+    return await newestAmong(namespace, await lastCheckpoints(namespace));
+}
+export function lastCheckpoints(namespace, before = 0n) {
+    return namespace.ledger.last(namespace.contextId, { key: checkpointKey(namespace), before, limit: window });
+}
+export function isDetached({ metadata }, last) {
+    const parentId = metadata["parent"];
+    return last.length > 1 && parentId !== undefined && last.every((entry) => idOfEntry(entry) !== parentId);
+}
+export async function newestAmong(namespace, last) {
     const id = greatestId(last);
     if (id === "")
         return undefined;

@@ -1,6 +1,6 @@
 import { INTERRUPT, TASKS } from "@langchain/langgraph-checkpoint";
 import { isObject } from "../json.js";
-import { readStored } from "./writer.js";
+import { readStored } from "./stored.js";
 const nullTask = "00000000-0000-0000-0000-000000000000";
 const sourcesOfNewRuns = new Set(["input", "update", "fork"]);
 export async function completeWrites(namespace, steps, line) {

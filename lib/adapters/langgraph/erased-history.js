@@ -3,7 +3,7 @@ import { isLateWriteRecord } from "../fence.js";
 import { idOfEntry } from "./checkpoints.js";
 import { isPruneRecord } from "./prune-record.js";
 import { parentIdOf } from "./steps.js";
-import { hasValue, hasVersion, readStored } from "./writer.js";
+import { needsParent, readStored } from "./stored.js";
 export async function checkHistory(namespace, steps, line) {
     const { target, channels, ancestors } = line;
     if (parentIdOf(target) === "" || !(await steps.hasErasures()))
@@ -40,21 +40,17 @@ export async function checkMissing(namespace, steps, checkpointId, channels) {
 }
 async function needsMissingParent(namespace, line) {
     const { step = line.target, channels = line.channels } = line.ancestors.at(-1) ?? {};
-    return await needsParent(namespace, step, channels);
+    return needsParent(await readStored(namespace, step.checkpoint), channels);
 }
 async function needsCheckpointIn(namespace, line, from, to) {
     let child = line.target;
     for (const { step, channels } of line.ancestors) {
         const { sequence } = step.checkpoint;
         if (sequence >= from && sequence <= to)
-            return await needsParent(namespace, child, channels);
+            return needsParent(await readStored(namespace, child.checkpoint), channels);
         child = step;
     }
     return false;
-}
-async function needsParent(namespace, step, channels) {
-    const stored = await readStored(namespace, step.checkpoint);
-    return channels.some((channel) => hasVersion(stored, channel) && !hasValue(stored, channel));
 }
 function prunedHistory({ contextId }, checkpointId, channels) {
     return new Error(`the history of channel ${channels.join(", ")} at checkpoint ${checkpointId} of ${contextId} was pruned: continue from a checkpoint that was kept`);

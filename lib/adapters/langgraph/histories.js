@@ -6,7 +6,7 @@ import { completeWrites } from "./early-writes.js";
 import { checkHistory, checkMissing } from "./erased-history.js";
 import { Recent } from "./recent.js";
 import { Steps } from "./steps.js";
-import { readStored } from "./writer.js";
+import { readStored } from "./stored.js";
 import { writesIn } from "./writes.js";
 const cachedBytesMax = 64 * 1024 * 1024;
 const followedNamespacesMax = 8;

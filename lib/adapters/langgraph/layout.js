@@ -1,7 +1,11 @@
 import { nameOf } from "../names.js";
 export const checkpointKeyPrefix = "checkpoint:";
+export const stepRecordKey = "pruned-steps";
 export function checkpointKey({ name }) {
     return checkpointKeyPrefix + name;
+}
+export function keepsState(checkpointNs) {
+    return checkpointNs !== "" && !checkpointNs.includes(":");
 }
 export async function keyOf(kind, { name }, id) {
     return `${kind}:${name}:${await nameOf(id)}`;

@@ -1,11 +1,13 @@
 import { TASKS } from "@langchain/langgraph-checkpoint";
+import { firstIndexWhere } from "../../core/bisect.js";
 import { unlessThrown } from "../../core/unless-thrown.js";
 import { parseObject } from "../json.js";
+import { idOf } from "../names.js";
 import { userMetadataName } from "../user.js";
 import { isErased } from "./checkpoints.js";
-import { keyOf } from "./layout.js";
+import { keepsState, keyOf, stepRecordKey } from "./layout.js";
 import { parseSharedValue, sharedType } from "./shared-value.js";
-import { hasValue, hasVersion, readStored } from "./writer.js";
+import { deltaChannelsOf, hasValue, hasVersion, readStored } from "./stored.js";
 export class IncompleteCheckpointError extends Error {
     constructor({ thread }, { checkpointId }, missing) {
         super(`${thread.contextId} cannot be pruned: checkpoint ${checkpointId} needs ${missing}, which is erased: run the graph from an earlier checkpoint_id, or call deleteThread`);
@@ -14,8 +16,10 @@ export class IncompleteCheckpointError extends Error {
 export class NeededEntries {
     #outline;
     #sequences = new Set();
-    #keys = new Set();
+    #keys = new Set([stepRecordKey]);
     #histories = new Set();
+    #replayBounds = new Set();
+    #stored = new Map();
     constructor(outline) {
         this.#outline = outline;
     }
@@ -62,6 +66,35 @@ export class NeededEntries {
         for (const key of keys.values())
             this.#keys.add(key);
     }
+    dropStepRecords() {
+        this.#keys.delete(stepRecordKey);
+    }
+    async addSubgraphStates() {
+        const { namespaces } = this.#outline;
+        for (const [name, { checkpoints }] of namespaces) {
+            if (!keepsState(idOf(name) ?? name))
+                continue;
+            const ids = [...checkpoints.keys()].toSorted();
+            for (const bound of this.#replayBounds) {
+                const next = firstIndexWhere(ids.length, (at) => (ids[at] ?? "") >= bound);
+                for (const id of ids.slice(Math.max(next - 1, 0), next + 1))
+                    await this.addIfComplete(checkpoints.get(id));
+            }
+        }
+    }
+    async addIfComplete(checkpoint) {
+        try {
+            return await this.add(checkpoint);
+        }
+        catch (error) {
+            if (error instanceof IncompleteCheckpointError)
+                return false;
+            throw error;
+        }
+    }
+    get size() {
+        return this.#sequences.size;
+    }
     async #addWithAncestors(checkpoint) {
         const { checkpoints, firstWriteIds } = this.#outline.namespaceOf(checkpoint);
         let entry = checkpoint;
@@ -89,7 +122,8 @@ export class NeededEntries {
         }
     }
     async #addOne(entry) {
-        const stored = await this.#read(entry);
+        const stored = this.#stored.get(entry) ?? (await this.#read(entry));
+        this.#stored.set(entry, stored);
         const namespace = { ...this.#outline.thread, name: entry.namespace };
         this.#sequences.add(entry.sequence);
         for (const kind of ["id", "write"])
@@ -99,8 +133,15 @@ export class NeededEntries {
                 throw new IncompleteCheckpointError(this.#outline, entry, `the entry ${key}`);
             this.#keys.add(key);
         }
-        // Before format 4, what was sent to nodes was kept only among the writes of the parent.
         const parentId = entry.metadata["parent"];
+        if (entry.namespace === "") {
+            this.#replayBounds.add(entry.checkpointId);
+            // LangGraph replays an update or a fork from its parent.
+            const isCopy = ["update", "fork"].includes(stored.metadata?.source);
+            if (isCopy && parentId !== undefined)
+                this.#replayBounds.add(parentId);
+        }
+        // Before format 4, what was sent to nodes was kept only among the writes of the parent.
         const hasSends = this.#outline.namespaceOf(entry).firstWriteIds.has(TASKS);
         if (stored.checkpoint.v < 4 && parentId !== undefined && hasSends)
             this.#keys.add(await keyOf("write", namespace, parentId));
@@ -118,7 +159,4 @@ export class NeededEntries {
             return entry;
         return undefined;
     }
-}
-function deltaChannelsOf({ metadata }) {
-    return Object.keys(metadata.counters_since_delta_snapshot ?? {});
 }

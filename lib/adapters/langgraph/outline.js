@@ -3,6 +3,7 @@ import { unlessThrown } from "../../core/unless-thrown.js";
 import { isErasureRecord } from "../erase.js";
 import { idOf } from "../names.js";
 import { greatestId, idOfEntry, window } from "./checkpoints.js";
+import { stepRecordKey } from "./layout.js";
 export class NamespaceOutline {
     checkpoints = new Map();
     firstWriteIds = new Map();
@@ -35,8 +36,8 @@ export class Outline {
     constructor(thread) {
         this.thread = thread;
     }
-    async readOn() {
-        for await (const entry of this.thread.ledger.get(this.thread.contextId, { after: this.end })) {
+    async readOn(before = 0n) {
+        for await (const entry of this.thread.ledger.get(this.thread.contextId, { after: this.end, before })) {
             this.end = entry.sequence;
             if (entry.erased !== undefined || isErasureRecord(entry))
                 continue;
@@ -69,6 +70,8 @@ function kindOf({ key, metadata }) {
         return first;
     if (first === "write" && rest.length === 2 && "call" in metadata)
         return first;
+    if (key === stepRecordKey)
+        return "steps";
     if (first === "id" && rest.length === 2)
         return first;
     if (first === "value" && rest.length === 3)

@@ -51,7 +51,7 @@ export function currentFence() {
         return ofTask;
     return ofRun === ofTask ? undefined : ofRun;
 }
-function isOfRun({ recursionLimit, signal }) {
+export function isOfRun({ recursionLimit, signal }) {
     return recursionLimit !== undefined && signal !== undefined;
 }
 function fenceIn(config) {

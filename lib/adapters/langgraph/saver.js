@@ -8,18 +8,22 @@ import { ChannelValues } from "./channel-values.js";
 import { allCheckpointsOf, checkpointsOf, findCheckpoint, idOfEntry, isErased } from "./checkpoints.js";
 import { matchesFilter } from "./filter.js";
 import { emptyHistories, Histories } from "./histories.js";
-import { checkpointKey } from "./layout.js";
+import { checkpointKey, checkpointKeyPrefix } from "./layout.js";
+import { checkSubgraphCheckpoints, checkSubgraphState, isSubgraphReplay, missingCheckpoint, } from "./lost-history.js";
 import { MessageSerializer } from "./messages/serializer.js";
 import { Outbox } from "./outbox.js";
 import { OwnEntries } from "./own-entries.js";
+import { ErasedPieceError } from "./piece-cache.js";
 import { pruneThreads } from "./prune.js";
-import { beginRun, enterRun, fenceOf } from "./run-fence.js";
+import { beginRun, enterRun, fenceOf, isOfRun } from "./run-fence.js";
 import { snapshotChannels } from "./serialize.js";
+import { readStored } from "./stored.js";
+import { isStranded, newestUnstranded } from "./stranded.js";
 import { labelsOfRun } from "./labels.js";
 import { threadContexts } from "./threads.js";
 import { userOfCheckpoint } from "./user.js";
 import { nextVersion } from "./versions.js";
-import { CheckpointWriter, readStored } from "./writer.js";
+import { CheckpointWriter } from "./writer.js";
 import { readWrites, serializeWrites } from "./writes.js";
 const optionRules = {
     ...adapterRules,
@@ -68,15 +72,26 @@ export class LedgerSaver extends BaseCheckpointSaver {
         enterRun(config);
         const namespace = await this.#namespaceOf(config);
         const id = getCheckpointId(config);
-        for (;;) {
-            const [entry, writes] = await this.#find(namespace, id);
+        if (id !== "" && namespace.name === "" && isOfRun(config))
+            await checkSubgraphCheckpoints(namespace, config);
+        for (let found = await this.#find(namespace, id);;) {
+            const [entry, writes] = found;
             beginRun(config, namespace, entry?.sequence ?? 0n);
             if (entry === undefined)
-                return undefined;
-            const tuple = await unlessErased(namespace, entry, async () => this.#tupleOf(namespace, entry, await readStored(namespace, entry), writes));
+                break;
+            const tuple = await unlessLost(namespace, entry, async () => this.#tupleOf(namespace, entry, await readStored(namespace, entry), writes));
             if (tuple !== undefined)
                 return tuple;
+            if (id !== "")
+                break;
+            found = [await newestUnstranded(namespace), undefined];
         }
+        if (id === "")
+            return undefined;
+        if (isOfRun(config))
+            throw missingCheckpoint(namespace, id);
+        this.#writer.missing.noteNotFound(namespace, id);
+        return undefined;
     }
     async *list(config, options = {}) {
         const before = getCheckpointId(options.before ?? {});
@@ -85,10 +100,14 @@ export class LedgerSaver extends BaseCheckpointSaver {
         if (left <= 0)
             return;
         for await (const thread of this.#threadsOf(config, options.filter)) {
+            let laterParentId = "";
             for await (const entry of await entriesOf(thread, config)) {
-                if ((before !== "" && idOfEntry(entry) >= before) || (id !== "" && idOfEntry(entry) !== id))
+                const isLater = before !== "" && idOfEntry(entry) >= before;
+                if (isLater && isSubgraphReplay(config))
+                    laterParentId = entry.metadata["parent"] ?? "";
+                if (isLater || (id !== "" && idOfEntry(entry) !== id))
                     continue;
-                const tuple = await unlessErased(thread, entry, async () => {
+                const tuple = await unlessLost(thread, entry, async () => {
                     const stored = await readStored(thread, entry);
                     if (!matchesFilter(stored.metadata, options.filter ?? {}))
                         return undefined;
@@ -98,11 +117,14 @@ export class LedgerSaver extends BaseCheckpointSaver {
                 });
                 if (tuple === undefined)
                     continue;
+                checkSubgraphState(thread, laterParentId, tuple.checkpoint.id);
+                laterParentId = "";
                 yield tuple;
                 left -= 1;
                 if (left <= 0)
                     return;
             }
+            checkSubgraphState(thread, laterParentId, "");
         }
     }
     async getDeltaChannelHistory(options) {
@@ -238,12 +260,15 @@ export class LedgerSaver extends BaseCheckpointSaver {
         return { ...tuple, parentConfig: configOf(stored, parentId) };
     }
 }
-async function unlessErased(thread, entry, read) {
+async function unlessLost(thread, entry, read) {
     try {
         return await read();
     }
     catch (error) {
         if (await isErased(thread, entry).catch(() => false))
+            return undefined;
+        const namespace = { ...thread, name: entry.key.slice(checkpointKeyPrefix.length) };
+        if (error instanceof ErasedPieceError && (await isStranded(namespace, entry)))
             return undefined;
         throw error;
     }

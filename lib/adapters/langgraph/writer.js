@@ -1,53 +1,20 @@
 import { erasedRangeOf, erasureKey, isErasureRecord } from "../erase.js";
-import { isObject } from "../json.js";
 import { KeyedSerialQueue } from "../../system/tasks/serial.js";
 import { labelsMetadata } from "../labels.js";
-import { idEntry, idOfEntry, newestCheckpoint } from "./checkpoints.js";
+import { idEntry, idOfEntry, isDetached, lastCheckpoints, newestAmong } from "./checkpoints.js";
 import { ClearRanges } from "./clear-ranges.js";
-import { checkpointKey, entryOf, valueOf } from "./layout.js";
-import { piecesMax } from "./pieces.js";
+import { checkpointKey, entryOf } from "./layout.js";
+import { MissingCheckpoints } from "./lost-history.js";
 import { isPruneRecord } from "./prune-record.js";
 import { Recent } from "./recent.js";
 import { serialize } from "./serialize.js";
+import { needsParent } from "./stored.js";
+import { newestUnstranded } from "./stranded.js";
 import { ValuesPlan } from "./values-plan.js";
 import { planWrites } from "./writes-plan.js";
-export async function readStored(thread, entry) {
-    const stored = await valueOf(thread, entry);
-    if (isStored(stored))
-        return stored;
-    const parentId = entry.metadata["parent"];
-    const goBack = parentId === undefined ? "" : `run the graph from checkpoint_id ${parentId}, or `;
-    const fault = typeof stored === "string"
-        ? `checkpoint ${idOfEntry(entry)} of ${thread.contextId} was stored without its values, because one of them could not be serialized`
-        : `entry ${entry.sequence} of ${thread.contextId} is not a checkpoint`;
-    throw new Error(`${fault}: ${goBack}call deleteThread`);
-}
-function isStored(stored) {
-    if (!isObject(stored))
-        return false;
-    // `put` accepts undefined metadata, which a tuple that is copied from another saver may have.
-    const { checkpoint_ns, checkpoint, metadata = {}, values } = stored;
-    if (typeof checkpoint_ns !== "string" || !isObject(metadata) || !isObject(checkpoint))
-        return false;
-    if (!isObject(checkpoint["channel_values"]) || !isObject(checkpoint["channel_versions"]))
-        return false;
-    if (!isObject(values))
-        return false;
-    const lists = Object.values(values);
-    if (!lists.every((keys) => Array.isArray(keys) && keys.length > 0 && keys.length <= piecesMax))
-        return false;
-    // A key that is named again would multiply the memory that its entry takes.
-    const named = lists.flat();
-    return new Set(named.filter((key) => typeof key === "string")).size === named.length;
-}
-export function hasValue({ checkpoint, values }, channel) {
-    return Object.hasOwn(checkpoint.channel_values, channel) || Object.hasOwn(values, channel);
-}
-export function hasVersion({ checkpoint }, channel) {
-    return Object.hasOwn(checkpoint.channel_versions, channel);
-}
 const rememberedMax = 10_000;
 export class CheckpointWriter {
+    missing = new MissingCheckpoints();
     #outbox;
     #values;
     #onForget;
@@ -64,10 +31,12 @@ export class CheckpointWriter {
         await this.#order.run(placeOf(namespace), async () => {
             if ((await added.fence?.allowsWrite()) === false)
                 return this.forgetContents(namespace);
+            this.missing.checkParent(namespace, added.parentId, added.whole);
             const parent = this.#parents.get(placeOf(namespace, added.parentId));
             const base = { parent, chains: this.#values.chains.of(namespace) };
-            if ((await this.#append(namespace, added, parent, base)) === "lacks pieces")
-                await this.#append(namespace, added, parent, { chains: [] });
+            let outcome = await this.#append(namespace, added, parent, base);
+            while (outcome === "lacks pieces")
+                outcome = await this.#append(namespace, added, parent, { chains: [] });
         });
     }
     async putWrites(namespace, writes, fence) {
@@ -93,6 +62,7 @@ export class CheckpointWriter {
             hasTextVersions: text_versions === true,
         };
         this.#parents.set(placeOf(namespace, checkpoint.id), parent);
+        this.missing.noteFound(namespace, checkpoint.id);
     }
     forget(thread) {
         this.forgetContents(thread);
@@ -109,7 +79,10 @@ export class CheckpointWriter {
     }
     async readNewest(namespace) {
         const known = this.newestId(namespace);
-        const entry = await newestCheckpoint(namespace);
+        const last = await lastCheckpoints(namespace);
+        let entry = await newestAmong(namespace, last);
+        if (entry !== undefined && isDetached(entry, last))
+            entry = (await newestUnstranded(namespace)) ?? entry;
         const found = entry === undefined ? "" : idOfEntry(entry);
         if (known !== undefined && found < known) {
             // The thread was erased, or restored from a backup.
@@ -138,7 +111,7 @@ export class CheckpointWriter {
         };
         const serialized = await serialize(namespace.serde, "the metadata of the checkpoint", stored);
         const entry = entryOf(checkpointKey(namespace), serialized, facts);
-        const { own, outcome } = await this.#send(namespace, {
+        const { own, outcome, clearFrom } = await this.#send(namespace, {
             entries: [...plan.entries, await idEntry(namespace, id, added.user), entry],
             subject: { checkpointId: id, checkpointKey: checkpointKey(namespace) },
             base,
@@ -147,6 +120,9 @@ export class CheckpointWriter {
         });
         if (outcome !== "stored")
             return outcome;
+        const after = parent?.sequence ?? 0n;
+        if (clearFrom > after + 1n && added.parentId !== "" && needsParent(stored))
+            await this.missing.checkAncestors(namespace, added.parentId, stored, { after, sequence: own.to });
         if (id > newest)
             this.#newestIds.set(placeOf(namespace), id);
         plan.acknowledge(own.to);
@@ -161,16 +137,20 @@ export class CheckpointWriter {
             const own = await this.#outbox.send(thread.contextId, entries, subject);
             const clearFrom = this.#clear.add(thread.contextId, own);
             if ((await fence?.keeps(own.receipts, clearFrom)) === false)
-                return { own, outcome: "deleted" };
+                return { own, outcome: "deleted", clearFrom };
             // A sequence is given twice only after a restore, or the loss of the server's data.
             const isReused = (sequence = 0n) => own.callFrom !== undefined && own.callFrom <= sequence;
             if (isReused(clearEnd) ||
                 isReused(base.parent?.sequence) ||
                 base.chains.some(({ sequence }) => isReused(sequence)))
-                return { own, outcome: since === undefined ? "stored" : "lacks pieces" };
-            const outcome = await this.#outcomeOfErasures(thread, since, own, clearFrom);
+                return { own, outcome: since === undefined ? "stored" : "lacks pieces", clearFrom };
+            // Between the batches of a large call, a prune may take the first values for those of a call that broke off.
+            const ownValues = subject.checkpointKey !== undefined && own.from > (own.callFrom ?? own.from)
+                ? own.callFrom
+                : undefined;
+            const outcome = await this.#outcomeOfErasures(thread, since ?? ownValues, own, clearFrom);
             isIntact = outcome === "stored";
-            return { own, outcome };
+            return { own, outcome, clearFrom };
         }
         finally {
             if (!isIntact)

@@ -27,7 +27,8 @@ def test_an_idle_thread_keeps_its_state_and_a_second_prune_adds_nothing(
     new().prune(["t", "unknown"])
     assert list(new().list(on("t"))) == [newest]
     kept = live_entries(ledger, warm)
-    assert [entry.key.split(":")[0] for entry in kept if not entry.key.startswith("value:")] == ["id", "checkpoint"]
+    kinds = [entry.key.split(":")[0] for entry in kept if not entry.key.startswith("value:")]
+    assert kinds == ["id", "checkpoint", "pruned-steps"]
     assert sum(len(entry.json()) for entry in kept if entry.key.startswith("value:")) == len(texts)
 
     last = ledger.last(warm.context_of("t"), limit=1)
@@ -75,7 +76,7 @@ def test_entries_whose_checkpoint_may_still_come_stay_for_a_time(
     assert [entry.key for entry in live_entries(ledger, saver)[2:]] == ["write::2", "value::said:0", "parts:0"]
     monkeypatch.setattr("converge_ledger.langgraph._prune.ABANDONED_AFTER", timedelta(hours=-1))
     saver.prune(["t"])
-    assert [entry.key for entry in live_entries(ledger, saver)[2:]] == ["write::2"]
+    assert [entry.key for entry in live_entries(ledger, saver)[2:]] == ["write::2", "pruned-steps"]
 
 
 def test_a_checkpoint_of_format_3_keeps_what_was_sent_to_nodes(new: NewSaver, ledger: Ledger) -> None:

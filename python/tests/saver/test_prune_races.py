@@ -64,7 +64,7 @@ def test_a_killed_prune_leaves_whole_checkpoints_and_the_next_finishes(
         assert texts_of(new()) == texts
         assert all(each.checkpoint in whole for each in new().list(on("t")))
     assert kills > 0
-    assert len([entry for entry in live_entries(ledger, new()) if not entry.key.startswith("value:")]) == 2
+    assert len([entry for entry in live_entries(ledger, new()) if not entry.key.startswith("value:")]) == 3
 
 
 def test_a_killed_prune_does_not_make_an_overtaken_checkpoint_the_newest(

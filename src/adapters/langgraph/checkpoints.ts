@@ -48,10 +48,24 @@ export async function isErased(
 }
 
 export async function newestCheckpoint(namespace: Namespace): Promise<LedgerEntry | undefined> {
-  const last = await namespace.ledger.last(namespace.contextId, {
-    key: checkpointKey(namespace),
-    limit: window,
-  });
+  return await newestAmong(namespace, await lastCheckpoints(namespace));
+}
+
+/** One of these is the newest before a sequence, or names it. */
+export function lastCheckpoints(namespace: Namespace, before = 0n): Promise<LedgerEntry[]> {
+  return namespace.ledger.last(namespace.contextId, { key: checkpointKey(namespace), before, limit: window });
+}
+
+/** Tells if a checkpoint continues none of the other last ones. */
+export function isDetached({ metadata }: LedgerEntry, last: readonly LedgerEntry[]): boolean {
+  const parentId = metadata["parent"];
+  return last.length > 1 && parentId !== undefined && last.every((entry) => idOfEntry(entry) !== parentId);
+}
+
+export async function newestAmong(
+  namespace: Namespace,
+  last: readonly LedgerEntry[],
+): Promise<LedgerEntry | undefined> {
   const id = greatestId(last);
   if (id === "") return undefined;
   return (

@@ -10,7 +10,7 @@ import type { LedgerEntry } from "../../client/index.ts";
 import { isObject } from "../json.ts";
 import type { Namespace } from "./layout.ts";
 import type { Step, Steps } from "./steps.ts";
-import { readStored } from "./writer.ts";
+import { readStored } from "./stored.ts";
 
 const nullTask = "00000000-0000-0000-0000-000000000000";
 const sourcesOfNewRuns: ReadonlySet<unknown> = new Set(["input", "update", "fork"]);

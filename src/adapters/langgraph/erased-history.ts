@@ -12,7 +12,7 @@ import { idOfEntry } from "./checkpoints.ts";
 import type { Namespace } from "./layout.ts";
 import { isPruneRecord } from "./prune-record.ts";
 import { parentIdOf, type Step, type Steps } from "./steps.ts";
-import { hasValue, hasVersion, readStored } from "./writer.ts";
+import { needsParent, readStored } from "./stored.ts";
 
 export interface Ancestor {
   readonly step: Step;
@@ -70,7 +70,7 @@ export async function checkMissing(
 
 async function needsMissingParent(namespace: Namespace, line: Line): Promise<boolean> {
   const { step = line.target, channels = line.channels } = line.ancestors.at(-1) ?? {};
-  return await needsParent(namespace, step, channels);
+  return needsParent(await readStored(namespace, step.checkpoint), channels);
 }
 
 /** A prune that runs during the read can name checkpoints that were still found. */
@@ -83,15 +83,11 @@ async function needsCheckpointIn(
   let child = line.target;
   for (const { step, channels } of line.ancestors) {
     const { sequence } = step.checkpoint;
-    if (sequence >= from && sequence <= to) return await needsParent(namespace, child, channels);
+    if (sequence >= from && sequence <= to)
+      return needsParent(await readStored(namespace, child.checkpoint), channels);
     child = step;
   }
   return false;
-}
-
-async function needsParent(namespace: Namespace, step: Step, channels: readonly string[]): Promise<boolean> {
-  const stored = await readStored(namespace, step.checkpoint);
-  return channels.some((channel) => hasVersion(stored, channel) && !hasValue(stored, channel));
 }
 
 function prunedHistory({ contextId }: Namespace, checkpointId: string, channels: readonly string[]): Error {

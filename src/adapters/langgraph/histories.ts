@@ -16,7 +16,7 @@ import { type Ancestor, checkHistory, checkMissing, type Line } from "./erased-h
 import type { Namespace, Thread } from "./layout.ts";
 import { Recent } from "./recent.ts";
 import { type Step, Steps } from "./steps.ts";
-import { readStored } from "./writer.ts";
+import { readStored } from "./stored.ts";
 import { writesIn } from "./writes.ts";
 
 const cachedBytesMax = 64 * 1024 * 1024;

@@ -24,9 +24,16 @@ export interface Namespace extends Thread {
 }
 
 export const checkpointKeyPrefix = "checkpoint:";
+/** The key of the record in which a prune keeps the times and tokens of the steps that it erases. */
+export const stepRecordKey = "pruned-steps";
 
 export function checkpointKey({ name }: Namespace): string {
   return checkpointKeyPrefix + name;
+}
+
+/** Tells if a `checkpoint_ns` is that of a subgraph with `checkpointer: true`. That of any other has the id of its task. */
+export function keepsState(checkpointNs: string): boolean {
+  return checkpointNs !== "" && !checkpointNs.includes(":");
 }
 
 /** The key of what belongs to one checkpoint, or with `value` to one channel. */

@@ -7,14 +7,16 @@
 
 import { TASKS } from "@langchain/langgraph-checkpoint";
 import type { LedgerEntry } from "../../client/index.ts";
+import { firstIndexWhere } from "../../core/bisect.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import { parseObject } from "../json.ts";
+import { idOf } from "../names.ts";
 import { userMetadataName } from "../user.ts";
 import { isErased } from "./checkpoints.ts";
-import { keyOf } from "./layout.ts";
+import { keepsState, keyOf, stepRecordKey } from "./layout.ts";
 import type { Outline, OutlineEntry } from "./outline.ts";
 import { parseSharedValue, sharedType } from "./shared-value.ts";
-import { hasValue, hasVersion, readStored, type Stored } from "./writer.ts";
+import { deltaChannelsOf, hasValue, hasVersion, readStored, type Stored } from "./stored.ts";
 
 /** A checkpoint that is to be kept needs an erased entry. */
 export class IncompleteCheckpointError extends Error {
@@ -29,9 +31,12 @@ export class NeededEntries {
   readonly #outline: Outline;
   /** Of checkpoints, which share their key. */
   readonly #sequences = new Set<bigint>();
-  readonly #keys = new Set<string>();
+  readonly #keys = new Set([stepRecordKey]);
   /** Sequences of checkpoints, each with a channel whose history up to that checkpoint is kept. */
   readonly #histories = new Set<string>();
+  /** The ids before which a run from a kept checkpoint looks for the states of subgraphs. */
+  readonly #replayBounds = new Set<string>();
+  readonly #stored = new Map<OutlineEntry, Stored>();
 
   constructor(outline: Outline) {
     this.#outline = outline;
@@ -78,6 +83,43 @@ export class NeededEntries {
     for (const key of keys.values()) this.#keys.add(key);
   }
 
+  /** Call it once a newer record is stored. */
+  dropStepRecords(): void {
+    this.#keys.delete(stepRecordKey);
+  }
+
+  /**
+   * A run from a checkpoint gives a subgraph with `checkpointer: true` its last state before that checkpoint. Keeps that state for each
+   * kept checkpoint of the root graph, and the next one, whose parent shows that none between them is missing.
+   */
+  async addSubgraphStates(): Promise<void> {
+    const { namespaces } = this.#outline;
+    for (const [name, { checkpoints }] of namespaces) {
+      if (!keepsState(idOf(name) ?? name)) continue;
+      const ids = [...checkpoints.keys()].toSorted();
+      for (const bound of this.#replayBounds) {
+        const next = firstIndexWhere(ids.length, (at) => (ids[at] ?? "") >= bound);
+        for (const id of ids.slice(Math.max(next - 1, 0), next + 1))
+          await this.addIfComplete(checkpoints.get(id) as OutlineEntry);
+      }
+    }
+  }
+
+  /** Returns false if the checkpoint, or anything that it needs, is erased. */
+  async addIfComplete(checkpoint: OutlineEntry): Promise<boolean> {
+    try {
+      return await this.add(checkpoint);
+    } catch (error) {
+      if (error instanceof IncompleteCheckpointError) return false;
+      throw error;
+    }
+  }
+
+  /** The number of checkpoints. */
+  get size(): number {
+    return this.#sequences.size;
+  }
+
   async #addWithAncestors(checkpoint: OutlineEntry): Promise<void> {
     const { checkpoints, firstWriteIds } = this.#outline.namespaceOf(checkpoint);
     let entry = checkpoint;
@@ -107,7 +149,8 @@ export class NeededEntries {
   }
 
   async #addOne(entry: OutlineEntry): Promise<Stored> {
-    const stored = await this.#read(entry);
+    const stored = this.#stored.get(entry) ?? (await this.#read(entry));
+    this.#stored.set(entry, stored);
     const namespace = { ...this.#outline.thread, name: entry.namespace };
     this.#sequences.add(entry.sequence);
     for (const kind of ["id", "write"] as const)
@@ -117,8 +160,14 @@ export class NeededEntries {
         throw new IncompleteCheckpointError(this.#outline, entry, `the entry ${key}`);
       this.#keys.add(key);
     }
-    // Before format 4, what was sent to nodes was kept only among the writes of the parent.
     const parentId = entry.metadata["parent"];
+    if (entry.namespace === "") {
+      this.#replayBounds.add(entry.checkpointId);
+      // LangGraph replays an update or a fork from its parent.
+      const isCopy = ["update", "fork"].includes(stored.metadata?.source);
+      if (isCopy && parentId !== undefined) this.#replayBounds.add(parentId);
+    }
+    // Before format 4, what was sent to nodes was kept only among the writes of the parent.
     const hasSends = this.#outline.namespaceOf(entry).firstWriteIds.has(TASKS);
     if (stored.checkpoint.v < 4 && parentId !== undefined && hasSends)
       this.#keys.add(await keyOf("write", namespace, parentId));
@@ -138,9 +187,4 @@ export class NeededEntries {
       return entry;
     return undefined;
   }
-}
-
-/** LangGraph counts the steps of every `DeltaChannel` that has no snapshot in the checkpoint. */
-function deltaChannelsOf({ metadata }: Stored): string[] {
-  return Object.keys(metadata.counters_since_delta_snapshot ?? {});
 }

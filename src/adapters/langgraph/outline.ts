@@ -9,12 +9,12 @@ import { unlessThrown } from "../../core/unless-thrown.ts";
 import { isErasureRecord } from "../erase.ts";
 import { idOf } from "../names.ts";
 import { greatestId, idOfEntry, window } from "./checkpoints.ts";
-import type { Thread } from "./layout.ts";
+import { stepRecordKey, type Thread } from "./layout.ts";
 
 export interface OutlineEntry extends Pick<LedgerEntry, "sequence" | "key" | "metadata"> {
   readonly timeMs: number;
   /** `foreign` for an entry that no saver has written. */
-  readonly kind: "checkpoint" | "id" | "value" | "write" | "parts" | "foreign";
+  readonly kind: "checkpoint" | "id" | "value" | "write" | "parts" | "steps" | "foreign";
   /** `checkpoint_ns` as a part of keys. */
   readonly namespace: string;
   /** The id of a checkpoint, or of the checkpoint of a write. */
@@ -67,8 +67,8 @@ export class Outline {
   }
 
   /** Reads the entries that were appended since the last call. */
-  async readOn(): Promise<void> {
-    for await (const entry of this.thread.ledger.get(this.thread.contextId, { after: this.end })) {
+  async readOn(before = 0n): Promise<void> {
+    for await (const entry of this.thread.ledger.get(this.thread.contextId, { after: this.end, before })) {
       this.end = entry.sequence;
       if (entry.erased !== undefined || isErasureRecord(entry)) continue;
       const outlined = outlineOf(entry);
@@ -100,6 +100,7 @@ function kindOf({ key, metadata }: LedgerEntry): OutlineEntry["kind"] {
   const [first, ...rest] = key.split(":");
   if (first === "checkpoint" && rest.length === 1 && "id" in metadata) return first;
   if (first === "write" && rest.length === 2 && "call" in metadata) return first;
+  if (key === stepRecordKey) return "steps";
   if (first === "id" && rest.length === 2) return first;
   if (first === "value" && rest.length === 3) return first;
   return first === "parts" && "part" in metadata ? first : "foreign";

@@ -4,15 +4,20 @@
  *
  * A graph that continues the newest checkpoint needs only kept entries and later ones. A graph that continues an older checkpoint is
  * protected by the first erasure, the fence: checkpoints and writes from before its record are read and kept, and a saver that
- * appends after the record stores all values again (see `CheckpointWriter`).
+ * appends after the record stores all values again, or is refused (see `CheckpointWriter`).
+ *
+ * Before it erases, a prune appends the record of the thread's steps, which replaces the records that it has read.
  *
  * @module
  */
 
 import { requireConfirmed, unconfirmedIn } from "../erase.ts";
-import type { Thread } from "./layout.ts";
+import { Fence } from "../fence.ts";
+import { findCheckpoint } from "./checkpoints.ts";
+import { stepRecordKey, type Thread } from "./layout.ts";
 import { IncompleteCheckpointError, NeededEntries } from "./needed.ts";
 import { Outline, type OutlineEntry } from "./outline.ts";
+import { isStranded } from "./stranded.ts";
 import { pruneReason } from "../../core/tidying.ts";
 
 /** Values and parts that nothing names after this time belong to a call that broke off. */
@@ -51,8 +56,18 @@ async function pruneThread(thread: Thread, erase: (range: Range) => Promise<void
   await outline.readOn();
   const { end } = outline;
   const needed = new NeededEntries(outline);
-  for (const { newest } of outline.namespaces.values())
-    if (newest !== undefined && !(await needed.add(newest))) return await pruneThread(thread, erase);
+  for (const { newest } of outline.namespaces.values()) {
+    if (newest === undefined) continue;
+    if (await needed.addIfComplete(newest)) continue;
+    if (await isStrandedCheckpoint(thread, newest))
+      await erase({ from: newest.sequence, to: newest.sequence });
+    // Throws, unless another prune has erased it.
+    else await new NeededEntries(outline).add(newest);
+    return await pruneThread(thread, erase);
+  }
+  await addDependencies(outline, needed, end);
+  if (!outline.entries.some((entry) => isObsolete(outline, needed, entry))) return;
+  if (await recordSteps(outline)) needed.dropStepRecords();
 
   const fence = fenceOf(outline, needed);
   for (const { sequence } of fence) await erase({ from: sequence, to: sequence });
@@ -60,15 +75,40 @@ async function pruneThread(thread: Thread, erase: (range: Range) => Promise<void
   for (const { checkpoints } of outline.namespaces.values())
     for (const checkpoint of checkpoints.values())
       if (checkpoint.sequence > end) await needed.add(checkpoint);
-  for (const entry of outline.entries)
-    if (entry.kind === "write" && (entry.sequence > end || !isObsolete(outline, needed, entry)))
-      await needed.addPiecesOf(entry);
-  needed.addUsers();
+  await addDependencies(outline, needed, end);
 
   const entries = outline.entries.filter((entry) => entry.sequence <= end && !fence.has(entry));
   // From the end, so that a checkpoint is erased before its values and before the writes of its ancestors.
   for (const range of rangesOf(entries, (entry) => isObsolete(outline, needed, entry)).toReversed())
     await erase(range);
+}
+
+async function isStrandedCheckpoint(thread: Thread, checkpoint: OutlineEntry): Promise<boolean> {
+  const namespace = { ...thread, name: checkpoint.namespace };
+  const entry = await findCheckpoint(namespace, checkpoint.checkpointId);
+  return entry?.sequence === checkpoint.sequence && (await isStranded(namespace, entry));
+}
+
+/** Adds what the kept checkpoints, and the entries after `end`, need elsewhere in the thread. */
+async function addDependencies(outline: Outline, needed: NeededEntries, end: bigint): Promise<void> {
+  await needed.addSubgraphStates();
+  for (const entry of outline.entries)
+    if (entry.kind === "write" && (entry.sequence > end || !isObsolete(outline, needed, entry)))
+      await needed.addPiecesOf(entry);
+  needed.addUsers();
+}
+
+/** Returns false if no record is stored: the server cannot read the thread's steps, or the thread was deleted meanwhile. */
+async function recordSteps({ thread: { ledger, contextId }, entries }: Outline): Promise<boolean> {
+  const fence = new Fence(ledger, contextId, entries.at(-1)?.sequence ?? 0n);
+  const record = await ledger.stepRecord(contextId);
+  const steps = record.split("\n").length - 1;
+  const isShorter = entries.some(
+    ({ kind, metadata }) => kind === "steps" && Number(metadata["steps"]) > steps,
+  );
+  if (steps === 0 || isShorter) return false;
+  const metadata = { steps: String(steps) };
+  return await fence.keeps([await ledger.put(contextId, stepRecordKey, record, { metadata })]);
 }
 
 /**
@@ -87,6 +127,7 @@ function isObsolete(outline: Outline, needed: NeededEntries, entry: OutlineEntry
   const isAbandoned = Date.now() - entry.timeMs > abandonedMs;
   switch (entry.kind) {
     case "checkpoint":
+    case "steps":
       return true;
     case "write":
       return checkpoints.has(entry.checkpointId) || entry.checkpointId < newestIdOf(outline, entry);

@@ -83,7 +83,7 @@ export function currentFence(): Fence | undefined {
 }
 
 /** LangGraph gives each run both. A program that calls the saver itself may store what it has read before a deletion. */
-function isOfRun({ recursionLimit, signal }: RunnableConfig): boolean {
+export function isOfRun({ recursionLimit, signal }: RunnableConfig): boolean {
   return recursionLimit !== undefined && signal !== undefined;
 }
 

@@ -30,18 +30,27 @@ import { ChannelValues } from "./channel-values.ts";
 import { allCheckpointsOf, checkpointsOf, findCheckpoint, idOfEntry, isErased } from "./checkpoints.ts";
 import { matchesFilter } from "./filter.ts";
 import { emptyHistories, Histories } from "./histories.ts";
-import { checkpointKey, type Namespace, type Thread } from "./layout.ts";
+import { checkpointKey, checkpointKeyPrefix, type Namespace, type Thread } from "./layout.ts";
+import {
+  checkSubgraphCheckpoints,
+  checkSubgraphState,
+  isSubgraphReplay,
+  missingCheckpoint,
+} from "./lost-history.ts";
 import { MessageSerializer } from "./messages/serializer.ts";
 import { Outbox } from "./outbox.ts";
 import { OwnEntries } from "./own-entries.ts";
+import { ErasedPieceError } from "./piece-cache.ts";
 import { pruneThreads } from "./prune.ts";
-import { beginRun, enterRun, fenceOf } from "./run-fence.ts";
+import { beginRun, enterRun, fenceOf, isOfRun } from "./run-fence.ts";
 import { snapshotChannels } from "./serialize.ts";
+import { readStored, type Stored } from "./stored.ts";
+import { isStranded, newestUnstranded } from "./stranded.ts";
 import { labelsOfRun } from "./labels.ts";
 import { threadContexts } from "./threads.ts";
 import { userOfCheckpoint } from "./user.ts";
 import { nextVersion } from "./versions.ts";
-import { CheckpointWriter, readStored, type Stored } from "./writer.ts";
+import { CheckpointWriter } from "./writer.ts";
 import { readWrites, serializeWrites } from "./writes.ts";
 
 type RunConfig = RunnableConfig & { readonly context?: RunnableConfig["configurable"] };
@@ -116,15 +125,23 @@ export class LedgerSaver extends BaseCheckpointSaver {
     enterRun(config);
     const namespace = await this.#namespaceOf(config);
     const id = getCheckpointId(config);
-    for (;;) {
-      const [entry, writes] = await this.#find(namespace, id);
+    if (id !== "" && namespace.name === "" && isOfRun(config))
+      await checkSubgraphCheckpoints(namespace, config);
+    for (let found = await this.#find(namespace, id); ;) {
+      const [entry, writes] = found;
       beginRun(config, namespace, entry?.sequence ?? 0n);
-      if (entry === undefined) return undefined;
-      const tuple = await unlessErased(namespace, entry, async () =>
+      if (entry === undefined) break;
+      const tuple = await unlessLost(namespace, entry, async () =>
         this.#tupleOf(namespace, entry, await readStored(namespace, entry), writes),
       );
       if (tuple !== undefined) return tuple;
+      if (id !== "") break;
+      found = [await newestUnstranded(namespace), undefined];
     }
+    if (id === "") return undefined;
+    if (isOfRun(config)) throw missingCheckpoint(namespace, id);
+    this.#writer.missing.noteNotFound(namespace, id);
+    return undefined;
   }
 
   async *list(config: RunnableConfig, options: CheckpointListOptions = {}): AsyncGenerator<CheckpointTuple> {
@@ -133,9 +150,12 @@ export class LedgerSaver extends BaseCheckpointSaver {
     let left = options.limit ?? Infinity;
     if (left <= 0) return;
     for await (const thread of this.#threadsOf(config, options.filter)) {
+      let laterParentId = "";
       for await (const entry of await entriesOf(thread, config)) {
-        if ((before !== "" && idOfEntry(entry) >= before) || (id !== "" && idOfEntry(entry) !== id)) continue;
-        const tuple = await unlessErased(thread, entry, async () => {
+        const isLater = before !== "" && idOfEntry(entry) >= before;
+        if (isLater && isSubgraphReplay(config)) laterParentId = entry.metadata["parent"] ?? "";
+        if (isLater || (id !== "" && idOfEntry(entry) !== id)) continue;
+        const tuple = await unlessLost(thread, entry, async () => {
           const stored = await readStored(thread, entry);
           if (!matchesFilter(stored.metadata, options.filter ?? {})) return undefined;
           // The lists of old checkpoints would displace those that a running graph shares.
@@ -143,10 +163,13 @@ export class LedgerSaver extends BaseCheckpointSaver {
           return await this.#tupleOf(namespace, entry, stored);
         });
         if (tuple === undefined) continue;
+        checkSubgraphState(thread, laterParentId, tuple.checkpoint.id);
+        laterParentId = "";
         yield tuple;
         left -= 1;
         if (left <= 0) return;
       }
+      checkSubgraphState(thread, laterParentId, "");
     }
   }
 
@@ -317,8 +340,8 @@ export class LedgerSaver extends BaseCheckpointSaver {
   }
 }
 
-/** Returns undefined if a read fails and the checkpoint has been erased meanwhile, as by `prune`. */
-async function unlessErased(
+/** Returns undefined if a read fails and the checkpoint has been erased meanwhile, as by `prune`, or is stranded. */
+async function unlessLost(
   thread: Thread,
   entry: LedgerEntry,
   read: () => Promise<CheckpointTuple | undefined>,
@@ -327,6 +350,8 @@ async function unlessErased(
     return await read();
   } catch (error) {
     if (await isErased(thread, entry).catch(() => false)) return undefined;
+    const namespace = { ...thread, name: entry.key.slice(checkpointKeyPrefix.length) };
+    if (error instanceof ErasedPieceError && (await isStranded(namespace, entry))) return undefined;
     throw error;
   }
 }

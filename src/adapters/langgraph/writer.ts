@@ -4,75 +4,27 @@
  * @module
  */
 
-import type { ChannelVersions, Checkpoint, CheckpointMetadata } from "@langchain/langgraph-checkpoint";
+import type { ChannelVersions } from "@langchain/langgraph-checkpoint";
 import type { LedgerEntry, NewValue } from "../../client/index.ts";
 import { erasedRangeOf, erasureKey, isErasureRecord } from "../erase.ts";
 import type { Fence } from "../fence.ts";
-import { isObject } from "../json.ts";
 import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
 import type { Labels } from "../../core/labels.ts";
 import { labelsMetadata } from "../labels.ts";
 import type { ChannelValues, ValueKeys } from "./channel-values.ts";
-import { idEntry, idOfEntry, newestCheckpoint } from "./checkpoints.ts";
+import { idEntry, idOfEntry, isDetached, lastCheckpoints, newestAmong } from "./checkpoints.ts";
 import { ClearRanges } from "./clear-ranges.ts";
-import { checkpointKey, entryOf, type Namespace, type Thread, valueOf } from "./layout.ts";
+import { checkpointKey, entryOf, type Namespace, type Thread } from "./layout.ts";
+import { MissingCheckpoints } from "./lost-history.ts";
 import type { Outbox } from "./outbox.ts";
 import type { OwnRange, Subject } from "./own-entries.ts";
-import { piecesMax } from "./pieces.ts";
 import { isPruneRecord } from "./prune-record.ts";
 import { Recent } from "./recent.ts";
 import { type ChannelSnapshot, serialize } from "./serialize.ts";
+import { needsParent, type Stored } from "./stored.ts";
+import { newestUnstranded } from "./stranded.ts";
 import { type Base, type LargeValue, ValuesPlan } from "./values-plan.ts";
 import { planWrites, type TaskWrites } from "./writes-plan.ts";
-
-/** The payload of a checkpoint's entry. */
-export interface Stored {
-  readonly thread_id: string;
-  readonly checkpoint_ns: string;
-  /** With the small values. */
-  readonly checkpoint: Checkpoint;
-  readonly metadata: CheckpointMetadata;
-  /** The keys of the other values, by channel. */
-  readonly values: Record<string, readonly string[]>;
-  /** Python reads the numbers that the checkpoint has as versions as text. A child inherits this. */
-  readonly text_versions?: boolean;
-}
-
-/** Throws for a malformed entry, and for one in which an earlier version of the saver has stored the serializer's placeholder. */
-export async function readStored(thread: Thread, entry: LedgerEntry): Promise<Stored> {
-  const stored = await valueOf(thread, entry);
-  if (isStored(stored)) return stored;
-  const parentId = entry.metadata["parent"];
-  const goBack = parentId === undefined ? "" : `run the graph from checkpoint_id ${parentId}, or `;
-  const fault =
-    typeof stored === "string"
-      ? `checkpoint ${idOfEntry(entry)} of ${thread.contextId} was stored without its values, because one of them could not be serialized`
-      : `entry ${entry.sequence} of ${thread.contextId} is not a checkpoint`;
-  throw new Error(`${fault}: ${goBack}call deleteThread`);
-}
-
-function isStored(stored: unknown): stored is Stored {
-  if (!isObject(stored)) return false;
-  // `put` accepts undefined metadata, which a tuple that is copied from another saver may have.
-  const { checkpoint_ns, checkpoint, metadata = {}, values } = stored;
-  if (typeof checkpoint_ns !== "string" || !isObject(metadata) || !isObject(checkpoint)) return false;
-  if (!isObject(checkpoint["channel_values"]) || !isObject(checkpoint["channel_versions"])) return false;
-  if (!isObject(values)) return false;
-  const lists = Object.values(values);
-  if (!lists.every((keys) => Array.isArray(keys) && keys.length > 0 && keys.length <= piecesMax))
-    return false;
-  // A key that is named again would multiply the memory that its entry takes.
-  const named = lists.flat();
-  return new Set(named.filter((key) => typeof key === "string")).size === named.length;
-}
-
-export function hasValue({ checkpoint, values }: Stored, channel: string): boolean {
-  return Object.hasOwn(checkpoint.channel_values, channel) || Object.hasOwn(values, channel);
-}
-
-export function hasVersion({ checkpoint }: Stored, channel: string): boolean {
-  return Object.hasOwn(checkpoint.channel_versions, channel);
-}
 
 export interface NewCheckpoint {
   readonly whole: Omit<Stored, "values">;
@@ -106,9 +58,17 @@ interface Call {
 
 type Outcome = "stored" | "lacks pieces" | "deleted";
 
+interface Sent {
+  readonly own: OwnRange;
+  readonly outcome: Outcome;
+  /** From here up to the call, the thread has no erasure record. */
+  readonly clearFrom: bigint;
+}
+
 const rememberedMax = 10_000;
 
 export class CheckpointWriter {
+  readonly missing = new MissingCheckpoints();
   readonly #outbox: Outbox;
   readonly #values: ChannelValues;
   readonly #onForget: (thread: Thread) => void;
@@ -128,10 +88,12 @@ export class CheckpointWriter {
   async put(namespace: Namespace, added: NewCheckpoint): Promise<void> {
     await this.#order.run(placeOf(namespace), async () => {
       if ((await added.fence?.allowsWrite()) === false) return this.forgetContents(namespace);
+      this.missing.checkParent(namespace, added.parentId, added.whole);
       const parent = this.#parents.get(placeOf(namespace, added.parentId));
       const base = { parent, chains: this.#values.chains.of(namespace) };
-      if ((await this.#append(namespace, added, parent, base)) === "lacks pieces")
-        await this.#append(namespace, added, parent, { chains: [] });
+      let outcome = await this.#append(namespace, added, parent, base);
+      while (outcome === "lacks pieces")
+        outcome = await this.#append(namespace, added, parent, { chains: [] });
     });
   }
 
@@ -158,6 +120,7 @@ export class CheckpointWriter {
       hasTextVersions: text_versions === true,
     };
     this.#parents.set(placeOf(namespace, checkpoint.id), parent);
+    this.missing.noteFound(namespace, checkpoint.id);
   }
 
   forget(thread: Thread): void {
@@ -180,7 +143,9 @@ export class CheckpointWriter {
 
   async readNewest(namespace: Namespace): Promise<LedgerEntry | undefined> {
     const known = this.newestId(namespace);
-    const entry = await newestCheckpoint(namespace);
+    const last = await lastCheckpoints(namespace);
+    let entry = await newestAmong(namespace, last);
+    if (entry !== undefined && isDetached(entry, last)) entry = (await newestUnstranded(namespace)) ?? entry;
     const found = entry === undefined ? "" : idOfEntry(entry);
     if (known !== undefined && found < known) {
       // The thread was erased, or restored from a backup.
@@ -213,7 +178,7 @@ export class CheckpointWriter {
     };
     const serialized = await serialize(namespace.serde, "the metadata of the checkpoint", stored);
     const entry = entryOf(checkpointKey(namespace), serialized, facts);
-    const { own, outcome } = await this.#send(namespace, {
+    const { own, outcome, clearFrom } = await this.#send(namespace, {
       entries: [...plan.entries, await idEntry(namespace, id, added.user), entry],
       subject: { checkpointId: id, checkpointKey: checkpointKey(namespace) },
       base,
@@ -221,6 +186,9 @@ export class CheckpointWriter {
       fence: added.fence,
     });
     if (outcome !== "stored") return outcome;
+    const after = parent?.sequence ?? 0n;
+    if (clearFrom > after + 1n && added.parentId !== "" && needsParent(stored))
+      await this.missing.checkAncestors(namespace, added.parentId, stored, { after, sequence: own.to });
     if (id > newest) this.#newestIds.set(placeOf(namespace), id);
     plan.acknowledge(own.to);
     this.remember(namespace, own.to, stored, plan.valueKeys);
@@ -228,14 +196,15 @@ export class CheckpointWriter {
   }
 
   /** Makes a call, and forgets the thread's contents unless its pieces are known to exist. */
-  async #send(thread: Thread, call: Call): Promise<{ own: OwnRange; outcome: Outcome }> {
+  async #send(thread: Thread, call: Call): Promise<Sent> {
     const { entries, subject, base, since, fence } = call;
     const clearEnd = this.#clear.endOf(thread.contextId);
     let isIntact = false;
     try {
       const own = await this.#outbox.send(thread.contextId, entries, subject);
       const clearFrom = this.#clear.add(thread.contextId, own);
-      if ((await fence?.keeps(own.receipts, clearFrom)) === false) return { own, outcome: "deleted" };
+      if ((await fence?.keeps(own.receipts, clearFrom)) === false)
+        return { own, outcome: "deleted", clearFrom };
       // A sequence is given twice only after a restore, or the loss of the server's data.
       const isReused = (sequence = 0n): boolean => own.callFrom !== undefined && own.callFrom <= sequence;
       if (
@@ -243,10 +212,15 @@ export class CheckpointWriter {
         isReused(base.parent?.sequence) ||
         base.chains.some(({ sequence }) => isReused(sequence))
       )
-        return { own, outcome: since === undefined ? "stored" : "lacks pieces" };
-      const outcome = await this.#outcomeOfErasures(thread, since, own, clearFrom);
+        return { own, outcome: since === undefined ? "stored" : "lacks pieces", clearFrom };
+      // Between the batches of a large call, a prune may take the first values for those of a call that broke off.
+      const ownValues =
+        subject.checkpointKey !== undefined && own.from > (own.callFrom ?? own.from)
+          ? own.callFrom
+          : undefined;
+      const outcome = await this.#outcomeOfErasures(thread, since ?? ownValues, own, clearFrom);
       isIntact = outcome === "stored";
-      return { own, outcome };
+      return { own, outcome, clearFrom };
     } finally {
       if (!isIntact) this.forgetContents(thread);
     }

@@ -13,10 +13,11 @@ export async function* streamConversation(
   call: ConversationCall,
   contextId: string,
   view?: ViewRequest,
-  { isBinary = false } = {},
+  { isBinary = false, stepRecord = false } = {},
 ): AsyncGenerator<ReadConversationResponse, void> {
-  if (!isBinary) return yield* streamInForm("message", call, contextId, view);
-  for await (const bytes of streamInForm("protobuf", call, contextId, view)) yield undecodedResponse(bytes);
+  if (!isBinary) return yield* streamInForm("message", call, contextId, view, stepRecord);
+  for await (const bytes of streamInForm("protobuf", call, contextId, view, stepRecord))
+    yield undecodedResponse(bytes);
 }
 
 /** Yields at the pace of the client. Throws LedgerError. */
@@ -25,6 +26,7 @@ export async function* streamInForm<Form extends ResponseForm>(
   call: ConversationCall,
   contextId: string,
   view?: ViewRequest,
+  stepRecord = false,
 ): AsyncGenerator<Formed<Form>, void> {
   checkContextId(contextId);
   if (view !== undefined) checkViewRequest(view);
@@ -35,6 +37,7 @@ export async function* streamInForm<Form extends ResponseForm>(
   const input = {
     contextId,
     view,
+    stepRecord,
     form,
     prices: (await call.prices.load()).own,
     isLogged: reads !== undefined,

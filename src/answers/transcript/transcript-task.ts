@@ -14,11 +14,13 @@ import { responsesOf } from "../../readers/transcript.ts";
 import { type ChatHost, ChatReader } from "../chat-reader.ts";
 import type { ViewCall } from "./read-view.ts";
 import { type Formed, type ResponseForm, responseForms } from "./response-forms.ts";
+import { stepRecordResponses } from "./step-record.ts";
 import { viewResponses } from "./view-responses.ts";
 
 interface TranscriptInput {
   readonly contextId: string;
   readonly view: ViewRequest | undefined;
+  readonly stepRecord?: boolean;
   readonly form: ResponseForm;
   /** As `Pricer.own`. */
   readonly prices: RecordedPrices | undefined;
@@ -39,12 +41,14 @@ export const transcriptTask: ReadingTask<
   TranscriptHost
 > = {
   name: "transcript",
-  async *run(call, { contextId, view, form, prices, isLogged }, host) {
+  async *run(call, { contextId, view, stepRecord, form, prices, isLogged }, host) {
     using reader = new ChatReader(call, host);
     const pricer = prices === undefined ? withoutEstimates : await pricerOf(prices);
-    const { responses, keptBytes } = await (view === undefined
-      ? transcriptResponses(reader, contextId, pricer)
-      : viewResponses({ reader, latestOf: host.latestOf, pricer }, contextId, view));
+    const { responses, keptBytes } = await (stepRecord === true
+      ? stepRecordResponses(reader, contextId)
+      : view === undefined
+        ? transcriptResponses(reader, contextId, pricer)
+        : viewResponses({ reader, latestOf: host.latestOf, pricer }, contextId, view));
     // A slow client must not keep the turn from other large reads.
     reader.release();
     call.hold(keptBytes);

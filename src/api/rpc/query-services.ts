@@ -191,10 +191,10 @@ export function createConversationService(parts: QueryParts): ServiceImpl<typeof
       return await countConversations(callOf(parts, context), list, quick);
     },
 
-    async *readConversation({ contextId, view }, context) {
+    async *readConversation({ contextId, view, stepRecord }, context) {
       const { streamConversation } = await import("../../answers/transcript/stream-conversation.ts");
       const isBinary = !/json/i.test(context.requestHeader.get("content-type") ?? "json");
-      yield* streamConversation(callOf(parts, context), contextId, view, { isBinary });
+      yield* streamConversation(callOf(parts, context), contextId, view, { isBinary, stepRecord });
     },
 
     async *readInputs(request, context) {

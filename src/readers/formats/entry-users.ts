@@ -47,14 +47,16 @@ interface NamingContext {
   readonly userEntries?: readonly UserEntry[] | undefined;
 }
 
-/** Takes the merged messages of the contexts. Sets their `user` if the entries name several users. */
+/** Takes the merged messages of the contexts. Sets their `user` if the entries name several users. A reader may know it already. */
 export function withTurnUsers<Said extends StoredMessage & { readonly contextId: string }>(
   messages: Said[],
   contexts: readonly NamingContext[],
   namesUserAtEachStep: boolean,
 ): Said[] {
-  const all = contexts.flatMap(({ userEntries = [] }) => userEntries);
-  if (all.every(({ user }) => user === all[0]?.user)) return messages;
+  const known = messages.filter(({ user }) => user !== undefined);
+  const all = [...contexts.flatMap(({ userEntries = [] }) => userEntries), ...known];
+  if (all.every(({ user }) => user === all[0]?.user))
+    return known.length === 0 ? messages : messages.map((message) => ({ ...message, user: undefined }));
   // A stream has only the answers, and names the user once for all steps of one.
   const hasQuestions = messages.some(isQuestion);
   const beginsTurn = hasQuestions ? isQuestion : (): boolean => true;
@@ -64,8 +66,8 @@ export function withTurnUsers<Said extends StoredMessage & { readonly contextId:
       { userEntries, turnUsers: usersOfTurns(turnsOf(own, beginsTurn), userEntries, namesUserAtEachStep) },
     ]),
   );
-  const askerOf = ({ contextId, sequence }: Said): string =>
-    byContext.get(contextId)?.turnUsers.get(sequence) ?? noUser;
+  const askerOf = ({ contextId, sequence, user }: Said): string =>
+    user ?? byContext.get(contextId)?.turnUsers.get(sequence) ?? noUser;
   const askers = new Set(messages.filter(beginsTurn).map(askerOf));
   let [turnUser = noUser] = askers;
   return messages.map((message) => {
@@ -73,7 +75,10 @@ export function withTurnUsers<Said extends StoredMessage & { readonly contextId:
     // An answer may name the person whom it answers, or the agent.
     const { sequence, contextId } = message;
     const [named] = usersBetween(byContext.get(contextId)?.userEntries ?? [], sequence, sequence);
-    return { ...message, user: named !== undefined && askers.has(named) ? named : turnUser };
+    return {
+      ...message,
+      user: message.user ?? (named !== undefined && askers.has(named) ? named : turnUser),
+    };
   });
 }
 

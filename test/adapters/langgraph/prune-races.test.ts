@@ -47,7 +47,7 @@ describe("a prune that breaks off", () => {
     });
     expect(attempts).toBeGreaterThan(1);
     const kinds = (await liveEntries(ledger, "killed")).map(({ key }) => key.split(":")[0]);
-    expect(kinds.filter((kind) => kind !== "value")).toEqual(["id", "checkpoint"]);
+    expect(kinds.filter((kind) => kind !== "value")).toEqual(["id", "checkpoint", "pruned-steps"]);
   });
 
   test("does not make an overtaken checkpoint the newest", async () => {

@@ -24,7 +24,8 @@ describe("an idle thread", () => {
     const newest = (await historyOf("idle")).slice(0, 1);
     await newSaver().prune(["idle", "unknown"]);
     expect(await historyOf("idle")).toEqual(newest);
-    const bytes = (await liveEntries(ledger, "idle")).reduce((sum, { payload }) => sum + payload.length, 0);
+    const state = (await liveEntries(ledger, "idle")).filter(({ key }) => key !== "pruned-steps");
+    const bytes = state.reduce((sum, { payload }) => sum + payload.length, 0);
     expect(bytes).toBeLessThan(JSON.stringify(newest).length + 200);
 
     const { latestSequence } = await ledger.describe("langgraph/idle");
@@ -77,7 +78,7 @@ describe("an idle thread", () => {
     };
     expect(await keysAfterPrune()).toEqual(["write::2", "value::said:0", "parts:0"]);
     setSystemTime(Date.now() + 3_700_000);
-    expect(await keysAfterPrune().finally(() => setSystemTime())).toEqual(["write::2"]);
+    expect(await keysAfterPrune().finally(() => setSystemTime())).toEqual(["write::2", "pruned-steps"]);
   });
 
   test("of format 3 keeps what was sent to nodes", async () => {

@@ -6,10 +6,10 @@ import { describeLanguages, seeds } from "./random/world.ts";
 
 setDefaultTimeout(300_000);
 
-const changes = 6;
+const changes = 8;
 const victims = [["server", "application"], ["server"], ["application"]];
 
-describeLanguages((world) => {
+describeLanguages((world, language) => {
   test.each(seeds(1, 12, 100))("two savers take turns, seed %d", async (seed) => {
     const threads = new TwinThreads(world(), seed);
     const [first, second] = [threads.newSaver({ name: "first" }), threads.newSaver({ name: "second" })];
@@ -20,6 +20,21 @@ describeLanguages((world) => {
     await threads.expectSameHistory(first);
     await threads.expectSameCheckpoints(threads.newSaver());
     await threads.expectSharing();
+  });
+
+  test.each(seeds(1, 12, 100))("housekeeping changes no state and no step, seed %d", async (seed) => {
+    const threads = new TwinThreads(world(), seed);
+    const saver = threads.newSaver();
+    await threads.wholeTurn(saver);
+    await threads.say(saver);
+    const moves = language === "python" ? (["copy", "move", "dump"] as const) : (["dump"] as const);
+    const chores = [...moves, "prune", "editLost", "fork", "finish", "sayDuringPrune", ...moves] as const;
+    for (const chore of chores) {
+      await threads[chore](saver);
+      await threads.expectSameState(threads.newSaver());
+    }
+    await threads.finish(saver);
+    await threads.expectSameCheckpoints(threads.newSaver());
   });
 
   test.each(seeds(1, 6, 30))("a turn continues after kill -9, seed %d", async (seed) => {

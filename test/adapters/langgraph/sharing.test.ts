@@ -3,7 +3,7 @@ import { Annotation, Command, DeltaChannel, START, StateGraph } from "@langchain
 import { type BaseCheckpointSaver, MemorySaver } from "@langchain/langgraph-checkpoint";
 import { LedgerSaver, type LedgerSaverOptions } from "../../../src/adapters/langgraph/index.ts";
 import { sharedType } from "../../../src/adapters/langgraph/shared-value.ts";
-import type { Stored } from "../../../src/adapters/langgraph/writer.ts";
+import type { Stored } from "../../../src/adapters/langgraph/stored.ts";
 import { createLedgerClient, type LedgerClient } from "../../../src/client/index.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { chatGraph, onThread } from "./graphs.ts";

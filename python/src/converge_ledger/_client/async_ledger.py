@@ -40,6 +40,7 @@ from .conversations import (
     list_conversations,
     period_of,
     read_conversation,
+    read_step_record,
     texts_of,
 )
 from .count import Counts, count, count_request, counted_fields
@@ -489,6 +490,10 @@ class AsyncLedger:
     async def conversation(self, context: str) -> Transcript:
         """Returns the conversation that a context belongs to, each message once. Raises NOT_FOUND if there is none."""
         return await read_conversation(self._transport, context)
+
+    async def step_record(self, context: str) -> str:
+        """Returns the facts of a LangGraph thread's steps, which `LedgerSaver.prune` stores, or an empty text."""
+        return await read_step_record(self._transport, context)
 
     async def input(
         self, answer: MessagePlace | TranscriptMessage | str, *, conversation: str | None = None

@@ -223,5 +223,15 @@ async def read_conversation(transport: Transport, context: str) -> Transcript:
     return decode(Transcript, {**whole["summary"], **whole})
 
 
+async def read_step_record(transport: Transport, context: str) -> str:
+    body = encode_request(_READ, {"contextId": checked_text("context", context), "stepRecord": True})
+
+    async def attempt(patience: Patience) -> str:
+        async with aclosing(transport.stream(_READ, body, patience)) as stream:
+            return "".join([answer.get("stepRecord", "") async for answer in stream])
+
+    return await transport.retried(attempt)
+
+
 def _refuse_gap(gap: str) -> None:
     raise incomplete_list(f"conversations may be lacking: {gap}", "on_gap")

@@ -102,6 +102,7 @@ class Ledger:
     conversations = _iterator(AsyncLedger.conversations)
     count_conversations = _call(AsyncLedger.count_conversations)
     conversation = _call(AsyncLedger.conversation)
+    step_record = _call(AsyncLedger.step_record)
     input = _call(AsyncLedger.input)
     usage = _call(AsyncLedger.usage)
     prices = _call(AsyncLedger.prices)

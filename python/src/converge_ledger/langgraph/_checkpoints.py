@@ -38,7 +38,20 @@ async def find_checkpoint(namespace: Namespace, checkpoint_id: str) -> Entry | N
 
 
 async def newest_checkpoint(namespace: Namespace) -> Entry | None:
-    last = await namespace.ledger.last(namespace.context, key=checkpoint_key(namespace), limit=WINDOW)
+    return await newest_among(namespace, await last_checkpoints(namespace))
+
+
+async def last_checkpoints(namespace: Namespace, before: int | None = None) -> list[Entry]:
+    """One of these is the newest before a sequence, or names it."""
+    return await namespace.ledger.last(namespace.context, key=checkpoint_key(namespace), before=before, limit=WINDOW)
+
+
+def is_detached(entry: Entry, last: Sequence[Entry]) -> bool:
+    """Tells if a checkpoint continues none of the other last ones."""
+    return len(last) > 1 and "parent" in entry.metadata and entry.metadata["parent"] not in map(id_of_entry, last)
+
+
+async def newest_among(namespace: Namespace, last: Sequence[Entry]) -> Entry | None:
     newest_id = greatest_id(last)
     if not newest_id:
         return None

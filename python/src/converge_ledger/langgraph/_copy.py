@@ -2,15 +2,27 @@
 
 from converge_ledger import Entry, NewEntry
 from converge_ledger._adapters.labels import LABELS
+from converge_ledger._adapters.moved import MOVED
 from converge_ledger._adapters.user import USER
 
 from ._channel_values import ChannelValues
 from ._checkpoints import all_checkpoints_of, id_of_entry
 from ._histories import Histories
-from ._layout import CHECKPOINT_KEY_PREFIX, Thread, entry_of, read_serialized, read_stored, serialize
+from ._layout import (
+    CHECKPOINT_KEY_PREFIX,
+    STEP_RECORD_KEY,
+    Thread,
+    entry_of,
+    read_serialized,
+    read_stored,
+    serialize,
+    step_record_entry,
+)
 
-_KEY_PREFIXES = (CHECKPOINT_KEY_PREFIX, "id:", "value:", "write:")
-_METADATA_NAMES = ("id", "parent", "newest", "task", "idx", "channel", "path", "call", USER, LABELS)
+_TIME = "time"
+"""The name of the metadata with the time of the original entry."""
+_KEY_PREFIXES = (CHECKPOINT_KEY_PREFIX, "id:", "value:", "write:", STEP_RECORD_KEY)
+_METADATA_NAMES = ("id", "parent", "newest", "task", "idx", "channel", "path", "call", _TIME, MOVED, USER, LABELS)
 _BATCH_BYTES_MAX = 4 * 1024 * 1024
 
 
@@ -29,7 +41,12 @@ async def copy_thread(source: Thread, target: Thread, target_id: str, values: Ch
         else:
             serialized = await read_serialized(source, entry)
         metadata = {name: entry.metadata[name] for name in _METADATA_NAMES if name in entry.metadata}
-        batch.append(entry_of(entry.key, serialized, metadata))
+        metadata.setdefault(_TIME, entry.time.isoformat())
+        if MOVED in metadata:
+            # The copy is in no database.
+            metadata[MOVED] = "copy"
+        is_record = entry.key == STEP_RECORD_KEY
+        batch.append(step_record_entry(serialized[1]) if is_record else entry_of(entry.key, serialized, metadata))
         size += len(serialized[1])
         if size >= _BATCH_BYTES_MAX:
             await target.ledger.put_batch(target.context, batch)

@@ -15,12 +15,14 @@ from ._pieces import PIECES_MAX
 from ._plain import is_dict, is_plain, is_text
 
 CHECKPOINT_KEY_PREFIX = "checkpoint:"
+STEP_RECORD_KEY = "pruned-steps"
+"""The key of the record in which a prune keeps the times and tokens of the steps that it erases."""
 Serialized = tuple[str, bytes]
 """A type and a payload."""
 
 
 class UnreadableThreadError(Exception):
-    """A checkpoint needs an entry that is erased, or that the serializer refuses."""
+    """A checkpoint is missing, or needs an entry that is erased or that the serializer refuses."""
 
 
 @dataclass(slots=True)
@@ -64,6 +66,11 @@ def checkpoint_key(namespace: Namespace) -> str:
     return CHECKPOINT_KEY_PREFIX + namespace.name
 
 
+def keeps_state(checkpoint_ns: str) -> bool:
+    """Tells if it is that of a subgraph with `checkpointer=True`. That of any other has the id of its task."""
+    return checkpoint_ns != "" and ":" not in checkpoint_ns
+
+
 def key_of(kind: Literal["id", "write", "value"], namespace: Namespace, identifier: str) -> str:
     """The key of what belongs to one checkpoint, or with `value` to one channel."""
     return f"{kind}:{namespace.name}:{name_of(identifier)}"
@@ -78,6 +85,15 @@ def entry_of(key: str, serialized: Serialized, metadata: Mapping[str, str] | Non
         # Lists and objects are recognised as JSON without this.
         told["content-type"] = "application/json"
     return NewEntry(key, payload, told)
+
+
+def count_steps(record: bytes) -> int:
+    """Of several records of a thread, the one with most steps has those of all others."""
+    return record.count(b"\n")
+
+
+def step_record_entry(record: bytes, metadata: Mapping[str, str] | None = None) -> NewEntry:
+    return NewEntry(STEP_RECORD_KEY, record, {**(metadata or {}), "steps": str(count_steps(record))})
 
 
 def serialize(serde: SerializerProtocol, subject: str, value: Any) -> Serialized:

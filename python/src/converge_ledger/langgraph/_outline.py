@@ -10,9 +10,9 @@ from converge_ledger._adapters.erase import is_erasure_record
 from converge_ledger._adapters.names import id_of
 
 from ._checkpoints import WINDOW, id_of_entry
-from ._layout import Thread
+from ._layout import STEP_RECORD_KEY, Thread
 
-Kind = Literal["checkpoint", "id", "value", "write", "parts", "foreign"]
+Kind = Literal["checkpoint", "id", "value", "write", "parts", "steps", "foreign"]
 """`foreign` for an entry that no saver has written."""
 
 
@@ -69,9 +69,9 @@ class Outline:
         self.end = 0
         """The last sequence that was read."""
 
-    async def read_on(self) -> None:
+    async def read_on(self, before: int | None = None) -> None:
         """Reads the entries that were appended since the last call."""
-        async for entry in self.thread.ledger.get(self.thread.context, after=self.end):
+        async for entry in self.thread.ledger.get(self.thread.context, after=self.end, before=before):
             self.end = entry.sequence
             if entry.erased or is_erasure_record(entry):
                 continue
@@ -99,4 +99,6 @@ def _outline_of(entry: Entry) -> OutlineEntry:
             kind, namespace = "value", name
         case ["parts", *_] if "part" in entry.metadata:
             kind = "parts"
+        case _ if entry.key == STEP_RECORD_KEY:
+            kind = "steps"
     return OutlineEntry(entry.sequence, entry.key, entry.metadata, entry.time, kind, namespace, checkpoint_id)

@@ -14,8 +14,11 @@ from ._channel_values import ChannelValues
 from ._checkpoints import all_checkpoints_of, checkpoints_of, find_checkpoint, id_of_entry, is_erased
 from ._filter import matches_filter
 from ._joins import joins_of
-from ._layout import Namespace, Stored, Thread, UnreadableThreadError, read_stored
+from ._layout import CHECKPOINT_KEY_PREFIX, Namespace, Stored, Thread, UnreadableThreadError, read_stored
+from ._lost_history import check_subgraph_state
+from ._piece_cache import ErasedPieceError
 from ._shared_budget import ReadBudget
+from ._stranded import is_stranded, newest_unstranded
 from ._versions import live_checkpoint
 from ._writer import Writer
 from ._writes import read_writes
@@ -33,23 +36,36 @@ class Reader:
 
     async def get(self, namespace: Namespace, checkpoint_id: str) -> tuple[CheckpointTuple | None, int]:
         """Returns a checkpoint and its sequence, or 0. An empty id means the newest checkpoint."""
-        while True:
-            entry, writes = await self._find(namespace, checkpoint_id)
-            if entry is None:
-                return None, 0
+        entry, writes = await self._find(namespace, checkpoint_id)
+        while entry is not None:
             if found := await self._load(namespace, entry, {}, writes, offers_lists=True):
                 return found, entry.sequence
+            entry, writes = None if checkpoint_id else await newest_unstranded(namespace), None
+        return None, 0
 
     async def matching(
-        self, thread: Thread, checkpoint_ns: str | None, checkpoint_id: str, before: str, wanted: Mapping[str, Any]
+        self,
+        thread: Thread,
+        checkpoint_ns: str | None,
+        checkpoint_id: str,
+        before: str,
+        wanted: Mapping[str, Any],
+        is_replay: bool,
     ) -> AsyncGenerator[CheckpointTuple]:
+        later_parent_id = ""
         async with aclosing(_entries_of(thread, checkpoint_ns, checkpoint_id)) as entries:
             async for entry in entries:
-                if (before and id_of_entry(entry) >= before) or checkpoint_id not in ("", id_of_entry(entry)):
+                is_later = before and id_of_entry(entry) >= before
+                if is_later and is_replay:
+                    later_parent_id = entry.metadata.get("parent", "")
+                if is_later or checkpoint_id not in ("", id_of_entry(entry)):
                     continue
                 # The lists of old checkpoints would displace those that a running graph shares.
                 if found := await self._load(thread, entry, wanted, None, offers_lists=False):
+                    check_subgraph_state(thread, later_parent_id, id_of_entry(entry))
+                    later_parent_id = ""
                     yield found
+        check_subgraph_state(thread, later_parent_id, "")
 
     async def _find(self, namespace: Namespace, checkpoint_id: str) -> tuple[Entry | None, list[PendingWrite] | None]:
         """Returns the entry of a checkpoint, with its writes if they are known already."""
@@ -67,14 +83,18 @@ class Reader:
         writes: list[PendingWrite] | None,
         offers_lists: bool,
     ) -> CheckpointTuple | None:
-        """Returns None if the metadata does not match, or the checkpoint has been erased meanwhile, as by `prune`."""
+        """Returns None if the metadata does not match, or the checkpoint is stranded or has been erased meanwhile."""
         try:
             stored = await read_stored(thread, entry)
             if not matches_filter(stored["metadata"], wanted):
                 return None
             return await self._tuple_of(thread.namespace(stored["checkpoint_ns"]), entry, stored, writes, offers_lists)
-        except UnreadableThreadError, LedgerError:
+        except (UnreadableThreadError, LedgerError) as error:
             if await is_erased(thread, entry):
+                return None
+            name = entry.key.removeprefix(CHECKPOINT_KEY_PREFIX)
+            namespace = Namespace(thread.ledger, thread.serde, thread.context, name)
+            if isinstance(error, ErasedPieceError) and await is_stranded(namespace, entry):
                 return None
             raise
 

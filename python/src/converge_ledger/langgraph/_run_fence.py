@@ -62,8 +62,13 @@ def begin_run(config: RunnableConfig, namespace: Namespace, base: int) -> None:
     if fence is None or not fence.binds(config):
         fence = RunFence(namespace, base)
     settings[_FENCE_KEY] = fence
-    if not namespace.name and "__pregel_runtime" in settings:
+    if not namespace.name and begins_run(config):
         _latest_by_context[namespace.context] = fence
+
+
+def begins_run(config: RunnableConfig) -> bool:
+    """Tells if LangGraph reads with this config for a run, and not for `get_state` or `update_state`."""
+    return "__pregel_runtime" in config["configurable"]
 
 
 def fence_of(config: RunnableConfig, context: str) -> RunFence | None:

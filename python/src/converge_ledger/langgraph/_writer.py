@@ -7,19 +7,21 @@ from langgraph.checkpoint.base import ChannelVersions
 
 from converge_ledger import AsyncLedger, Entry
 from converge_ledger._adapters.erase import ERASURE_KEY, erased_range_of, is_erasure_record
-from converge_ledger._adapters.fence import PRUNE_REASON, Fence
+from converge_ledger._adapters.fence import Fence
 
 from ._chains import Chain
 from ._channel_values import ChannelValues
 from ._checkpoint_plan import CheckpointPlan, Parent, checkpoint_entry, plan_checkpoint
-from ._checkpoints import id_entry, id_of_entry, newest_checkpoint
+from ._checkpoints import id_entry, id_of_entry, is_detached, last_checkpoints, newest_among
 from ._delta_history import channels_with_value
 from ._histories import Histories
 from ._joins import joins_of, with_unchanged_joins
 from ._layout import Namespace, Stored, checkpoint_key
+from ._lost_history import MissingCheckpoints
 from ._outbox import Outbox
 from ._own_entries import OwnEntries, OwnRange, Subject
 from ._recent import Recent
+from ._stranded import is_prune, needs_parent, newest_unstranded
 from ._writes import Write, plan_call
 
 _Outcome = Literal["stored", "lacks pieces", "deleted"]
@@ -29,6 +31,7 @@ class Writer:
     def __init__(self, ledger: AsyncLedger, values: ChannelValues) -> None:
         self._values = values
         self._own = OwnEntries()
+        self.missing = MissingCheckpoints()
         self.histories = Histories(values)
         self._outbox = Outbox(ledger, self._own, self.histories)
         # Checkpoints that were read or stored lately. A child of any other stores all its values again.
@@ -48,6 +51,7 @@ class Writer:
         if fence and not await fence.allows_write():
             self.forget(namespace.context)
             return
+        self.missing.check_parent(namespace, parent_id, whole)
         parent = self._parents.get((namespace.context, namespace.name, parent_id))
         if parent and parent.joins:
             whole = with_unchanged_joins(whole, parent.joins, parent.versions)
@@ -57,13 +61,15 @@ class Writer:
         sources: list[Chain | Parent] = [*chains, parent] if parent else [*chains]
         call = self._append(namespace, plan, parent_id, user, labels)
         own, outcome = await self._checked(namespace, call, plan.sequences, sources, fence)
+        while outcome == "lacks pieces":
+            plan = plan_checkpoint(self._values, namespace, whole, new_versions, None, ())
+            call = self._append(namespace, plan, parent_id, user, labels)
+            own, outcome = await self._checked(namespace, call, (), (), fence)
         if outcome == "deleted":
             return
-        if outcome == "lacks pieces":
-            plan = plan_checkpoint(self._values, namespace, whole, new_versions, None, ())
-            own = await self._append(namespace, plan, parent_id, user, labels)
-            if fence and not await fence.keeps(own.receipts, own.first):
-                return
+        after, sequence = parent.sequence if parent else 0, own.receipts[-1].sequence
+        if own.first > after + 1 and parent_id and needs_parent(plan.stored):
+            await self.missing.check_ancestors(namespace, parent_id, plan.stored, after, sequence)
         self.remember(namespace, own.last, plan.stored, joins)
 
     async def put_writes(
@@ -91,6 +97,7 @@ class Writer:
         checkpoint = stored["checkpoint"]
         parent = Parent(sequence, dict(checkpoint["channel_versions"]), stored["values"], joins)
         self._parents.set((namespace.context, namespace.name, checkpoint["id"]), parent)
+        self.missing.note_found(namespace, checkpoint["id"])
 
     def forget(self, context: str) -> None:
         self._values.forget(context)
@@ -104,7 +111,10 @@ class Writer:
 
     async def read_newest(self, namespace: Namespace) -> Entry | None:
         known = self.newest_id(namespace)
-        entry = await newest_checkpoint(namespace)
+        last = await last_checkpoints(namespace)
+        entry = await newest_among(namespace, last)
+        if entry and is_detached(entry, last):
+            entry = await newest_unstranded(namespace) or entry
         found = id_of_entry(entry) if entry else ""
         if known and found < known:
             # The thread was erased, or restored from a backup.
@@ -161,7 +171,9 @@ class Writer:
                 # A sequence is given twice only after a restore, or the loss of the server's data.
                 if own.call_first <= (source.sequence or 0):
                     return own, "lacks pieces" if named else "stored"
-            outcome = await _outcome_of_erasures(namespace, named, own)
+            # Between the batches of a large call, a prune may take the first values for those of a call that broke off.
+            own_values = [own.call_first] if own.first > own.call_first else []
+            outcome = await _outcome_of_erasures(namespace, named or own_values, own)
             is_intact = outcome == "stored"
             return own, outcome
         finally:
@@ -183,7 +195,7 @@ async def _outcome_of_erasures(namespace: Namespace, named: Sequence[int], own: 
 
 def _deletes_call(record: Entry, own: OwnRange) -> bool:
     """A prune does not count: it can erase the checkpoint of a branch that is still running."""
-    if not is_erasure_record(record) or record.json().get("reason") == PRUNE_REASON:
+    if not is_erasure_record(record) or is_prune(record):
         return False
     erased = erased_range_of(record)
     return own.call_first in erased and own.last in erased

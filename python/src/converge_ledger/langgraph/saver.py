@@ -30,9 +30,10 @@ from converge_ledger._runtime import iterate_blocking, run_blocking
 from ._channel_values import ChannelValues
 from ._copy import copy_thread
 from ._layout import Namespace, Stored, Thread
+from ._lost_history import check_subgraph_checkpoints, is_subgraph_replay, missing_checkpoint
 from ._prune import prune_threads
 from ._reader import Reader, config_of
-from ._run_fence import begin_run, fence_of
+from ._run_fence import begin_run, begins_run, fence_of
 from ._serde.allowed import loaded_classes
 from ._serde.serializer import LedgerSerializer
 from ._threads import thread_contexts
@@ -101,8 +102,15 @@ class LedgerSaver(BaseCheckpointSaver[Any]):
     async def aget_tuple(self, config: RunnableConfig) -> CheckpointTuple | None:
         if _setting(config, "thread_id") is None:
             return None
-        namespace = self._namespace(config)
-        found, sequence = await self._reader.get(namespace, _checkpoint_id(config))
+        namespace, checkpoint_id = self._namespace(config), _checkpoint_id(config)
+        found, sequence = await self._reader.get(namespace, checkpoint_id)
+        if checkpoint_id and begins_run(config):
+            if found is None:
+                raise missing_checkpoint(namespace, checkpoint_id)
+            if not namespace.name:
+                await check_subgraph_checkpoints(namespace, config)
+        elif checkpoint_id and found is None:
+            self._writer.missing.note_not_found(namespace, checkpoint_id)
         begin_run(config, namespace, sequence)
         return found
 
@@ -120,7 +128,7 @@ class LedgerSaver(BaseCheckpointSaver[Any]):
         count = 0
         async with aclosing(self._threads(config, filter or {})) as threads:
             async for thread in threads:
-                async with aclosing(self._reader.matching(thread, *selection)) as found:
+                async with aclosing(self._reader.matching(thread, *selection, is_subgraph_replay(config))) as found:
                     async for each in found:
                         yield each
                         count += 1

@@ -7,9 +7,9 @@
 import { sharedType } from "../../../adapters/langgraph/shared-value.ts";
 import type { Caveat } from "../../caveat.ts";
 import type { Message } from "../../message.ts";
+import type { Joined } from "./pruned-steps.ts";
 import type { Replay } from "./replay.ts";
-import type { Slot } from "./slots.ts";
-import { followsGap, isLeftByPrune, type Step } from "./steps.ts";
+import { followsGap, type Step } from "./steps.ts";
 import type { Thread } from "./thread.ts";
 import { type Event, isInput } from "./timeline.ts";
 import { mainChannel } from "./values.ts";
@@ -57,7 +57,7 @@ const caveats = {
   },
   pruned: {
     kind: "missing",
-    text: "the thread was pruned, so older messages have the time and the agent of the first state that is left: prove a thread before you prune it",
+    text: "the thread was pruned without a record of its steps, so older messages may have later times and other agents: prune with the current checkpointer and server",
     affectsSums: false,
   },
   prunedWithoutIds: {
@@ -80,7 +80,11 @@ export function caveatOfType(type: string): Caveat {
   return type === "pickle" ? caveats.pickled : caveats.encrypted;
 }
 
-export function* caveatsOf(thread: Thread, replay: Replay, messages: readonly Message[]): Generator<Caveat> {
+export function* caveatsOf(
+  thread: Thread,
+  replay: Replay,
+  { messages, unrecorded }: Joined,
+): Generator<Caveat> {
   const { events, isRaw, lacksBeginning } = replay;
   if (isRaw) yield caveats.withoutMessages;
   else if (!lacksBeginning && hasOnlyAnswers(messages) && events.some(mayHaveOtherInput))
@@ -89,9 +93,12 @@ export function* caveatsOf(thread: Thread, replay: Replay, messages: readonly Me
   if (thread.lists.hasUnknownItems) yield caveats.unknownMessages;
   if (messages.some(({ role, tokens }) => role === "summary" && tokens === undefined))
     yield caveats.summarised;
-  if (!lacksBeginning && events.some(({ step }) => isLeftByPrune(step))) {
+  if (!lacksBeginning && unrecorded.length > 0 && events.some(({ step }) => followsGap(step))) {
     yield caveats.pruned;
-    if (!isRaw && replay.slots.some(isKnownOnlyByWords)) yield caveats.prunedWithoutIds;
+    // Without the writes between two states, equal words may be one message or two.
+    const hasSubgraphs = events.some(({ step }) => step.namespace !== "");
+    if (!isRaw && hasSubgraphs && unrecorded.some(({ messageId }) => messageId === undefined))
+      yield caveats.prunedWithoutIds;
   }
   if (events.some(({ step }) => skipsSteps(step)) && messages.some(delegates)) yield caveats.withoutSubagents;
 }
@@ -103,11 +110,6 @@ function hasOnlyAnswers(messages: readonly Message[]): boolean {
 function mayHaveOtherInput(event: Event): boolean {
   const { step, write } = event;
   return skipsSteps(step) || (isInput(event) && write?.list === undefined && write?.channel !== mainChannel);
-}
-
-/** Without the writes between two states, equal words may be one message or two. */
-function isKnownOnlyByWords({ first: { id, event } }: Slot): boolean {
-  return id === undefined && event.write === undefined && followsGap(event.step);
 }
 
 function skipsSteps({ checkpoint }: Step): boolean {

@@ -8,7 +8,7 @@ import { sharedBytesMax, sharedType, type SharedValue } from "../../../adapters/
 import type { Json } from "../../../core/json-view.ts";
 import { jsonOf, type Source } from "../../message.ts";
 import type { StoredValue } from "../format-reader.ts";
-import { parseJson } from "../values.ts";
+import { parseJson, timeNsOf } from "../values.ts";
 import type { ChatChannel } from "./chat-channel.ts";
 import type { Lists } from "./lists.ts";
 import type { Pieces, Place } from "./pieces.ts";
@@ -114,6 +114,7 @@ export class Contents {
   }
 }
 
-export function sourceOf({ sequence, alsoIn, timeNs }: StoredValue): Source {
-  return { sequence, alsoIn, timeNs };
+/** A copy of an entry has the time of the original in its metadata. */
+export function sourceOf({ sequence, alsoIn, timeNs, metadata }: StoredValue): Source {
+  return { sequence, alsoIn, timeNs: timeNsOf(metadata["time"]) ?? timeNs };
 }

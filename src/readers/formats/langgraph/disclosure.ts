@@ -13,7 +13,7 @@ const bookkeeping = [
   /^state\.(?:branch|join):/,
   /^checkpoint\.(?:channel_versions|versions_seen|updated_channels|channel_values\.(?:branch|join):|v$|ts$)/,
   /^(?:values\.|metadata\.(?:parents\.|(?:source|step)$))/,
-  /^(?:thread_id|checkpoint_ns|text_versions|entry\.(?:call|channel|idx|path|task|parent))$/,
+  /^(?:thread_id|checkpoint_ns|text_versions|entry\.(?:call|channel|idx|path|task|parent|time))$/,
 ];
 
 /** The members of a checkpoint's metadata that LangGraph and LangChain write themselves. */

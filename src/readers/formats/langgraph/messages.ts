@@ -7,20 +7,22 @@
 import type { Message, Part, StoredMessage } from "../../message.ts";
 import { asRejected } from "../parts.ts";
 import { originOf, Origins } from "./origins.ts";
+import type { FoundMessage } from "./pruned-steps.ts";
 import type { Replay } from "./replay.ts";
 import type { Slot, Wording } from "./slots.ts";
 import { type Speaker, speakersOf } from "./speakers.ts";
 import { followsGap, nodeOf, sendIndexOf } from "./steps.ts";
-import { durationMsOf, type Event, timeOf } from "./timeline.ts";
+import { durationMsOf, type Event, isSurviving, timeOf } from "./timeline.ts";
 
 /** The nodes of the ready-made agents, which do nothing but one call. */
 const callingNodes: ReadonlySet<string | undefined> = new Set(["model", "model_request", "agent", "tools"]);
 
-export function messagesOf(replay: Replay, nodes: ReadonlySet<string>): StoredMessage[] {
+export function messagesOf(replay: Replay, nodes: ReadonlySet<string>): FoundMessage[] {
   const { slots, events, current } = replay;
   const byWritingStep = Map.groupBy(slots, ({ first: { event } }) => event.write && event.step);
   const origins = new Origins();
-  const messages: StoredMessage[] = [];
+  const survivorTimes = survivorTimesOf(slots);
+  const messages: FoundMessage[] = [];
   for (const [slot, speaker] of speakersOf(slots, events, nodes)) {
     const { first } = slot;
     const shown = current?.get(slot) ?? slot.latest;
@@ -35,16 +37,42 @@ export function messagesOf(replay: Replay, nodes: ReadonlySet<string>): StoredMe
       parts: partsOf(shown),
       sequence: shown.source.sequence,
       alsoIn: shown.source.alsoIn,
-      timeNs: slot.answeredAt?.step.checkpoint?.timeNs ?? timeOf(first.event),
+      timeNs: survivorTimes.get(slot) ?? slot.answeredAt?.step.checkpoint?.timeNs ?? timeOf(first.event),
       durationMs: byWritingStep.get(first.event.step)?.length === 1 ? callDurationOf(first) : undefined,
       originId: origins.next(slot),
       dropped: droppedOf(slot, replay),
       earlier: others?.map((wording) => storedWording(wording, speaker)),
     };
-    messages.push(message);
-    for (const rewrite of rewritingCallsOf(slot)) messages.push(rewrite);
+    messages.push({ message, isSurvivor: isSurviving(first.event), isCurrent: current?.has(slot) === true });
+    for (const rewrite of rewritingCallsOf(slot))
+      messages.push({ message: rewrite, isSurvivor: false, isCurrent: false });
   }
   return messages;
+}
+
+/** A message whose step is erased is no younger than its entry, the start of its call, or the next message of its list. */
+function survivorTimesOf(slots: readonly Slot[]): Map<Slot, bigint> {
+  const times = new Map<Slot, bigint>();
+  let next: Slot | undefined;
+  for (const slot of slots.toReversed()) {
+    const { event, channel, source, id } = slot.first;
+    const stateNs = event.write === undefined && followsGap(event.step) ? timeOf(event) : undefined;
+    if (stateNs === undefined || slot.answeredAt !== undefined) continue;
+    const isInList = next?.first.event === event && next.first.channel === channel;
+    const bounds = [source.timeNs, runStartNsOf(id), isInList ? times.get(next as Slot) : undefined];
+    times.set(
+      slot,
+      bounds.reduce<bigint>((least, each = least) => (each < least ? each : least), stateNs),
+    );
+    next = slot;
+  }
+  return times;
+}
+
+/** LangChain's ids of runs are UUIDs of version 7, which begin with their time. */
+function runStartNsOf(id = ""): bigint | undefined {
+  const [, high, low] = /^(?:lc_)?run--?([\da-f]{8})-([\da-f]{4})-7/.exec(id) ?? [];
+  return high === undefined ? undefined : BigInt(`0x${high}${low}`) * 1_000_000n;
 }
 
 /** A write may belong to the last checkpoint of the run before. After a prune, one checkpoint has the messages of many runs. */

@@ -1,6 +1,7 @@
 /**
  * The names by which sums know a message in a thread and in its copies. A copy keeps all ids, but an application may give the same
- * id to messages of unrelated threads. A message's place is unique, but a prune changes it. So random ids come first.
+ * id to messages of unrelated threads. A message's place is unique, but is lost in a prune without a record of the steps. So random ids
+ * come first.
  *
  * @module
  */
@@ -37,6 +38,11 @@ export function originOf({ id, event: { step, write }, channel }: Wording, nth: 
   return uuid.test(step.id)
     ? `${step.id} ${write?.call ?? ""} ${write?.task ?? ""} ${channel} ${nth}`
     : undefined;
+}
+
+/** Returns an origin without the random name of its write's call, which a move through another checkpointer changes. */
+export function withoutCall(origin: string | undefined): string | undefined {
+  return origin?.replace(/^([\da-f-]{36}) \S*\/\d+ /, "$1 ");
 }
 
 function isRandom(id = ""): boolean {

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { stepRecordKey } from "../../../adapters/langgraph/layout.ts";
 import type { Caveat } from "../../caveat.ts";
 import type { StoredMessage } from "../../message.ts";
 import type { Abridger } from "../abridger.ts";
@@ -14,6 +15,7 @@ import { contentKeyOf } from "../history-order.ts";
 import { caveatOfType, caveatsOf } from "./caveats.ts";
 import { disclosure } from "./disclosure.ts";
 import { messagesOf } from "./messages.ts";
+import { joinedWithRecord } from "./pruned-steps.ts";
 import { Player, type Replay } from "./replay.ts";
 import { versionKinds } from "./store-words.ts";
 import { Thread } from "./thread.ts";
@@ -51,6 +53,7 @@ class LangGraphReader implements FormatReader {
 
   add(value: StoredValue): Outcome {
     if (markKey.test(value.key)) return "read";
+    if (value.key === stepRecordKey) return this.#thread.addStepRecord(value) ? "read" : "unreadable";
     const [kind = "", name = "", subject = ""] = value.key.split(":", 3);
     if (!(kind === "value" && subject !== "") && !isCheckpointOrWrite(value)) return "foreign";
     if (hasReadableType(value) && this.#read(kind, name, subject, value)) return "read";
@@ -61,7 +64,8 @@ class LangGraphReader implements FormatReader {
   history(): History {
     const thread = this.#thread;
     const replay = this.#replay();
-    this.#messages = messagesOf(replay, thread.nodes).map((message, at) => {
+    const { messages, unrecorded } = joinedWithRecord(messagesOf(replay, thread.nodes), thread.stepRecord);
+    this.#messages = messages.map((message, at) => {
       const known = this.#messages[at];
       return known !== undefined && isSame(known, message) ? known : message;
     });
@@ -70,7 +74,7 @@ class LangGraphReader implements FormatReader {
       users: thread.users,
       entryUsers: thread.users,
       lacksBeginning: replay.lacksBeginning,
-      caveats: [...this.#caveats, ...caveatsOf(thread, replay, this.#messages)],
+      caveats: [...this.#caveats, ...caveatsOf(thread, replay, { messages, unrecorded })],
     };
   }
 

@@ -67,6 +67,8 @@ export interface Write extends Content {
   readonly path: string;
   /** A random name, which a copy of the thread keeps. */
   readonly call: string;
+  /** True if it comes from a database that has no times of writes. */
+  readonly isMoved?: boolean;
   /** The value of an error, an interrupt or its answer. */
   readonly signal?: unknown;
 }
@@ -90,11 +92,6 @@ export function sendIndexOf({ path }: Write): number | undefined {
 /** Tells whether the checkpoint before a step is gone. */
 export function followsGap({ checkpoint }: Step): boolean {
   return lacksCheckpoint(checkpoint?.parent);
-}
-
-/** A prune keeps the last checkpoint of each run of a subgraph. */
-export function isLeftByPrune(step: Step): boolean {
-  return followsGap(step) && lacksCheckpoint(step.checkpoint?.caller);
 }
 
 function lacksCheckpoint(step: Step | undefined): boolean {

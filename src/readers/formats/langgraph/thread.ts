@@ -19,6 +19,8 @@ import { Contents, sourceOf } from "./contents.ts";
 import { type List, Lists } from "./lists.ts";
 import { unpackedId } from "./msgpack.ts";
 import { Pieces, type Place } from "./pieces.ts";
+import type { StepRecord } from "./pruned-steps.ts";
+import { parseStepRecord } from "./step-record.ts";
 import { signals, type Step, type Value } from "./steps.ts";
 import { decoded, functional, isBookkeeping, isJsonList, typeOf, unwrapped } from "./values.ts";
 
@@ -35,6 +37,8 @@ export class Thread {
   readonly users = new EntryUsers();
   /** The names of the root graph's nodes. */
   readonly nodes = new Set<string>();
+  /** Of several, the longest one has the steps of all others. */
+  stepRecord: StepRecord | undefined;
   readonly #steps = new Map<string, Step>();
   readonly #pieces: Pieces;
   readonly #contents: Contents;
@@ -86,20 +90,21 @@ export class Thread {
     const { channel = "", task = "", idx = "", path = "", call = "" } = value.metadata;
     const step = this.#step(this.#decodedName(name), this.#decodedName(checkpointName));
     step.tasks.add(task);
+    const place = { channel, task, path, call, isMoved: "moved" in value.metadata };
     if (signalChannels.has(channel)) {
       const whole = decoded(value);
       if (whole === undefined) return false;
       // The answer to an interrupt is compared with the texts of messages.
       const abridger = channel === signals.error ? undefined : this.#abridger;
       const signal = abridger === undefined ? whole : withAbridgedTexts(whole, abridger);
-      step.writes.push({ channel, source: sourceOf(value), list: undefined, task, path, call, signal });
+      step.writes.push({ ...place, source: sourceOf(value), list: undefined, signal });
       this.#ownBytes += bytesPerEntry + (abridger === undefined ? value.payload : jsonOf(signal)).length;
       return true;
     }
     if (!this.#needs(step.namespace, channel)) return true;
     // Of two writes in one place, checkpointers keep the first. The next checkpoint has the messages of the second.
-    const place = `${stepKeyOf(step.namespace, step.id)} ${task} ${idx}`;
-    const index = this.#written.get(place) ?? step.writes.length;
+    const slot = `${stepKeyOf(step.namespace, step.id)} ${task} ${idx}`;
+    const index = this.#written.get(slot) ?? step.writes.length;
     const first = step.writes[index];
     // A saver repeats a write whose pieces were erased meanwhile.
     if (first !== undefined && first.shared?.lacksPieces !== true) return true;
@@ -108,8 +113,8 @@ export class Thread {
     const { source, list, raw, shared } = content;
     if (first !== undefined && shared?.lacksPieces === true) return true;
     this.#see({ namespace: step.namespace, channel }, list);
-    this.#written.set(place, index);
-    step.writes[index] = { channel, source, list, raw, shared, task, path, call };
+    this.#written.set(slot, index);
+    step.writes[index] = { ...place, source, list, raw, shared };
     this.#ownBytes += bytesPerEntry;
     return true;
   }
@@ -144,10 +149,19 @@ export class Thread {
       resumption,
       labels: namespace === "" ? this.#labels.of(value, runMetadataIn(metadata)) : undefined,
       timeNs: timeNsOf(checkpoint["ts"]) ?? value.timeNs,
-      storedAtNs: value.timeNs,
+      storedAtNs: sourceOf(value).timeNs,
       values,
     };
     this.#ownBytes += bytesPerEntry * values.length + (resumption?.length ?? 0);
+    return true;
+  }
+
+  addStepRecord(value: StoredValue): boolean {
+    const steps = parseStepRecord(value.payload);
+    if (steps === undefined) return false;
+    if (steps.length >= (this.stepRecord?.steps.length ?? 0))
+      this.stepRecord = { steps, source: sourceOf(value) };
+    this.#ownBytes += value.payload.length;
     return true;
   }
 

@@ -5,7 +5,16 @@
  * @module
  */
 
-import { callingTaskOf, graphTask, nodeOf, signals, type Step, type Write } from "./steps.ts";
+import {
+  callingTaskOf,
+  type Checkpoint,
+  followsGap,
+  graphTask,
+  nodeOf,
+  signals,
+  type Step,
+  type Write,
+} from "./steps.ts";
 import { functional } from "./values.ts";
 
 /** A write, or without one the beginning of a step. */
@@ -115,13 +124,25 @@ export function timeOf(event: Event): bigint | undefined {
   if (end === undefined) {
     const wasMoved =
       checkpoint.storedAtNs - startNs > storingNsMax && storedNs - checkpoint.storedAtNs < storingNsMax;
-    return wasMoved ? startNs : storedNs;
+    return write.isMoved === true || wasMoved ? startNs : storedNs;
   }
   if (storedNs <= end.timeNs) return storedNs;
-  // After a run has stopped, days may pass until the next checkpoint.
-  const hasStopped =
-    end.cause === "input" || write.channel === signals.interrupt || write.channel === signals.error;
-  return hasStopped && storedNs - end.timeNs > storingNsMax ? startNs : end.timeNs;
+  const isUndated = write.isMoved === true || storedNs - end.timeNs > storingNsMax;
+  return isUndated && precedesPause(event.step, write, end) ? startNs : end.timeNs;
+}
+
+/** After a run has stopped, days may pass until the next checkpoint. */
+function precedesPause({ writes }: Step, write: Write, end: Checkpoint): boolean {
+  const isStop = ({ channel }: Write): boolean => channel === signals.interrupt || channel === signals.error;
+  if (isStop(write) || end.cause === "input") return true;
+  if (!write.path.includes("__pregel_")) return false;
+  const stops = writes.filter(isStop);
+  return end.cause !== "loop" || (stops.length > 0 && stops.every(({ task }) => task !== write.task));
+}
+
+/** Tells whether an event is a state that has the messages of erased steps. */
+export function isSurviving({ step, write }: Event): boolean {
+  return write === undefined ? followsGap(step) : write.task === "";
 }
 
 /** Returns the duration of a write's task, if nothing else lies between two checkpoints. */

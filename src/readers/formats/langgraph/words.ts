@@ -4,6 +4,7 @@
  * @module
  */
 
+import { stepRecordKey } from "../../../adapters/langgraph/layout.ts";
 import { parseSharedValue, sharedType } from "../../../adapters/langgraph/shared-value.ts";
 import type { Entry } from "../../../core/entry.ts";
 import { unlessThrown } from "../../../core/unless-thrown.ts";
@@ -52,6 +53,7 @@ function channelsOf(entry: Entry, json: unknown): [channel: string, value: unkno
     const values = isJsonObject(json) ? objectAt(json, "checkpoint")["channel_values"] : undefined;
     return isJsonObject(values) ? Object.entries(values) : undefined;
   }
+  if (key === stepRecordKey) return [];
   if (markKey.test(key)) return isJsonObject(json) && Object.keys(json).length === 0 ? [] : undefined;
   const isWrite = key.startsWith("write:") && metadataValue(entry, "call") !== undefined;
   const channel = isWrite ? metadataValue(entry, "channel") : valueKey.exec(key)?.[1];

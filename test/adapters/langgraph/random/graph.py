@@ -93,7 +93,9 @@ def _act(plan: Json, state: Json, run: Run) -> Any:
     messages = state["messages"]
     seen = digest("".join(each.id + each.content for each in messages))
     name = f"{plan['name']}-{seen}"
-    reply = AIMessage(text_of(name), id=name)
+    tokens = len(text_of(name))
+    usage = {"input_tokens": tokens, "output_tokens": 1, "total_tokens": tokens + 1}
+    reply = AIMessage(text_of(name), id=name, usage_metadata=usage)
     chosen = messages[int(seen, 16) % len(messages)]
     match plan["action"]:
         case "note":

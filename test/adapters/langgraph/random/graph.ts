@@ -121,7 +121,9 @@ async function act(
 ): Promise<Partial<Values> | Command> {
   const seen = digest(messages.map(({ id, text }) => `${id}${text}`).join(""));
   const id = `${node}-${seen}`;
-  const reply = new AIMessage({ id, content: textOf(id) });
+  const tokens = textOf(id).length;
+  const usage_metadata = { input_tokens: tokens, output_tokens: 1, total_tokens: tokens + 1 };
+  const reply = new AIMessage({ id, content: textOf(id), usage_metadata });
   const chosen = messages[Number.parseInt(seen, 16) % messages.length] ?? reply;
   switch (action) {
     case "say":

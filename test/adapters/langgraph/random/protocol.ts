@@ -38,7 +38,7 @@ export type Operation =
   | { readonly kind: "update"; readonly say: string; readonly asNode: string; readonly checkpointId: string }
   | { readonly kind: "state" | "checkpoints" | "prune" | "delete" }
   | { readonly kind: "history"; readonly limit: number }
-  /** Only in Python. The target is a thread's id, or a database's URL. */
+  /** Only in Python. The target is a thread's id, or the URL of a database or a ledger. */
   | { readonly kind: "copy" | "move"; readonly target: string };
 
 export interface Request {

@@ -1,17 +1,21 @@
 /**
  * One random graph on two threads: one in a ledger, and the reference in `PostgresSaver`. Each change is made to both and compared.
- * The reference is never pruned or copied, so it shows that neither changes what follows.
+ * The reference is never pruned, copied or moved, so it shows that none of these changes what follows. Nor may they change the steps
+ * that the ledger tells.
  *
  * @module
  */
 
 import { expect } from "bun:test";
-import { createLedgerClient, type LedgerEntry } from "../../../../src/client/index.ts";
+import { LedgerSaver } from "../../../../src/adapters/langgraph/index.ts";
+import { createLedgerClient, type LedgerClient, type LedgerEntry } from "../../../../src/client/index.ts";
 import { SeededRandom } from "../../../../src/server/demo/random.ts";
+import { cli } from "../../../conversations/erasing.ts";
 import type { ApplicationProcess } from "./application-process.ts";
 import { linesOf, subtract, withoutIds } from "./comparable.ts";
 import { type GraphPlan, hasKeptState, randomGraph, usesDeltaChannel } from "./graph-plan.ts";
 import type { Answer, Invocation, Operation, Results, SaverPlan, State } from "./protocol.ts";
+import { toldSteps } from "./told-steps.ts";
 import type { World } from "./world.ts";
 
 export interface Saver {
@@ -30,10 +34,15 @@ export class TwinThreads {
   readonly #world: World;
   readonly #id = crypto.randomUUID();
   readonly #log: string[] = [];
+  /** When each request to a ledger's saver began. */
+  readonly #startsMs: number[] = [];
+  #prefix = `${this.#id}/`;
   #ledgerThread: string = this.#id;
   #messageCount = 0;
   /** What only the reference still has. */
-  #pruned = { lines: [] as string[], states: 0 };
+  #pruned = { lines: [] as string[], states: 0, ids: [] as string[] };
+  /** An earlier release keeps less of subgraphs. */
+  #hasOldPrune = false;
 
   constructor(world: World, seed: number, graph?: GraphPlan) {
     this.#world = world;
@@ -53,8 +62,9 @@ export class TwinThreads {
   attempt(saver: Saver, operation: Operation): Promise<Answer> {
     const isReference = saver === this.reference;
     if (!isReference) this.#log.push(`${saver.plan.name} ${JSON.stringify(operation)}`);
+    if (!isReference) this.#startsMs.push(Date.now());
     const thread = isReference ? this.#id : this.#ledgerThread;
-    const prefix = `${this.#id}/`;
+    const prefix = this.#prefix;
     return saver.application.ask({ saver: saver.plan, graph: this.graph, prefix, thread, operation });
   }
 
@@ -109,32 +119,117 @@ export class TwinThreads {
   }
 
   async prune(saver: Saver): Promise<void> {
-    const all = await this.expectSameCheckpoints(this.newSaver());
-    await this.ask(saver, { kind: "prune" });
+    await this.expectSameCheckpoints(this.newSaver());
+    await this.#prune(saver);
+  }
+
+  /** Another process prunes while a turn runs. */
+  async sayDuringPrune(saver: Saver): Promise<void> {
+    const invocation = { ...this.#randomInvocation(), say: this.newMessages() };
+    const pruner = new LedgerSaver({ client: this.#ledger, prefix: this.#prefix });
+    const expected = await this.ask(this.reference, invocation);
+    const [found] = await Promise.all([this.ask(saver, invocation), pruner.prune([this.#ledgerThread])]);
+    expect(withoutIds(found), this.#story()).toEqual(withoutIds(expected));
+    await this.#prune(saver);
+  }
+
+  /** A run, a resumption and an update from a pruned or unknown checkpoint are refused. */
+  async editLost(saver: Saver): Promise<void> {
+    const checkpointId = this.random.pick([...this.#pruned.ids, crypto.randomUUID()]);
+    const invocation = { ...this.#randomInvocation(), checkpointId };
+    const asNode = this.graph.stages[0]?.nodes[0]?.name ?? "";
+    const operations: Operation[] = [
+      { ...invocation, say: ["lost"] },
+      { ...invocation, answer: ["0".repeat(32)] },
+      { kind: "update", say: "lost", asNode, checkpointId },
+    ];
+    for (const operation of operations)
+      expect(await this.attempt(saver, operation), this.#story()).toEqual({
+        error: expect.stringContaining(`has no checkpoint ${checkpointId}`),
+      });
+  }
+
+  /** Two writers that have read the same state both run a turn from it. */
+  async branch(saver: Saver): Promise<void> {
+    const [expectedId, id] = [
+      await this.#checkpointId(this.reference, 0),
+      await this.#checkpointId(saver, 0),
+    ];
+    for (const writer of [saver, this.newSaver({}, saver.application)]) {
+      const invocation = { ...this.#randomInvocation(), say: this.newMessages() };
+      await this.#onBoth(writer, (each) =>
+        this.ask(each, { ...invocation, checkpointId: each === writer ? id : expectedId }),
+      );
+    }
+  }
+
+  async #prune(saver: Saver): Promise<void> {
+    const all = linesOf(await this.ask(this.reference, { kind: "checkpoints" }));
+    const before = await this.#checkpointIds();
+    await this.#keepingSteps(saver, () => this.ask(saver, { kind: "prune" }));
+    this.#hasOldPrune ||= this.#isOld(saver);
+    const ids = [...this.#pruned.ids, ...before.difference(await this.#checkpointIds())];
     const kept = linesOf(await this.ask(this.newSaver(), { kind: "checkpoints" }));
     expect(subtract(kept, all), this.#story()).toEqual([]);
     const states = await this.ask(this.reference, wholeHistory);
-    this.#pruned = { lines: subtract(all, kept), states: states.length - 1 };
+    this.#pruned = { lines: subtract(all, kept), states: states.length - 1, ids };
   }
 
   /** Continues on a copy, and deletes the original. */
   async copy(saver: Saver): Promise<void> {
     const target = crypto.randomUUID();
-    await this.ask(saver, { kind: "copy", target });
-    await this.ask(saver, { kind: "delete" });
-    this.#ledgerThread = target;
+    await this.#keepingSteps(saver, async () => {
+      await this.ask(saver, { kind: "copy", target });
+      await this.ask(saver, { kind: "delete" });
+      this.#ledgerThread = target;
+    });
+  }
+
+  /** Continues on the import of a dump. */
+  async dump(saver: Saver): Promise<void> {
+    const { url } = this.#world.server();
+    const copies = `${crypto.randomUUID()}/`;
+    this.#log.push("dump and import");
+    await this.#keepingSteps(saver, async () => {
+      const dumped = await cli(url, ["dump", this.#prefix + this.#ledgerThread]);
+      const { code, err } = await cli(url, ["import", "--prefix", copies], { input: dumped.out });
+      expect(code, err).toBe(0);
+      this.#prefix = copies + this.#prefix;
+    });
+  }
+
+  /** Moves the thread to a new database, and continues on what comes back under another prefix. */
+  async move(saver: Saver): Promise<void> {
+    const url = await this.#world.postgres.newDatabase();
+    // The tables have no times of writes, so a step stays only within its run.
+    const startsMs = [...this.#startsMs];
+    const runOf = (timeMs: number): number => startsMs.findLastIndex((startMs) => startMs <= timeMs);
+    const moveBothWays = async (): Promise<void> => {
+      await this.ask(saver, { kind: "move", target: url });
+      this.#prefix = `${crypto.randomUUID()}/`;
+      await this.ask(this.newSaver({ url }), { kind: "move", target: saver.plan.url });
+    };
+    await this.#keepingSteps(saver, moveBothWays, runOf);
   }
 
   /** Makes one random change, and compares the states. */
   async change(saver: Saver): Promise<void> {
     const { tasks } = await this.ask(this.reference, { kind: "state" });
     const usual = tasks.length > 0 ? "finish" : "say";
-    const copy = saver.application.language === "python" ? "copy" : usual;
-    // A fork gives such a subgraph an earlier state, which only the reference may still have.
-    const fork = this.#pruned.lines.length > 0 && hasKeptState(this.graph) ? usual : "fork";
-    await this[this.random.pick([usual, usual, usual, usual, "say", "update", fork, "prune", copy] as const)](
-      saver,
-    );
+    const isPython = saver.application.language === "python";
+    const forks = this.#hasOldPrune && hasKeptState(this.graph) ? [] : (["fork", "branch"] as const);
+    const current = ["editLost", "sayDuringPrune", "dump", isPython ? "move" : usual] as const;
+    const changes = [
+      usual,
+      usual,
+      usual,
+      usual,
+      "say",
+      "update",
+      "prune",
+      isPython ? "copy" : usual,
+    ] as const;
+    await this[this.random.pick([...changes, ...forks, ...(this.#isOld(saver) ? [] : current)])](saver);
     await this.expectSameState(saver);
   }
 
@@ -168,9 +263,34 @@ export class TwinThreads {
     return (await this.#entries()).filter(isShared).length;
   }
 
+  get #ledger(): LedgerClient {
+    return createLedgerClient({ url: this.#world.server().url });
+  }
+
+  #isOld({ application }: Saver): boolean {
+    return application !== this.#world.application;
+  }
+
   #entries(): Promise<LedgerEntry[]> {
-    const ledger = createLedgerClient({ url: this.#world.server().url });
-    return Array.fromAsync(ledger.get(`${this.#id}/${this.#ledgerThread}`));
+    return Array.fromAsync(this.#ledger.get(this.#prefix + this.#ledgerThread));
+  }
+
+  /** Those of the root graph. */
+  async #checkpointIds(): Promise<Set<string>> {
+    const entries = (await this.#entries()).filter(({ key }) => key === "checkpoint:");
+    return new Set(entries.map(({ metadata }) => metadata["id"] ?? ""));
+  }
+
+  async #keepingSteps(
+    saver: Saver,
+    act: () => Promise<unknown>,
+    dateOf?: (timeMs: number) => number,
+  ): Promise<void> {
+    const told = () => toldSteps(this.#ledger, this.#prefix + this.#ledgerThread, dateOf);
+    const before = await told();
+    await act();
+    if (this.#isOld(saver)) return;
+    expect((await told()).facts, this.#story()).toEqual(before.facts);
   }
 
   async #statesToEnd(saver: Saver, invocation: Invocation): Promise<State[]> {

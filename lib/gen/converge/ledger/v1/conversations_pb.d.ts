@@ -600,6 +600,12 @@ export type ReadConversationRequest = Message<"converge.ledger.v1.ReadConversati
      * @generated from field: converge.ledger.v1.ViewRequest view = 2;
      */
     view?: ViewRequest | undefined;
+    /**
+     * For the prune of LangGraph's checkpointer: asks for `step_record` alone.
+     *
+     * @generated from field: bool step_record = 3;
+     */
+    stepRecord: boolean;
 };
 /**
  * Describes the message converge.ledger.v1.ReadConversationRequest.
@@ -640,6 +646,12 @@ export type ReadConversationResponse = Message<"converge.ledger.v1.ReadConversat
      * @generated from field: converge.ledger.v1.ViewChanges view = 5;
      */
     view?: ViewChanges | undefined;
+    /**
+     * The next lines of the record of a LangGraph thread's steps. Any other context has none.
+     *
+     * @generated from field: string step_record = 6;
+     */
+    stepRecord: string;
 };
 /**
  * Describes the message converge.ledger.v1.ReadConversationResponse.

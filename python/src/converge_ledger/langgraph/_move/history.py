@@ -69,6 +69,13 @@ class History(ABC):
         """Adds a checkpoint with its writes, or only writes. A write with a negative index replaces the stored one."""
 
     @abstractmethod
+    async def step_record(self) -> bytes:
+        """Returns the record that a prune in the ledger has kept of the steps, or no bytes."""
+
+    @abstractmethod
+    def add_step_record(self, record: bytes) -> None: ...
+
+    @abstractmethod
     async def finish(self) -> None:
         """Stores the rest of what was added."""
 

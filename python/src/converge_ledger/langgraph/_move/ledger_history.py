@@ -6,7 +6,6 @@ from typing import cast
 
 from converge_ledger import Entry, NewEntry
 from converge_ledger._adapters.erase import is_erasure_record
-from converge_ledger._adapters.fence import PRUNE_REASON
 from converge_ledger._adapters.moved import MOVED
 from converge_ledger.move._job import MoveError
 from converge_ledger.move._sessions.marks import Marks, mark_of
@@ -17,17 +16,21 @@ from .._checkpoint_plan import Parent, checkpoint_entry, plan_checkpoint
 from .._checkpoints import id_entry, id_of_entry
 from .._layout import (
     CHECKPOINT_KEY_PREFIX,
+    STEP_RECORD_KEY,
     Namespace,
     Serialized,
     Stored,
     Thread,
+    count_steps,
     deserialize,
     key_of,
     read_serialized,
     read_stored,
+    step_record_entry,
 )
 from .._pieces import join_pieces
 from .._shared_values import SHARED_TYPE, shared_keys
+from .._stranded import is_prune
 from .._user import user_of_checkpoint
 from .._versions import live_checkpoint, with_stored_versions
 from .._writes import Write, counted_writes, is_shared_value, load_write, plan_call
@@ -46,6 +49,7 @@ class LedgerHistory(History):
         self._value_entries: dict[str, Entry] = {}
         self._writes: dict[str, dict[Slot, Entry]] = {}
         self._newest_ids: defaultdict[str, str] = defaultdict(str)
+        self._step_records: list[Entry] = []
         self._shared_sequence = 0
         self._pruned_before = ""
         self._deleted_at: float | None = None
@@ -63,10 +67,12 @@ class LedgerHistory(History):
                 self._shared_sequence = entry.sequence
             if is_erasure_record(entry):
                 self.erasures.append(entry)
-                if _is_prune(entry):
+                if is_prune(entry):
                     self._pruned_before = max(self._newest_ids.values(), default="")
                 else:
                     self._deleted_at = entry.time.timestamp()
+            elif entry.key == STEP_RECORD_KEY:
+                self._step_records.append(entry)
             elif entry.key.startswith("value:"):
                 self._value_entries[entry.key] = entry
             elif entry.key.startswith("write:"):
@@ -113,7 +119,7 @@ class LedgerHistory(History):
     def has_lost_writes(self, place: Place) -> bool:
         is_newest = place.checkpoint_id == self._newest_ids[place.namespace]
         return any(
-            record.sequence > self._checkpoints[place].sequence and not (is_newest and _is_prune(record))
+            record.sequence > self._checkpoints[place].sequence and not (is_newest and is_prune(record))
             for record in self.erasures
         )
 
@@ -133,6 +139,13 @@ class LedgerHistory(History):
         self._batch += entries
         if self._batch_bytes >= BATCH_BYTES:
             await self.finish()
+
+    async def step_record(self) -> bytes:
+        records = [await self.thread.ledger.read(self.thread.context, entry) for entry in self._step_records]
+        return max(records, key=count_steps, default=b"")
+
+    def add_step_record(self, record: bytes) -> None:
+        self._batch.append(step_record_entry(record, {MOVED: self._marks.origin}))
 
     async def finish(self) -> None:
         if self._batch:
@@ -178,7 +191,3 @@ class LedgerHistory(History):
 
     def _namespace(self, place: Place) -> Namespace:
         return Namespace(self.thread.ledger, self.thread.serde, self.thread.context, place.namespace)
-
-
-def _is_prune(record: Entry) -> bool:
-    return bool(record.json().get("reason") == PRUNE_REASON)

@@ -9,11 +9,16 @@ from converge_ledger._adapters.names import name_of
 from converge_ledger.move._sessions.database import Row
 
 from .._channel_forms import live_form
+from .._layout import STEP_RECORD_KEY
 from .._versions import with_text_versions
 from .._writes import Write
 from .history import BATCH_BYTES, History, Place, Saved, Slot, with_pending_sends
 from .ledger_history import LedgerHistory
 from .tables import Rows, Tables
+
+_RECORD_PLACE = Place(STEP_RECORD_KEY, "converge_ledger")
+"""The record of a prune is a write that belongs to no checkpoint. LangGraph deletes it with its thread."""
+_RECORD_SLOT = (STEP_RECORD_KEY, -1)
 
 
 class TableHistory(History):
@@ -75,6 +80,16 @@ class TableHistory(History):
         self._batch_bytes += sum(
             len(each) for _, row in rows for each in row.values() if isinstance(each, (str, bytes))
         )
+
+    async def step_record(self) -> bytes:
+        if _RECORD_SLOT not in self.slots(_RECORD_PLACE):
+            return b""
+        return bytes((await self.write(_RECORD_PLACE, _RECORD_SLOT)).value)
+
+    def add_step_record(self, record: bytes) -> None:
+        checkpoint_id, checkpoint_ns = _RECORD_PLACE
+        key = {"thread_id": self._thread_id, "checkpoint_ns": checkpoint_ns, "checkpoint_id": checkpoint_id}
+        self._batch.append(self._tables.write_row(key, Write(*_RECORD_SLOT, "", STEP_RECORD_KEY, record)))
 
     async def finish(self) -> None:
         async with self._tables.database.writing() as transaction:

@@ -14,7 +14,7 @@ from converge_ledger.move._job import DifferenceError, Job, MoveError, Outcome, 
 
 from .._channel_values import ChannelValues
 from .._copy import check_histories
-from .._layout import CHECKPOINT_KEY_PREFIX, Thread, UnreadableThreadError, read_stored
+from .._layout import CHECKPOINT_KEY_PREFIX, Thread, UnreadableThreadError, count_steps, read_stored
 from .changes import Changes, changes_of
 from .comparison import checkpoint_difference, difference
 from .history import History, Place
@@ -81,6 +81,9 @@ class ThreadJob(Job[Key]):
                 saved = await source.saved(place) if place in new.checkpoints else None
                 slots = source.slots(place) if saved else new.writes[place]
                 await target.add(place, saved, [await source.write(place, slot) for slot in slots])
+            record = await source.step_record()
+            if count_steps(record) > count_steps(await target.step_record()):
+                target.add_step_record(record)
             await target.finish()
             return True
 
