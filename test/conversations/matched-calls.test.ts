@@ -2,7 +2,7 @@
 
 import { expect, test } from "bun:test";
 import type { Conversation } from "../../src/readers/conversation.ts";
-import { losslessAbridgers } from "../../src/readers/abridgement.ts";
+import { briefAbridgers, losslessAbridgers } from "../../src/readers/abridgement.ts";
 import { readConversation } from "../../src/readers/read-conversation.ts";
 import { ReadProgress } from "../../src/readers/read-progress.ts";
 import { stepsOf } from "../../src/readers/steps.ts";
@@ -22,7 +22,12 @@ function runsOf(conversation: Conversation): string[] {
 }
 
 async function runsBetween(calls: Asked[], ...spans: Node[]): Promise<string[]> {
-  return runsOf(await read(request(asking(...calls), ...spans, goingOn(calls, "from the history"))));
+  const results = resultsIn(spans).join(" ");
+  return runsOf(await read(request(asking(...calls), ...spans, goingOn(calls, results))));
+}
+
+function resultsIn(spans: readonly Node[]): unknown[] {
+  return spans.map(({ attributes }) => JSON.parse(String(attributes?.["output.value"] ?? '""')));
 }
 
 test.each(["tool - refund", "mcp__shop__refund", "RefundTool.run", "invoker"])(
@@ -50,10 +55,39 @@ test.each<[string, unknown]>([
   ["the same value under another name", { days: 5 }],
   ["no arguments", {}],
 ])("a span of another name with %s is a call of its own", async (_, given) => {
-  expect(await runsBetween([refund], tool("audit", given, "noted"))).toEqual([
-    'refund {"order":5} "from the history"',
+  const turn = request(asking(refund), tool("audit", given, "noted"), goingOn([refund], "paid and noted"));
+  expect(runsOf(await read(turn))).toEqual([
+    'refund {"order":5} "paid and noted"',
     `audit ${JSON.stringify(given)} "noted"`,
   ]);
+});
+
+test.each<[string, unknown, string]>([
+  ["another text", "deleted", "refunded"],
+  ["another member", { order: 5, state: "deleted" }, '{"order": 5, "state": "refunded"}'],
+  ["another long text", "deleted ".repeat(5000), "refunded ".repeat(5000)],
+])("a span of another name whose result is %s is a call of its own", async (_, result, told) => {
+  const turn = request(asking(refund), tool("delete", { order: 5 }, result), goingOn([refund], told));
+  const port = portOf(await storedTrees([turn]));
+  for (const progress of [new ReadProgress(), new ReadProgress(briefAbridgers())]) {
+    const conversation = await readConversation(port, "otel/shop/chat", { progress });
+    expect(conversation && runsOf(conversation).map((run) => run.split(" ", 1)[0])).toEqual([
+      "refund",
+      "delete",
+    ]);
+  }
+});
+
+test.each<[string, unknown, string]>([
+  ["in a wrapper", { content: [{ type: "text", text: "paid\nin full" }] }, "paid\nin full"],
+  [
+    "as Python writes it",
+    { to: "Malmö", note: null, paid: true },
+    "{'to': 'Malm\\u00f6', 'note': None, 'paid': True}",
+  ],
+])("a span of another name with the model's result %s is the call", async (_, result, told) => {
+  const turn = request(asking(refund), tool("invoker", { order: 5 }, result), goingOn([refund], told));
+  expect(runsOf(await read(turn))).toHaveLength(1);
 });
 
 test("of two spans with the same arguments, the name decides, whichever is first", async () => {
@@ -78,7 +112,7 @@ test("many parallel calls of one tool get their own results in any order", async
   const orders = Array.from({ length: 40 }, (_, at) => at);
   const calls = orders.map((order): Asked => ["refund", { order }]);
   const spans = orders.toReversed().map((order) => tool("invoker", { order }, `paid ${order}`));
-  expect(await runsBetween(calls, ...spans)).toEqual(
+  expect(runsOf(await read(request(asking(...calls), ...spans, goingOn(calls, "paid"))))).toEqual(
     orders.map((order) => `refund {"order":${order}} "paid ${order}"`),
   );
 });

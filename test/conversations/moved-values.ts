@@ -10,7 +10,7 @@ import { type Entry, EntrySchema } from "../../src/gen/converge/context/v1/conte
 import { namesOf } from "../../src/readers/formats/otel/dialects.ts";
 import { spanKindOf } from "../../src/readers/formats/otel/span-kind.ts";
 import { recordIn } from "../../src/readers/formats/otel/telemetry-record.ts";
-import { countNamed } from "../../src/readers/formats/otel/vocabulary.ts";
+import { countNamed } from "../../src/readers/formats/vocabulary.ts";
 
 /** Takes a span or a log record, and returns the records in its place, by key. */
 export type Change = (record: JsonObject, key: string) => (readonly [key: string, record: JsonObject])[];

@@ -1,7 +1,7 @@
 /** The names under which senders count tokens. */
 
 import { expect, test } from "bun:test";
-import { type Count, countNamed } from "../../src/readers/formats/otel/vocabulary.ts";
+import { type Count, countNamed } from "../../src/readers/formats/vocabulary.ts";
 
 /** By sender or provider. A member of JSON is named by its path. */
 const spellings: Record<string, Record<string, Count>> = {

@@ -134,6 +134,7 @@ test.each<[string, Call, Call]>([
     { ...sdk, model: "anthropic/claude-sonnet-4-6-20260217" },
   ],
   ["a tracer that records no response id", { ...app, responseId: null }, sdk],
+  ["a gateway whose client has estimated the tokens", { ...app, tokens: [430, 7] }, gateway],
   ["a tracer that records no tokens", { ...app, tokens: null }, sdk],
 ])("%s is no second call", async (_, first, second) => {
   expect(await figuresOf(await worldWith(first, second))).toMatchObject(once);
@@ -161,6 +162,25 @@ test("a failed call counts once", async () => {
   const failed = { error: "overloaded", responseId: null, tokens: null };
   const { listed, steps } = await figuresOf(await worldWith({ ...app, ...failed }, { ...sdk, ...failed }));
   expect([listed, steps["model error"]]).toEqual([[chatId], 1]);
+});
+
+test.each<[string, Partial<Call>, number]>([
+  ["its own trace", {}, 1],
+  ["another name for the model", { model: "prod-chat" }, 1],
+  ["its own conversation", { session: "request-9" }, 1],
+  ["another question", { messages: [said("user", "Is it safe?"), ...exchange.slice(1)] }, 2],
+  ["a conversation that has nothing in common", { session: "request-9", messages: [] }, 2],
+  ["the client's own service", { service: "shop" }, 2],
+])("a gateway's failure with %s", async (_, facts, count) => {
+  const failed = { error: "overloaded", responseId: null, tokens: null };
+  const calls = [
+    { ...app, ...failed },
+    { ...gateway, ...failed, tokens: [0, 0] as const, ...facts },
+  ];
+  for (const order of [calls, calls.toReversed()]) {
+    const { listed, steps } = await figuresOf(await worldWith(...order));
+    expect([listed.length, steps["model error"]]).toEqual([count, count]);
+  }
 });
 
 const slow: Call = { ...app, responseId: null, endMs: 3000 };

@@ -17,7 +17,7 @@ import { modelOf, namesKind, spanKindOf } from "../../readers/formats/otel/span-
 import { userOf } from "../../readers/formats/otel/span.ts";
 import type { TelemetryRecord } from "../../readers/formats/otel/telemetry-record.ts";
 import { isUnknownModelCall } from "../../readers/formats/otel/unknown-dialect.ts";
-import { countNamed, idEndings } from "../../readers/formats/otel/vocabulary.ts";
+import { countNamed, idEndings } from "../../readers/formats/vocabulary.ts";
 import { tokensOf } from "../../readers/formats/usage.ts";
 import { type Attribute, ownAttributesOf, textsOf } from "./sampled-attributes.ts";
 import type { SampledRecord } from "./trace-sample.ts";

@@ -7,7 +7,7 @@
 import { isJsonObject, type JsonObject, scalarText } from "../../core/json-values.ts";
 import { decoded } from "../../readers/formats/otel/attributes.ts";
 import { isDialectName } from "../../readers/formats/otel/dialects.ts";
-import { wordsOf } from "../../readers/formats/otel/vocabulary.ts";
+import { wordsOf } from "../../readers/formats/vocabulary.ts";
 import type { SampledRecord } from "./trace-sample.ts";
 
 export interface Attribute {

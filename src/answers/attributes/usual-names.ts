@@ -6,7 +6,7 @@
  */
 
 import type { NamedFact } from "../../core/attribute-names.ts";
-import { type Count, idEndings } from "../../readers/formats/otel/vocabulary.ts";
+import { type Count, idEndings } from "../../readers/formats/vocabulary.ts";
 
 export const counts = {
   cachedTokens: "cached",

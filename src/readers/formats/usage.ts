@@ -7,84 +7,85 @@
 import { asObject, isJsonObject } from "../../core/json-values.ts";
 import type { ExtraCounts, Tokens, VisualCounts } from "../message.ts";
 import { enumWordOf } from "./response/enum-word.ts";
+import { cachedByName, type Count, countNamed, isNamedApart, isNamedWhole } from "./vocabulary.ts";
 
-/** The members that hold each count. A kind that ends in `Apart` is not included in the provider's input or output. A name in brackets stands for the item of a list that has this modality or lifetime. */
-const paths = {
-  input: `input_tokens inputTokens inputTokens.total input_token_count inputTokenCount request_tokens prompt_token_count
-    promptTokenCount prompt_eval_count tokens.input_tokens`,
+/** A kind that ends in `Apart` is not included in the provider's input or output. */
+type Kind =
+  | Count
+  | `${"toolInput" | "cached" | "cacheWritten" | "reasoning"}Apart`
   // Gateways put Anthropic's counts of the cache beside this one, which includes them.
-  wholeInput: "prompt_tokens promptTokens",
-  toolInputApart: "tool_use_prompt_token_count toolUsePromptTokenCount",
-  output: `output_tokens outputTokens outputTokens.total completion_tokens completionTokens output_token_count
-    outputTokenCount response_tokens candidates_token_count candidatesTokenCount eval_count tokens.output_tokens`,
-  total: "total_tokens totalTokens",
-  cached: `cache_read_tokens cached_tokens cached_input_tokens cachedInputTokens cached_prompt_tokens prompt_cache_hit_tokens
-    cached_content_token_count cachedContentTokenCount cache_read_input_token_count input_token_details.cache_read
-    input_tokens_details.cached_tokens inputTokensDetails.cached_tokens prompt_tokens_details.cached_tokens
-    inputTokenDetails.cacheReadTokens inputTokens.cacheRead inputDetails.cacheRead input_token_details.cached_tokens
-    input_token_details.priority_cache_read input_token_details.flex_cache_read`,
-  cachedApart: "cache_read_input_tokens cacheReadInputTokens",
-  cacheWritten: `cache_write_tokens cache_creation_tokens cache_write_input_tokens cache_creation_input_token_count
-    input_token_details.cache_creation input_tokens_details.cache_write_tokens prompt_tokens_details.cache_write_tokens
-    prompt_tokens_details.cache_creation_tokens inputTokenDetails.cacheWriteTokens inputTokens.cacheWrite
-    inputDetails.cacheWrite`,
-  // LangChain has these in place of their sum.
-  writtenForMinutes: "input_token_details.ephemeral_5m_input_tokens",
-  writtenForAnHour: `input_token_details.ephemeral_1h_input_tokens cache_creation.ephemeral_1h_input_tokens
-    cache_write_1h_tokens details.ephemeral_1h_input_tokens cacheDetails.[1h]`,
-  cacheWrittenApart: "cache_creation_input_tokens cacheCreationInputTokens cacheWriteInputTokens",
-  reasoning: `reasoning_tokens reasoningTokens reasoning_output_tokens reasoning_output_token_count
-    output_token_details.reasoning output_tokens_details.reasoning_tokens output_tokens_details.thinking_tokens
-    outputTokensDetails.reasoning_tokens completion_tokens_details.reasoning_tokens outputTokenDetails.reasoningTokens
-    outputTokens.reasoning outputDetails.reasoning details.reasoning_tokens details.thoughts_tokens details.thinking_tokens
-    output_token_details.priority_reasoning output_token_details.flex_reasoning`,
-  reasoningApart: "thoughts_token_count thoughtsTokenCount",
-  audioInput: `${inputPaths("audio")} input_token_details.audio`,
-  audioCached: cachedPaths("audio"),
-  audioOutput: `${outputPaths("audio")} output_token_details.audio`,
-  imageInput: inputPaths("image"),
-  imageCached: cachedPaths("image"),
-  imageOutput: outputPaths("image"),
+  | "wholeInput"
   // Google bills the pages of documents as images.
-  documentInput: inputPaths("document"),
-  documentCached: cachedPaths("document"),
-  videoInput: inputPaths("video"),
-  videoCached: cachedPaths("video"),
-  videoOutput: outputPaths("video"),
-  webSearches: `web_searches server_tool_use.web_search_requests details.web_search_requests num_search_queries
-    server_side_tool_usage_details.web_search_calls`,
-};
-
-type Kind = keyof typeof paths;
+  | `document${"Input" | "Cached" | "Output"}`
+  | "webSearches";
 type Counts = Partial<Record<Kind, number>>;
-
-interface Member {
-  kind?: Kind;
-  readonly members: Map<string, Member>;
-}
 
 type RareCounts = {
   readonly [Name in Exclude<keyof ExtraCounts, "visual"> | keyof VisualCounts]?: number | undefined;
 };
 
-const root = treeOfPaths();
+/** What only a provider's convention tells. A name in brackets stands for the item of a list that has this modality or lifetime. */
+const conventions: ReadonlyMap<string, Kind> = new Map([
+  // Cohere also has billed units under these names.
+  ["tokens.input_tokens", "input"],
+  ["tokens.output_tokens", "output"],
+  ["cacheDetails.[1h]", "writtenForAnHour"],
+  ...pathsOf("documentInput", "input_document_tokens prompt_tokens_details.document_tokens"),
+  ...pathsOf("documentInput", "input_token_details.document_tokens input_tokens_details.document_tokens"),
+  ...pathsOf(
+    "documentCached",
+    "cache_document_read_tokens input_token_details.cached_tokens_details.document_tokens",
+  ),
+  ...pathsOf(
+    "webSearches",
+    `web_searches server_tool_use.web_search_requests details.web_search_requests num_search_queries
+    server_side_tool_usage_details.web_search_calls`,
+  ),
+  ...(["audio", "image", "video", "document"] as const).flatMap((medium) => [
+    ...pathsOf(`${medium}Input`, `prompt_tokens_details.[${medium}] promptTokensDetails.[${medium}]`),
+    ...pathsOf(`${medium}Cached`, `cache_tokens_details.[${medium}] cacheTokensDetails.[${medium}]`),
+    ...pathsOf(
+      `${medium}Output`,
+      `candidates_tokens_details.[${medium}] candidatesTokensDetails.[${medium}]
+      response_tokens_details.[${medium}] responseTokensDetails.[${medium}]`,
+    ),
+  ]),
+]);
+const kindsApart: Readonly<Partial<Record<Count, Kind>>> = {
+  toolInput: "toolInputApart",
+  cached: "cachedApart",
+  cacheWritten: "cacheWrittenApart",
+  reasoning: "reasoningApart",
+};
+const depthMax = 3;
 const decimalText = /^ *\d+(?:\.\d+)? *$/;
+
+/** A provider's own name further inside is a framework's copy, whose input and output include that part. */
+const kindAt = cachedByName((path): Kind | undefined => {
+  const count = path.includes("[") ? undefined : countNamed(`usage.${path}`);
+  if (count === undefined || path.includes(".")) return count;
+  if (count === "input" && isNamedWhole(path)) return "wholeInput";
+  return (isNamedApart(path) && kindsApart[count]) || count;
+});
 
 /** Returns undefined if nothing is counted. */
 export function tokensOf(usage: unknown): Tokens | undefined {
-  const counts: Counts = {};
-  collect(usage, root, counts);
-  const { wholeInput, total, toolInputApart = 0, cachedApart = 0, cacheWrittenApart = 0 } = counts;
+  const counts = countsIn(usage);
+  const { wholeInput, uncached, total, toolInputApart = 0, cachedApart = 0, cacheWrittenApart = 0 } = counts;
   const { reasoningApart = 0, writtenForMinutes = 0, writtenForAnHour = 0 } = counts;
   const cached = counts.cached ?? cachedApart;
   const cacheWritten = counts.cacheWritten ?? (cacheWrittenApart || writtenForMinutes + writtenForAnHour);
   const reasoning = counts.reasoning ?? reasoningApart;
-  let input = (wholeInput ?? counts.input ?? 0) + toolInputApart;
+  let input = (wholeInput ?? counts.input ?? uncached ?? 0) + toolInputApart;
   let output = (counts.output ?? 0) + reasoningApart;
   // Frameworks use one provider's names for another's counts. The total tells what these include.
   const cacheApart = cachedApart + cacheWrittenApart;
-  const includesCache = input >= cacheApart && (wholeInput !== undefined || total === input + output);
+  const includesCache =
+    cacheApart === 0 || (input >= cacheApart && (wholeInput !== undefined || total === input + output));
+  const cache = cached + cacheWritten;
   if (!includesCache) input += cacheApart;
+  else if (cache > 0 && (cache > input || input === uncached || total === input + output + cache))
+    input += cache;
   if (total === input + output + reasoning) output += reasoning;
   if (input + output === 0) return undefined;
   const extras = extrasOf({
@@ -148,51 +149,33 @@ export function withDetailsOf(tokens: Tokens, other: Tokens): Tokens {
   };
 }
 
-function inputPaths(modality: string): string {
-  return `input_${modality}_tokens prompt_tokens_details.${modality}_tokens input_token_details.${modality}_tokens
-    input_tokens_details.${modality}_tokens prompt_tokens_details.[${modality}] promptTokensDetails.[${modality}]`;
+function pathsOf(kind: Kind, paths: string): [string, Kind][] {
+  return paths.split(/\s+/).map((path) => [path, kind]);
 }
 
-function cachedPaths(modality: string): string {
-  return `cache_${modality}_read_tokens input_token_details.cached_tokens_details.${modality}_tokens
-    cache_tokens_details.[${modality}] cacheTokensDetails.[${modality}]`;
-}
-
-function outputPaths(modality: string): string {
-  return `output_${modality}_tokens completion_tokens_details.${modality}_tokens output_token_details.${modality}_tokens
-    output_tokens_details.${modality}_tokens candidates_tokens_details.[${modality}] candidatesTokensDetails.[${modality}]
-    response_tokens_details.[${modality}] responseTokensDetails.[${modality}]`;
-}
-
-function collect(value: unknown, { kind, members }: Member, counts: Counts): void {
-  // Database drivers return large integers as text.
-  if (typeof value === "number" || (typeof value === "string" && decimalText.test(value))) {
-    const count = Number(value);
-    if (kind !== undefined && Number.isSafeInteger(count) && count > 0) counts[kind] ??= count;
-  } else if (Array.isArray(value))
-    for (const item of value) {
-      const { modality, ttl, token_count, tokenCount, inputTokens } = asObject(item);
-      const member = members.get(`[${ttl === "1h" ? ttl : enumWordOf(modality)}]`);
-      if (member !== undefined) collect(token_count ?? tokenCount ?? inputTokens, member, counts);
+/** Of two names for one count, the outer one wins. */
+function countsIn(usage: unknown): Counts {
+  const counts: Counts = {};
+  const add = (path: string, value: unknown): void => {
+    // Database drivers return large integers as text.
+    const count = typeof value === "string" && decimalText.test(value) ? Number(value) : value;
+    if (typeof count !== "number" || !Number.isSafeInteger(count) || count <= 0) return;
+    const known = conventions.get(path);
+    const kind = known ?? kindAt(path);
+    if (kind !== undefined && (known !== undefined || counts[kind] === undefined)) counts[kind] = count;
+  };
+  const holders = [{ members: asObject(usage), path: "", depth: 1 }];
+  for (const { members, path, depth } of holders)
+    for (const name in members) {
+      const value = members[name];
+      if (Array.isArray(value))
+        for (const { modality, ttl, token_count, tokenCount, inputTokens } of value.map(asObject))
+          add(
+            `${path}${name}.[${ttl === "1h" ? ttl : enumWordOf(modality)}]`,
+            token_count ?? tokenCount ?? inputTokens,
+          );
+      else if (!isJsonObject(value)) add(path + name, value);
+      else if (depth < depthMax) holders.push({ members: value, path: `${path}${name}.`, depth: depth + 1 });
     }
-  else if (isJsonObject(value))
-    for (const name in value) {
-      const member = members.get(name);
-      if (member !== undefined) collect(value[name], member, counts);
-    }
-}
-
-function treeOfPaths(): Member {
-  const tree: Member = { members: new Map() };
-  for (const [kind, list] of Object.entries(paths))
-    for (const path of list.split(/\s+/)) {
-      let parent = tree;
-      for (const name of path.split(".")) {
-        const member = parent.members.get(name) ?? { members: new Map() };
-        parent.members.set(name, member);
-        parent = member;
-      }
-      parent.kind = kind as Kind;
-    }
-  return tree;
+  return counts;
 }

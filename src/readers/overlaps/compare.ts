@@ -9,7 +9,7 @@ import { changed } from "../twins/counted-usage.ts";
 import { markAt } from "../twins/step-marks.ts";
 import { haveOtherIds } from "../twins/step-pairs.ts";
 import type { Addition, Overlap } from "./overlap.ts";
-import { type AmbiguityTest, areStrangers, type CallPair, callPairsOf } from "./same-call.ts";
+import { agreeingCounts, type AmbiguityTest, areStrangers, type CallPair, callPairsOf } from "./same-call.ts";
 import type { Telling } from "./telling.ts";
 
 interface Findings {
@@ -92,12 +92,13 @@ function addCall(found: Findings, own: Telling, other: Telling, pair: CallPair):
       found.copies.push(start + nth);
 }
 
-/** A gateway's bill wins over a cost that its client has estimated. */
+/** A gateway's bill and tokens win over those that its client has estimated. */
 function factsOfCall(step: StepRow, copy: StepRow, isOtherService: boolean): StepRow | undefined {
   const isGateway = isOtherService && (copy.durationMs ?? 0) <= (step.durationMs ?? 0);
   const takesCost = step.isCostInTotal !== true && (step.cost === undefined || isGateway);
   const cost = takesCost && copy.cost !== step.cost ? copy.cost : undefined;
-  const tokens = detailOf(copy) > detailOf(step) ? copy.tokens : undefined;
+  const takesTokens = agreeingCounts(step, copy) === 0 ? isGateway : detailOf(copy) > detailOf(step);
+  const tokens = takesTokens ? copy.tokens : undefined;
   const hasNews = (cost ?? tokens) !== undefined || (step.model === undefined && copy.model !== undefined);
   return hasNews ? changed(copy, { cost, tokens }) : undefined;
 }

@@ -1,6 +1,6 @@
 /**
  * Decides if two conversations have a record of the same call of a model, and which of them counts. Caches and mock models repeat
- * ids, so the time, the tokens and the model must agree too.
+ * ids, so the time must agree too, and within one service the tokens and the model.
  *
  * @module
  */
@@ -26,7 +26,7 @@ export type AmbiguityTest = (outer: CallRecord, inner: CallRecord) => boolean;
 export function callPairsOf(own: Telling, other: Telling, isAmbiguous: AmbiguityTest): CallPair[] {
   const pairs: CallPair[] = [];
   if (!mayShareCalls(own, other)) return pairs;
-  const paired = new Set<ToldCall>();
+  const paired = new Set<StepRow>();
   const isCertain = (call: ToldCall, copy: ToldCall): boolean => {
     if (call.layer === "outer") return !isAmbiguous([own, call], [other, copy]);
     return copy.layer !== "outer" || !isAmbiguous([other, copy], [own, call]);
@@ -34,10 +34,10 @@ export function callPairsOf(own: Telling, other: Telling, isAmbiguous: Ambiguity
   for (const name of (own.calls.size <= other.calls.size ? own : other).calls.keys())
     for (const call of own.calls.get(name) ?? []) {
       const isSame = (each: ToldCall): boolean =>
-        !paired.has(each) && isSameCall(own, call, other, each) && isCertain(call, each);
-      const copy = paired.has(call) ? undefined : other.calls.get(name)?.find(isSame);
+        !paired.has(each.step) && isSameCall(own, call, other, each) && isCertain(call, each);
+      const copy = paired.has(call.step) ? undefined : other.calls.get(name)?.find(isSame);
       if (copy === undefined) continue;
-      paired.add(call).add(copy);
+      paired.add(call.step).add(copy.step);
       pairs.push({ own: call, other: copy, isOwnRicher: isRicher(own, call, other, copy) });
     }
   return pairs;
@@ -75,16 +75,38 @@ function isSameCall(one: Telling, call: ToldCall, other: Telling, copy: ToldCall
   const [a, b] = [call.step, copy.step];
   // While a trace is joining its conversation, both have a row.
   if (a.contextId === b.contextId || haveOtherIds(a, b)) return false;
-  if (call.id === undefined || copy.id === undefined) {
-    const [inner, outer] = call.layer === "inner" ? [a, b] : [b, a];
-    if (call.layer === copy.layer || !isWithin(inner, outer) || !haveSameModel(a, b)) return false;
-    return !haveOtherUsers([one, call], [other, copy]) && !haveOtherTexts([one, call], [other, copy]);
-  }
+  const records: [CallRecord, CallRecord] = [
+    [one, call],
+    [other, copy],
+  ];
+  if (call.id === undefined || copy.id === undefined)
+    return call.layer !== copy.layer && isLayerOf(...(call.layer === "inner" ? records : reversed(records)));
   const isStored = one.side === "stored" || other.side === "stored";
   if (isStored ? Math.abs(a.timeMs - b.timeMs) > apartMsMax : !runTogether(a, b)) return false;
-  // A gateway's clients know a model by another name.
-  const isRenamed = one.service !== other.service && agreeingCounts(a, b) === 2;
-  return agreeingCounts(a, b) !== 0 && (isRenamed || haveSameModel(a, b));
+  // A gateway's clients know a model by another name, and may only estimate the tokens.
+  if (one.service !== other.service && agreeingCounts(a, b) === 2) return true;
+  if (one.service !== other.service && !isStored && !differ(...records)) return true;
+  return agreeingCounts(a, b) !== 0 && haveSameModel(a, b);
+}
+
+function reversed<Item>([one, other]: readonly [Item, Item]): [Item, Item] {
+  return [other, one];
+}
+
+/** Takes two calls with equal tokens, or two failures, of which one has no id. */
+function isLayerOf(inner: CallRecord, outer: CallRecord): boolean {
+  const [[within, { step, needsOtherService }], [around, { step: outerStep }]] = [inner, outer];
+  if (!isWithin(step, outerStep) || differ(inner, outer)) return false;
+  if (step.status !== "error" || within.service === around.service)
+    return needsOtherService !== true && haveSameModel(step, outerStep);
+  // In an outage, the chats of two applications fail side by side.
+  const [question] = textsOf(inner);
+  const isOfOneUser = within.row.users.some((user) => around.row.users.includes(user));
+  return within.side === "lone" || isOfOneUser || (Boolean(question) && question === textsOf(outer)[0]);
+}
+
+function differ(one: CallRecord, other: CallRecord): boolean {
+  return haveOtherUsers(one, other) || haveOtherTexts(one, other);
 }
 
 /** In a conversation of several people, each step names its own. */
@@ -94,12 +116,14 @@ function haveOtherUsers([one, { step: a }]: CallRecord, [other, { step: b }]: Ca
 
 /** Compares the questions and the answers, as far as both have them. */
 function haveOtherTexts(one: CallRecord, other: CallRecord): boolean {
-  const textsOf = ([{ row }, { step, position }]: CallRecord): (number | undefined)[] => {
-    const before = row.steps[position - 1];
-    return [before?.kind === "user" ? before.marks[markAt.text] : undefined, step.marks[markAt.text]];
-  };
   const others = textsOf(other);
   return textsOf(one).some((mark, at) => Boolean(mark) && Boolean(others[at]) && mark !== others[at]);
+}
+
+/** Returns the marks of the question and the answer. */
+function textsOf([{ row }, { step, position }]: CallRecord): (number | undefined)[] {
+  const before = row.steps[position - 1];
+  return [before?.kind === "user" ? before.marks[markAt.text] : undefined, step.marks[markAt.text]];
 }
 
 function runTogether(a: StepRow, b: StepRow): boolean {
@@ -124,7 +148,7 @@ function startOf({ timeMs, restNs, durationMs = 0 }: StepRow): number {
 }
 
 /** Tracers differ in whether they count cached and reasoning tokens. Returns undefined if one has no tokens. */
-function agreeingCounts({ tokens: a }: StepRow, { tokens: b }: StepRow): number | undefined {
+export function agreeingCounts({ tokens: a }: StepRow, { tokens: b }: StepRow): number | undefined {
   if (a === undefined || b === undefined || a.input + a.output === 0 || b.input + b.output === 0)
     return undefined;
   const hasSameInput = a.input === b.input;

@@ -33,6 +33,7 @@ export interface ToldCall {
   readonly id: number | undefined;
   /** For the comparison by tokens: `inner` may be the span of an SDK or a gateway, and `outer` one without an id around it. */
   readonly layer: "inner" | "outer" | undefined;
+  readonly needsOtherService?: true;
 }
 
 export interface SoughtKeys {
@@ -67,6 +68,9 @@ export function tellingOf(row: Row): Telling | undefined {
     const call = { step, position, id: callId, layer: layerOf(step, callId, side, hasText) };
     if (callId !== undefined) calls.getOrInsert(idNameOf(callId), []).push(call);
     if (call.layer !== undefined) calls.getOrInsert(usageNameOf(step), []).push(call);
+    // A gateway records a failure as fully as its client does.
+    if (call.layer === "outer" && step.status === "error")
+      calls.get(usageNameOf(step))?.push({ ...call, layer: "inner", needsOtherService: true });
   }
   return {
     row,

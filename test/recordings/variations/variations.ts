@@ -7,6 +7,7 @@
 import type { Conversation } from "../../../src/readers/conversation.ts";
 import { guessedTokens } from "../../../src/readers/formats/otel/lack-caveats.ts";
 import { withDatedModel, withoutIds, withSpelling, withToolPrefix } from "./attributes.ts";
+import { withCopiedModel, withEmptyFailures, withGateway } from "./gateways.ts";
 import { trimmed, withGreeting } from "./histories.ts";
 import type { Contexts } from "./records.ts";
 
@@ -53,6 +54,9 @@ export const variations: readonly Variation[] = [
     changesMin: 80,
     vary: (contexts, original) => withoutIds(contexts, callIdsOf(original)),
   },
+  { name: "the model's name on every span", changesMin: 90, vary: withCopiedModel },
+  { name: "a gateway within each call", changesMin: 100, vary: withGateway },
+  { name: "an empty output of a failed call", changesMin: 30, vary: withEmptyFailures },
   {
     name: "counts in the words of OpenAI",
     changesMin: 100,

@@ -65,10 +65,14 @@ export function callsOf<Span extends SpanFacts>(
       ...(span.kind === "tool" ? [span.kind] : []),
     ];
     const isSameCall = (other: Call<Span>): boolean =>
-      isTracedTwice(other, call, modelCallNs) && agree(other[0], span, isSameRun);
+      isTracedTwice(other, call, modelCallNs) &&
+      (agree(other[0], span, isSameRun) ||
+        (other[0].scope !== span.scope && haveOneResponse(other[0], span)));
     let earlier: Call<Span> | undefined;
     for (const key of keys) earlier ??= byKey.get(key)?.find(isSameCall);
-    for (const layer of call) earlier?.push(layer);
+    // If the counts differ, those of the inner layer are the provider's.
+    if (earlier !== undefined && !agree(earlier[0], span, isSameRun)) earlier.unshift(...call);
+    else for (const layer of call) earlier?.push(layer);
     streams.open(earlier ?? call, call);
     if (earlier !== undefined) continue;
     if (span.kind === "llm") modelCallNs = span.startNs;
@@ -78,10 +82,22 @@ export function callsOf<Span extends SpanFacts>(
     }
     calls.push(call);
   }
+  addFetches(calls, spans);
   // A layer may lack the usage or a part of it, or may not have seen the failure.
   const weight = ({ tokens, isError }: Span): number =>
     tokens === undefined ? Number(isError) : 2 + Number(tokens.input > 0 && tokens.output > 0);
   return calls.map((call) => call.sort((one, other) => weight(other) - weight(one)));
+}
+
+/** A fetch asks no model. It may bring the answer of a call that has run in the background, so the last one joins that call. */
+function addFetches<Span extends SpanFacts>(calls: readonly Call<Span>[], spans: readonly Span[]): void {
+  const fetches = spans.filter(({ isFetch, isError }) => isFetch && !isError).toSorted(byTime);
+  if (fetches.length === 0) return;
+  const lastById = new Map(fetches.map((fetch) => [fetch.callId, fetch]));
+  for (const call of calls) {
+    const fetch = lastById.get(idOf(call) ?? "");
+    if (fetch !== undefined) call.push(fetch);
+  }
 }
 
 /** Returns the response id, or the id of the tool call. */
@@ -141,6 +157,12 @@ function agree<Span extends SpanFacts>(one: Span, other: Span, isSameRun: IsSame
   );
 }
 
+/** A client may only estimate the tokens of a stream. */
+function haveOneResponse(one: SpanFacts, other: SpanFacts): boolean {
+  const overlap = one.startNs < other.endNs && other.startNs < one.endNs;
+  return one.kind === "llm" && one.callId !== undefined && one.callId === other.callId && overlap;
+}
+
 /** Some instrumentations make each call a child of the one before. The span of a stream may also end before its inner layer begins. */
 function isSuccessor(inner: SpanFacts, outer: SpanFacts): boolean {
   if (inner.startNs < outer.endNs) return false;
@@ -161,8 +183,9 @@ function nestedCalls<Span extends SpanFacts>(
   const enclosing = new Map<Span | undefined, Span | undefined>();
   const outer = new Map<Span, Span | undefined>();
   for (const [span, parent] of treeOf(spans)) {
-    if (callKinds.has(span.kind)) outer.set(span, enclosing.get(parent));
-    enclosing.set(span, callKinds.has(span.kind) ? span : enclosing.get(parent));
+    const isCall = callKinds.has(span.kind) && span.isFetch !== true;
+    if (isCall) outer.set(span, enclosing.get(parent));
+    enclosing.set(span, isCall ? span : enclosing.get(parent));
   }
   const calls: Call<Span>[] = [];
   const within = new Map<Span, Call<Span>[]>();
@@ -175,10 +198,15 @@ function nestedCalls<Span extends SpanFacts>(
     const repeated = inner.findLast(
       ([first]) =>
         mayRepeat(first) &&
-        ((isSum && inner.length > 1) || (agree(first, span, isSameRun) && !isSuccessor(first, span))),
+        ((isSum && inner.length > 1) ||
+          haveOneResponse(first, span) ||
+          (agree(first, span, isSameRun) && !isSuccessor(first, span))),
     );
     const call = repeated ?? [span];
     if (repeated === undefined) calls.push(call);
+    // The chat is the client's, so its span goes before that of a gateway with the same counts.
+    else if (repeated[0].service !== span.service && agree(repeated[0], span, isSameRun))
+      repeated.unshift(span);
     else repeated.push(span);
     if (above?.kind !== span.kind) continue;
     if (!within.has(above)) within.set(above, []);

@@ -6,7 +6,7 @@
  */
 
 import { metadataPrefixes, propertyPrefixes } from "./span-conversation.ts";
-import { cachedByName, type Count, countNamed } from "./vocabulary.ts";
+import { cachedByName, type Count, countNamed } from "../vocabulary.ts";
 
 interface Dialect {
   readonly kind?: Names;

@@ -1,11 +1,13 @@
 /**
  * Langfuse exports a trace apart from its observations, and either may be imported alone. So the span that stands for the trace
- * is named as a parent by no other, and may lack its end.
+ * is named as a parent by no other. It may lack its end, as may any observation.
  *
  * @module
  */
 
 import type { SpanFacts } from "./span-facts.ts";
+
+type Placed = SpanFacts & { readonly parent: SpanFacts | undefined };
 
 /** The scope of that span. */
 export const wholeTraceScope = "converge-ledger.langfuse-trace";
@@ -26,4 +28,13 @@ export function encloseInWholeTrace(spans: readonly SpanFacts[]): void {
     if (span.endNs > endNs) endNs = span.endNs;
   }
   Object.assign(whole, { startNs, endNs, kind: spans.length === 1 ? "agent" : whole.kind });
+}
+
+/** Lets each span without a duration end with its last child. Parents come first. */
+export function encloseChildren(spans: readonly Placed[]): void {
+  const withoutEnd = new Set<SpanFacts>(spans.filter(({ startNs, endNs }) => startNs === endNs));
+  if (withoutEnd.size === 0) return;
+  for (const { parent, endNs } of spans.toReversed())
+    if (parent !== undefined && withoutEnd.has(parent) && endNs > parent.endNs)
+      Object.assign(parent, { endNs });
 }

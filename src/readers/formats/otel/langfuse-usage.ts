@@ -8,7 +8,7 @@
 import { asObject, type JsonObject, scalarText } from "../../../core/json-values.ts";
 import { decodedAttribute } from "./attributes.ts";
 import { type Counts, noCounts } from "./sent-counts.ts";
-import { type Count, countNamed, isNamedWhole, partNamed, type Side, sideNamed } from "./vocabulary.ts";
+import { type Count, countNamed, isNamedWhole, partNamed, type Side, sideNamed } from "../vocabulary.ts";
 
 type Member = readonly [name: string, amount: number];
 

@@ -13,13 +13,15 @@ import { isCutJson, salvaged } from "./cut-json.ts";
 import { isRepr, parsedRepr } from "./python-repr.ts";
 import { cutValue, shortenedValue, unknownRequest } from "./span-caveats.ts";
 import { callOf, isMessage, messageOf, partsOf } from "./span-messages.ts";
-import { hasCutMark, isPrintedObject } from "./stock-texts.ts";
+import { hasCutMark, isMissingValue, isPrintedObject } from "./stock-texts.ts";
 
 export interface MessageList {
   readonly messages: readonly Message[];
   readonly otherChoices?: readonly Message[];
   /** True if they are read from the provider's own response, which has the whole answer. */
   readonly isResponse?: boolean;
+  /** True if the text is the JSON of an unknown object: a model's answer, or an envelope around that. */
+  readonly isUnknownObject?: boolean;
   /** True if they are texts without roles. All have the user's. */
   readonly lacksRoles?: boolean;
   /** Set if the messages may not be all, or are guessed. */
@@ -76,7 +78,7 @@ export function requestOf(value: unknown): MessageList {
 /** `text` is the attribute that `recorded` is parsed from. A value that is no response is the text of the answer. */
 export function responseOf(recorded: unknown, text: unknown): MessageList {
   const value = parsedRepr(recorded);
-  if (isEmpty(value) || value === "None") return noMessages;
+  if (isEmpty(value) || isMissingValue(value)) return noMessages;
   const choices = choicesIn(value);
   if (choices.length > 0) return { ...asChoices(listOf(choices, "assistant")), isResponse: true };
   if (isBlankResponse(value)) return { ...blankAnswer, isResponse: true };
@@ -87,7 +89,7 @@ export function responseOf(recorded: unknown, text: unknown): MessageList {
     return { messages: [{ role: "assistant", parts: items.map(asObject).map(callOf) }] };
   if (typeof listed === "string" || typeof answer === "string" || items.some(isMessage))
     return withProvidersText(listOf(listed, "assistant"), asObject(value)["raw"]);
-  return { messages: [messageOf({ content: text }, "assistant")] };
+  return { messages: [messageOf({ content: text }, "assistant")], isUnknownObject: isJsonObject(value) };
 }
 
 /** A framework may keep only the tool calls of an answer, and have the words before them in the provider's response. */

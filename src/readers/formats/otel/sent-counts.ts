@@ -10,7 +10,7 @@ import { lastResult } from "../../../core/last-result.ts";
 import { decoded, decodedAttribute } from "./attributes.ts";
 import { factNamed, knownCountOf } from "./dialects.ts";
 import type { TelemetryRecord } from "./telemetry-record.ts";
-import { cachedByName, type Count, countNamed, isNamedApart, isNamedWhole, wordsOf } from "./vocabulary.ts";
+import { cachedByName, type Count, countNamed, isNamedApart, isNamedWhole, wordsOf } from "../vocabulary.ts";
 
 export type Counts = Readonly<Partial<Record<Count, number>>>;
 

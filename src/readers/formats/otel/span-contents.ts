@@ -43,7 +43,7 @@ import {
   type SpanEvent,
 } from "./span-events.ts";
 import { spanKindOf } from "./span-kind.ts";
-import { type Failure, failuresOf, isException, isWaiting } from "./span-status.ts";
+import { type Failure, failuresOf, hasFailed, isException, isWaiting } from "./span-status.ts";
 import { usageOf } from "./span-usage.ts";
 import { asksForApproval, isMediaReference, isRedaction, isRefusal } from "./stock-texts.ts";
 import { isDemandedOutput, resultDigestsOf } from "./structured-output.ts";
@@ -66,7 +66,7 @@ export interface Side {
   readonly digests?: readonly number[];
   /** Of a tool's result that has been abridged, as `Values` gives it. */
   readonly sketch?: readonly Leaf[];
-  /** The texts within the arguments or the result of a run, unless that is one text or a whole history. */
+  /** The texts within the arguments or the result of a run, unless that is one text or a whole history, or within a model's unknown output. */
   readonly texts?: readonly MemberText[] | undefined;
 }
 
@@ -137,7 +137,7 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
   const absentUsage = kind === "llm" ? absentUsageOf(span) : undefined;
   return {
     input: sideOf(input),
-    output: sideOf(kind === "llm" ? answerSideOf(output, attributes) : output),
+    output: sideOf(kind === "llm" ? answerSideOf(output, span) : output),
     otherChoices: output.otherChoices ?? [],
     documents: read === searchSideOf ? documentsOf(attributes, output.value) : [],
     toolState: kind === "tool" ? toolStateOf(span, output.value) : undefined,
@@ -150,9 +150,12 @@ export function contentsOf(span: TelemetryRecord, logs: readonly TelemetryRecord
   };
 }
 
-function answerSideOf(output: ReadSide, attributes: JsonObject): ReadSide {
+function answerSideOf(output: ReadSide, span: TelemetryRecord): ReadSide {
+  const { attributes } = span;
+  const texts = output.isUnknownObject ? memberTextsIn(factValue(attributes, "output"), "output") : undefined;
+  if (texts?.length === 0 && hasFailed(span)) return noMessages;
   const messages = withLastId(output.messages, answerIdOf(attributes));
-  return { ...output, messages, isDemanded: isDemandedOutput(attributes, messages) };
+  return { ...output, messages, texts, isDemanded: isDemandedOutput(attributes, messages) };
 }
 
 function sideOf(side: ReadSide): Side {

@@ -9,6 +9,8 @@ export interface SpanFacts {
   readonly parentId: string;
   /** Tells instrumentations apart: the name of the scope, and the conventions that the span follows. */
   readonly scope: string;
+  /** Is known once the span is placed in its trace. */
+  readonly service?: string;
   /** As in `span.kind`, or `guardrail` or `evaluator`. */
   readonly kind: string;
   /** True if the span is in no known dialect, and only looks like a model's call. */
@@ -20,6 +22,10 @@ export interface SpanFacts {
   readonly isInterrupted: boolean;
   /** Set for a call of a model that has no status, tokens, finish or response id. */
   readonly hasNoEnding?: true;
+  /** Set for a call without an operation, tokens or a response id: it has only a model, or also contents. */
+  readonly impliedBy?: "model" | "contents";
+  /** Set if it has only fetched the response of an earlier call. */
+  readonly isFetch?: true;
   readonly tool: string | undefined;
   readonly model: string | undefined;
   /** The name that was asked for, if it is another one. */

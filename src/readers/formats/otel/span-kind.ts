@@ -40,6 +40,10 @@ export function namesKind(attributes: JsonObject): boolean {
   return kindNames.some((name) => name in attributes);
 }
 
+export function isFetch(attributes: JsonObject): boolean {
+  return attributes["gen_ai.operation.name"] === "fetch_response";
+}
+
 export function modelOf(attributes: JsonObject): string | undefined {
   if (attributes["genkit:metadata:subtype"] === "model") return firstText(attributes["genkit:name"]);
   const model = factText(attributes, "model");
@@ -57,6 +61,7 @@ export function requestedModelOf(attributes: JsonObject): string | undefined {
 function namedKindOf(attributes: JsonObject): string | undefined {
   // OpenLLMetry calls a retriever a task.
   if (attributes["gen_ai.operation.name"] === "vector_db_retrieve") return "retriever";
+  if (isFetch(attributes)) return "llm";
   for (const name of kindNames) {
     const value = attributeValue(attributes, name);
     if (typeof value !== "string") continue;
@@ -72,11 +77,12 @@ function impliedKindOf(attributes: JsonObject): string {
   if ("db.vector.query.content" in attributes || findsDocuments(attributes)) return "retriever";
   if (factName(attributes, "kind") !== undefined) return "other";
   if (factName(attributes, "history") !== undefined) return "agent";
-  if (modelOf(attributes) === undefined)
-    return "gen_ai.tool.name" in attributes && !("gen_ai.operation.name" in attributes) ? "tool" : "other";
+  const mayBeTool = "gen_ai.tool.name" in attributes && !("gen_ai.operation.name" in attributes);
+  if (modelOf(attributes) === undefined) return mayBeTool ? "tool" : "other";
   const lists = ["inputMessages", "outputMessages"] as const;
   const hasCalled =
     hasSide(knownCountsIn(attributes)) || lists.some((fact) => factName(attributes, fact) !== undefined);
+  if (mayBeTool && !hasCalled) return "tool";
   // The current conventions name the operation of each call. Anthropic's SDK also has spans for requests that only count tokens.
   const wouldNameKind =
     namesKind(attributes) || ("gen_ai.provider.name" in attributes && "http.route" in attributes);

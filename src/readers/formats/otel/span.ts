@@ -6,14 +6,15 @@
 
 import { asObject, firstText, type JsonObject, objectAt } from "../../../core/json-values.ts";
 import { idText } from "../message-of.ts";
-import { decodedAttribute, factText, factValue } from "./attributes.ts";
+import { decodedAttribute, factList, factText, factValue } from "./attributes.ts";
 import { personOf } from "./coding-agents/person.ts";
 import { agentFactsOf } from "./coding-agents/records.ts";
 import { namesOf, runUserNames } from "./dialects.ts";
 import { resultIn, toolResultIn } from "./run-contents.ts";
 import { loopPartOf } from "./running-totals.ts";
 import { toolOf } from "./span-fields.ts";
-import { modelOf, requestedModelOf, spanKindOf } from "./span-kind.ts";
+import { eventsOf } from "./span-events.ts";
+import { isFetch, modelOf, namesKind, requestedModelOf, spanKindOf } from "./span-kind.ts";
 import { hasFailed, hasStatus, isWaiting, returnedErrorOf } from "./span-status.ts";
 import { costOfSpan, enclosingKinds, finishOfSpan, tokensOfSpan, usageOf } from "./span-usage.ts";
 import { asksForApproval, isRefusal } from "./stock-texts.ts";
@@ -35,7 +36,11 @@ function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
   const tool = toolOf(span, spanKindOf(span));
   // ADK adds a span for the joined results of parallel calls.
   const kind = tool === "(merged tools)" ? "other" : spanKindOf(span);
-  const tokens = tokensOfSpan(span);
+  const isError =
+    kind === "tool" ? hasToolFailed(span) : hasFailed(span) || returnedErrorOf(span) !== undefined;
+  const counted = isFetch(attributes) ? undefined : tokensOfSpan(span);
+  // A gateway reports 0 tokens for a failure, where its client reports none.
+  const tokens = isError && counted?.input === 0 && counted.output === 0 ? undefined : counted;
   const endNs = nanosecondsOf(record["endTimeUnixNano"]);
   const startNs = nanosecondsOf(record["startTimeUnixNano"]) ?? endNs ?? timeNs;
   const model = modelOf(attributes);
@@ -50,7 +55,7 @@ function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
     isGuessed: false,
     startNs,
     endNs: endNs ?? startNs,
-    isError: kind === "tool" ? hasToolFailed(span) : hasFailed(span) || returnedErrorOf(span) !== undefined,
+    isError,
     isInterrupted: isWaiting(span),
     tool,
     model,
@@ -70,7 +75,21 @@ function factsInDialects(span: TelemetryRecord, timeNs: bigint): SpanFacts {
   const traffic = kind === "other" ? trafficOf(span) : undefined;
   if (kind !== "llm") return traffic === undefined ? facts : { ...facts, traffic };
   const hasEnding = hasStatus(span) || (tokens ?? facts.finish ?? facts.callId) !== undefined;
-  return withStreamHalf(hasEnding ? facts : { ...facts, hasNoEnding: true }, span);
+  if (isFetch(attributes)) return { ...facts, isFetch: true };
+  const isImplied = (counted ?? facts.callId) === undefined && !namesKind(attributes);
+  const marked: SpanFacts = isImplied
+    ? { ...facts, impliedBy: hasContents(span) ? "contents" : "model" }
+    : facts;
+  return withStreamHalf(hasEnding ? marked : { ...marked, hasNoEnding: true }, span);
+}
+
+function hasContents(span: TelemetryRecord): boolean {
+  const { attributes } = span;
+  const facts = ["input", "output", "inputMessages", "outputMessages"] as const;
+  return (
+    facts.some((fact) => factList(attributes, fact) !== undefined) ||
+    eventsOf(span).some(({ name }) => name.startsWith("gen_ai."))
+  );
 }
 
 function isStreamed(attributes: JsonObject): boolean {

@@ -9,6 +9,9 @@ import { asObject } from "../../../core/json-values.ts";
 /** Of OpenInference and Strands. */
 const redactions: readonly unknown[] = ["__REDACTED__", "[REDACTED]"];
 
+/** As Python, JSON and JavaScript print them. */
+const missingValues: readonly unknown[] = ["None", "null", "undefined"];
+
 const summaryStarts = [
   // LangChain, Deep Agents, LangMem and Strands
   "Here is a summary of the conversation to date:",
@@ -58,6 +61,10 @@ export function hasCutMark(text: string): boolean {
 
 export function isRedaction(value: unknown): boolean {
   return redactions.includes(value);
+}
+
+export function isMissingValue(value: unknown): boolean {
+  return missingValues.includes(value);
 }
 
 /** Langfuse's SDKs leave this where they take a file out of a span. */

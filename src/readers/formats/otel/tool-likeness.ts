@@ -6,6 +6,7 @@
  */
 
 import { isJsonObject } from "../../../core/json-values.ts";
+import { endLengths } from "../../text-ends.ts";
 import { parseJson } from "../values.ts";
 import { decoded } from "./attributes.ts";
 import { hashOfData } from "./plain-data.ts";
@@ -21,6 +22,7 @@ const nameLengthMax = 256;
 const membersMax = 4096;
 /** A wrapper may add values that are longer than the last ones of a result. */
 const sketchLengths = { kept: 12, compared: 4 };
+const decoder = new TextDecoder();
 
 /** A program may spell a name in another way than the model was told. */
 export function plainNameOf(name: string): string {
@@ -93,6 +95,23 @@ export class Values {
 export function includesSketch(one: readonly Leaf[], other: readonly Leaf[]): boolean {
   if (other.length === 0) return one.length === 0;
   return areAmong(other.slice(0, sketchLengths.compared), namesByValueOf(one));
+}
+
+/** Compares two results by their first words, which every abridged reading keeps. Either may have a wrapper around them. */
+export function beginAlike(one: Uint8Array, other: Uint8Array): boolean {
+  const isAmong = (piece: Uint8Array, whole: Uint8Array): boolean =>
+    wordsIn(piece, endLengths.head / 2).isSubsetOf(wordsIn(whole, endLengths.head));
+  return isAmong(one, other) || isAmong(other, one);
+}
+
+/** Leaves out a word that is cut, and those for a missing value. */
+function wordsIn(json: Uint8Array, bytes: number): Set<string> {
+  const text = decoder
+    .decode(json.subarray(0, bytes))
+    .replaceAll(/\\+u([\da-f]{4})/gi, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
+    .replaceAll(/\\+[nrt]|\b(?:null|None)\b/g, " ");
+  const words = text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
+  return new Set(json.length > bytes ? words.slice(0, -1) : words);
 }
 
 function areAmong(leaves: readonly Leaf[], known: ReadonlyMap<string, ReadonlySet<string>>): boolean {

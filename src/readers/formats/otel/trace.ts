@@ -7,7 +7,7 @@
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 
 import { treeOf } from "./calls.ts";
-import { encloseInWholeTrace } from "./imported-traces.ts";
+import { encloseChildren, encloseInWholeTrace } from "./imported-traces.ts";
 import { withLogs } from "./log-contents.ts";
 import { detailsEvent } from "./logged-calls.ts";
 import { assignConversations, SpanUsers } from "./ownership.ts";
@@ -27,6 +27,7 @@ export interface PlacedRecord extends ParsedRecord {
 export interface Span extends SpanFacts, PlacedRecord {
   /** Missing if the parent is not stored. Parents never form a cycle. */
   parent: Span | undefined;
+  readonly service: string;
   user: string | undefined;
   /** The user of the nearest ancestor that names one. */
   outerUser?: string | undefined;
@@ -68,6 +69,8 @@ export function traceOf(contextId: string, stored: readonly PlacedRecord[], apar
   });
   encloseInWholeTrace(parsed);
   const spans = Array.from(treeOf(parsed), ([span, parent]) => Object.assign(span, { parent }));
+  encloseChildren(spans);
+  dropCopiedModels(spans);
   dropUsersBelowOwn(spans);
   settleTokens(spans, logs);
   undoRunningTotals(spans);
@@ -96,6 +99,24 @@ function withPreferredNames(records: readonly PlacedRecord[]): readonly PlacedRe
       ? { ...record, named: undefined, conversationName: undefined, isNamedByTracer: false }
       : record,
   );
+}
+
+/**
+ * Gateways and applications copy the name of the model to other spans. Such a span is no call if it encloses a certain one, or if it
+ * has no contents and the trace has any better call.
+ */
+function dropCopiedModels(spans: readonly Span[]): void {
+  if (spans.every(({ impliedBy }) => impliedBy === undefined)) return;
+  const isBare = ({ impliedBy, logs }: Span): boolean =>
+    impliedBy === "model" && !logs.some(({ name }) => name.startsWith("gen_ai."));
+  const hasBetter = spans.some((span) => span.kind === "llm" && !isBare(span));
+  const enclosing = new Set<Span | undefined>();
+  for (const span of spans.toReversed()) {
+    if (enclosing.has(span) || (span.kind === "llm" && span.impliedBy === undefined))
+      enclosing.add(span.parent);
+    if (isBare(span) ? hasBetter : span.impliedBy !== undefined && enclosing.has(span))
+      Object.assign(span, { kind: "other" });
+  }
 }
 
 /** Where the operator has named the attribute of a service's user, a built-in one further down is something else, such as an account. */

@@ -16,9 +16,9 @@ import type { Side } from "../span-contents.ts";
 import { type Direction, eventOf, messageEventsOf, type SpanEvent } from "../span-events.ts";
 import { tokensOfSpan } from "../span-usage.ts";
 import type { SpanFacts } from "../span-facts.ts";
-import { isRedaction } from "../stock-texts.ts";
+import { isMissingValue, isRedaction } from "../stock-texts.ts";
 import type { TelemetryRecord } from "../telemetry-record.ts";
-import { type Count, countNamed } from "../vocabulary.ts";
+import { type Count, countNamed } from "../../vocabulary.ts";
 import { figuresOf } from "./figures.ts";
 import { type Ends, endsOf } from "./letters.ts";
 import { type TextName, textNamed } from "./text-names.ts";
@@ -228,7 +228,7 @@ class Finder {
 
   #keep(text: string, { place }: Path, nature: TextName | undefined): void {
     if (!this.#wants(nature)) return;
-    if (isRedaction(text) || /^<[^<>]{1,40}>$/.test(text)) return;
+    if (isRedaction(text) || isMissingValue(decoded(text)) || /^<[^<>]{1,40}>$/.test(text)) return;
     const ends = endsOf(text);
     if (!/\p{L}/u.test(ends.head)) return;
     const texts = this.#texts.getOrInsert(nature, []);

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { cachedByName, wordsOf } from "../vocabulary.ts";
+import { cachedByName, wordsOf } from "../../vocabulary.ts";
 
 /**
  * `speech`: somebody has said it. `contents`: it is any input or output. `aside`: it and all below it describe, configure or report,

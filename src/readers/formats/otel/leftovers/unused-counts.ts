@@ -9,7 +9,7 @@ import type { PlacedMessage } from "../../../conversation.ts";
 import type { Part, Tokens } from "../../../message.ts";
 import { modelNameOf } from "../../../model-names.ts";
 import type { Span } from "../trace.ts";
-import type { Count } from "../vocabulary.ts";
+import type { Count } from "../../vocabulary.ts";
 import { type Arrival, sourcesOf } from "./arrival.ts";
 import { figuresOf } from "./figures.ts";
 import type { LooseCount } from "./loose-values.ts";

@@ -68,7 +68,7 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
     : partsOf(fullestLayer(layers, "output").contents.output.messages);
   const answer: Message | undefined = parts.length === 0 ? undefined : { role: "assistant", parts };
   const readInput = (): readonly Message[] => {
-    const messages = tree.roles.messagesOf(source.contents.input);
+    const messages = withOwnRequest(tree.roles.messagesOf(source.contents.input));
     if (messages.length > 0) return endsWithAnswer(messages, answer) ? messages.slice(0, -1) : messages;
     // Pydantic AI records no input of a failed call, but the run that it ends has the history.
     return operation.error !== undefined && agent?.isError === true ? historyOf(agent) : messages;
@@ -99,6 +99,12 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
 function partsOf(messages: readonly Message[]): Message["parts"] {
   const only = messages.length === 1 ? messages[0] : undefined;
   return only?.parts ?? messages.flatMap(({ parts }) => parts);
+}
+
+/** A framework puts its summary before the newest messages. So a last one that only begins like a summary is the person's. */
+function withOwnRequest(input: readonly Message[]): readonly Message[] {
+  const last = input.at(-1);
+  return last?.role === "summary" ? input.with(-1, { ...last, role: "user" }) : input;
 }
 
 /** An application may record its list of messages when it has added the answer already. */

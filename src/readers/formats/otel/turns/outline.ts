@@ -10,6 +10,7 @@ import { askedToolsOf, completeFromTools } from "./asked-tools.ts";
 import { type Turn, turnsOf } from "./chat.ts";
 import { crashesOf } from "./crashes.ts";
 import { withEarlyEnds } from "./early-ends.ts";
+import { openEnvelopes } from "./envelopes.ts";
 import { type Exchange, Exchanges, isNamed, usesTools } from "./exchanges.ts";
 import { type MainLine, mainLinesOf } from "./main-line.ts";
 import {
@@ -61,6 +62,7 @@ export function* outlineOf(spans: readonly Span[]): Generator<void, Outline> {
     if (operation.span.kind === "llm") traced.push(modelCallOf(operation, tree));
     yield;
   }
+  openEnvelopes(traced);
   const below = callsBelowSpans(tree, traced);
   completeFromAncestors(tree, below);
   const queries = queriesOf(tree.operations);

@@ -1,12 +1,12 @@
 /**
  * Decides which request of a model the span of a tool has run: by its place after the request, by its arguments, and among equals
- * by its name.
+ * by its name. A span with another name and another result is a call of its own.
  *
  * @module
  */
 
-import type { ToolCall } from "../../../message.ts";
-import { areRelatedNames, plainNameOf, Values } from "../tool-likeness.ts";
+import type { ToolCall, ToolResult } from "../../../message.ts";
+import { areRelatedNames, beginAlike, plainNameOf, Values } from "../tool-likeness.ts";
 import type { Span } from "../trace.ts";
 import { neighboursMax } from "./model-calls.ts";
 import { type CallKeys, callKeysOf, type Request, requestOf } from "./open-calls.ts";
@@ -18,6 +18,8 @@ export interface TracedRun extends ToolRun {
   readonly keys: CallKeys;
   /** Missing if the arguments are not recorded. */
   readonly values: Values | undefined;
+  /** The next call of a model in its trace. */
+  readonly nextCall: Span | undefined;
 }
 
 export interface Candidate {
@@ -37,11 +39,13 @@ const ranks = { none: 0, place: 1, relatedName: 2, values: 4, name: 8, both: 16,
 export class ToolFits {
   /** By the span of a model or a tool, the next tool at the same place, unless a model is called before it. */
   readonly #next = new Map<Span, Operation>();
+  readonly #nextCalls = new Map<Operation, Span>();
   /** Those that were compared before their turn. */
   readonly #ahead = new Map<Operation, TracedRun>();
 
   constructor(tree: SpanTree) {
     const latest = new Map<Operation | undefined, Span>();
+    const waiting = new Map<Operation | undefined, Operation[]>();
     for (const operation of tree.operations) {
       const { span } = operation;
       if (span.kind !== "tool" && span.kind !== "llm") continue;
@@ -50,11 +54,15 @@ export class ToolFits {
       const before = latest.get(tool);
       if (before !== undefined && span.kind === "tool") this.#next.set(before, operation);
       latest.set(tool, span);
+      if (span.kind === "tool") waiting.getOrInsert(tool, []).push(operation);
+      else
+        for (const run of waiting.get(tool)?.splice(0) ?? [])
+          if (run.span.contextId === span.contextId) this.#nextCalls.set(run, span);
     }
   }
 
   runOf(operation: Operation): TracedRun {
-    const run = this.#ahead.get(operation) ?? tracedRunOf(operation);
+    const run = this.#ahead.get(operation) ?? tracedRunOf(operation, this.#nextCalls.get(operation));
     this.#ahead.delete(operation);
     return run;
   }
@@ -93,15 +101,16 @@ export class ToolFits {
   }
 
   *#runsAfter(operation: Operation): Generator<TracedRun> {
-    for (const tool of this.toolsAfter(operation)) yield this.#ahead.getOrInsertComputed(tool, tracedRunOf);
+    for (const tool of this.toolsAfter(operation))
+      yield this.#ahead.getOrInsertComputed(tool, () => tracedRunOf(tool, this.#nextCalls.get(tool)));
   }
 }
 
-function tracedRunOf(operation: Operation): TracedRun {
+function tracedRunOf(operation: Operation, nextCall: Span | undefined): TracedRun {
   const run = toolRunOf(operation);
   const isRecorded = operation.layers.some(({ contents }) => contents.input.value !== undefined);
   const values = isRecorded ? new Values(run.call.arguments) : undefined;
-  return { ...run, operation, keys: callKeysOf(run.call), values };
+  return { ...run, operation, keys: callKeysOf(run.call), values, nextCall };
 }
 
 /** Of equal fits it returns the first. */
@@ -128,11 +137,25 @@ function rankOf(run: TracedRun, request: Request): number {
   const [name, values] = [nameLikenessOf(run, request), valueLikenessOf(run, request)];
   if (name > 0 && values > 0) return ranks.both + (name === 1 ? ranks.values : name) + values;
   if (name === 1) return ranks.name;
+  if (name === 0 && gotOtherResult(request, run)) return ranks.none;
   if (values > 0 && !request.values.isEmpty) return ranks.values + values;
   if (name > 0) return ranks.relatedName + name;
   return values > 0 || (run.values === undefined && (!run.hasValue || run.result?.isError === true))
     ? ranks.place
     : ranks.none;
+}
+
+/** True if the model's next input has a result for the request, and that is not the span's. */
+function gotOtherResult({ call }: Request, { result, hasValue, nextCall }: TracedRun): boolean {
+  if (result === undefined || !hasValue || result.isError) return false;
+  const input = nextCall?.contents.input.messages ?? [];
+  const results = input
+    .slice(input.findLastIndex(({ role }) => role === "assistant") + 1)
+    .flatMap(({ parts }) => parts.filter((part) => part.kind === "result"));
+  const mayBeOwn = ({ callId, name = "" }: ToolResult): boolean =>
+    callId === "" ? name === "" || name === call.name : callId === call.id;
+  const own = results.filter(mayBeOwn);
+  return own.length > 0 && !own.some(({ value }) => beginAlike(value, result.value));
 }
 
 /** Returns 1 for the same name, the share of the shorter in a related one, and otherwise 0. */

@@ -120,7 +120,7 @@ function newKeysOf(message: Message): string[] {
   const keys = [
     ...calls.flatMap(({ id }) => (id === "" ? [] : callKeyOf(id))),
     ...calls.map((call) => contentKeyOf({ role: "", parts: [{ ...call, id: "" }] })),
-    ...(wordsOf(message) === "" ? [] : [`${role} ${wordsOf(message)}`]),
+    ...(wordsOf(message) === "" ? [] : [`${role === "summary" ? "user" : role} ${wordsOf(message)}`]),
   ];
   return keys.length > 0 || parts.length === 0 ? keys : [contentKeyOf(message)];
 }
