@@ -11,7 +11,7 @@ import { foldedCharacter, singleTerm, type Word } from "./word-forms.ts";
 /** Raise it when older segments would give wrong hits: indexes of another version are deleted, embeddings too. */
 export const tokenizerVersion: number = 4;
 /** Raise it when stored entries gain words or fields: older segments answer until they are replaced. */
-export const wordsRevision: number = 5;
+export const wordsRevision: number = 6;
 
 /** `start` and `end` are positions in the text as it was given. */
 export type WordVisitor = (word: Word, start: number, end: number) => void;
