@@ -1,5 +1,6 @@
 // An application whose model and tools act at random, under the real `streamText`.
 import {
+  APICallError,
   convertToModelMessages,
   createUIMessageStream,
   jsonSchema,
@@ -17,6 +18,12 @@ import { type Action, Hold, type LoggedCall, type Reply, scriptedModel } from ".
 const words = ["river ", "São ", '"quoted" ', "line\nbreak ", "😀 ", "data: [DONE] ", "\\ "];
 const toolNames = ["weather", "broken", "pay", "pay", "locate"];
 
+export const refusedType = "image/tiff";
+
+function failure(statusCode: number, message: string): Error {
+  return new APICallError({ message, statusCode, isRetryable: false, url: "http://127.0.0.1/", requestBodyValues: {} });
+}
+
 export function randomText(random: SeededRandom): string {
   return Array.from({ length: 1 + random.below(4) }, () => random.pick(words)).join("") + random.below(1e6);
 }
@@ -28,7 +35,7 @@ export class RandomAssistant {
   readonly histories: UIMessage[][] = [];
   readonly #random: SeededRandom;
   readonly #writesData: boolean;
-  readonly #scripted = scriptedModel(() => this.#reply());
+  readonly #scripted = scriptedModel((prompt) => JSON.stringify(prompt).includes(refusedType) ? [failure(400, `Unsupported file type ${refusedType}`)] : this.#reply());
   /** The ids of the calls whose tools have begun, and are running or were stopped. */
   readonly #unfinishedTools = new Set<string>();
   #hold: Hold | undefined;
@@ -92,6 +99,7 @@ export class RandomAssistant {
         writer.merge(
           toUIMessageStream({
             stream,
+            onError: String,
             messageMetadata({ part }) {
               if (part.type !== "finish-step") return part.type === "start" ? { note } : undefined;
               inputTokens += part.usage.inputTokens ?? 0;
@@ -132,7 +140,7 @@ export class RandomAssistant {
     for (let count = random.below(3); count > 0; count--) actions.push(randomText(random));
     for (let count = random.pick([0, 0, 1, 1, 2]); count > 0; count--)
       actions.push({ tool: random.pick(toolNames), input: { text: randomText(random) } });
-    for (const action of [this.#takeHold(), random.chance(0.1) ? new Error("overloaded") : undefined])
+    for (const action of [this.#takeHold(), random.chance(0.1) ? failure(random.pick([429, 500, 503]), "overloaded") : undefined])
       if (action !== undefined) actions.splice(random.below(actions.length + 1), 0, action);
     return actions;
   }

@@ -5,7 +5,8 @@ import type { ChatStore } from "../../../../../src/adapters/ai-sdk/index.ts";
 import { SeededRandom } from "../../../../sim/harness/seeded-random.ts";
 import { within } from "../../../../support/until.ts";
 import { type Handler, handlerOf, Page } from "../page.ts";
-import { RandomAssistant, randomText } from "./random-assistant.ts";
+import type { ChatOwner } from "./chat-owner.ts";
+import { RandomAssistant, randomText, refusedType } from "./random-assistant.ts";
 
 type Store = ChatStore<UIMessage>;
 /** Sends a request from a tab, and resolves when its answer has ended there. */
@@ -23,8 +24,7 @@ export class RandomSession {
   /** The current branch, as the tabs have seen it. */
   expected: UIMessage[] = [];
   readonly #random: SeededRandom;
-  /** An application makes a store for each request. */
-  readonly #newStore: () => Store;
+  readonly #owner: ChatOwner;
   /** Each list that has been the current branch. */
   readonly #earlier: UIMessage[][] = [[]];
   /** The calls of the page's tool in answers that have broken off. The store takes no output for them. */
@@ -33,10 +33,10 @@ export class RandomSession {
   readonly #askers: Page[] = [];
   #page: Page;
 
-  constructor(seed: number, newStore: () => Store) {
-    this.id = `chat-${seed}`;
+  constructor(seed: number, owner: ChatOwner) {
+    this.id = owner.id;
     this.#random = new SeededRandom(seed);
-    this.#newStore = newStore;
+    this.#owner = owner;
     this.assistant = new RandomAssistant(new SeededRandom(seed, 1), this.#random.chance(0.4));
     this.#page = this.#tab([]);
   }
@@ -52,6 +52,10 @@ export class RandomSession {
       twoDecisions: () => this.#twoDecisions(),
       staleDecision: () => this.#staleDecision(),
       switchBranch: () => this.#switchBranch(),
+      refusedFile: () => this.#refusedFile(),
+      save: () => this.#keepingSteps(() => this.#save()),
+      move: () => this.#keepingSteps(() => this.#owner.move()),
+      dump: () => this.#keepingSteps(() => this.#owner.copy()),
     };
     const names = Object.keys(operations) as (keyof typeof operations)[];
     const name = this.#random.pick([...names, "plain", "plain", "plain", "stop", "reload"] as const);
@@ -69,8 +73,44 @@ export class RandomSession {
     const requests = this.assistant.histories.length;
     await this.#request()(this.#page);
     expect(this.assistant.histories.length).toBe(requests + 1);
-    expect(questionsIn(this.assistant.histories.at(-1) ?? [])).toEqual(questionsIn(this.#page.held));
+    expect(acceptedQuestionsIn(this.assistant.histories.at(-1) ?? [])).toEqual(acceptedQuestionsIn(this.#page.held));
     return this.#page.held;
+  }
+
+  /** The next question reaches the model without the file. */
+  async #refusedFile(): Promise<UIMessage[]> {
+    const refused = { type: "file", mediaType: refusedType, url: `data:${refusedType};base64,AAAA` } as const;
+    await this.#page.sendMessage({ ...this.#question(), files: [refused] });
+    expect((await this.#newStore().state(this.id)).status).toBe("error");
+    await this.#page.sendMessage(this.#question());
+    expect(JSON.stringify(this.assistant.histories.at(-1))).not.toContain(refusedType);
+    return this.#page.held;
+  }
+
+  /** Housekeeping changes no step's time, outcome or tokens, and no branch. */
+  async #keepingSteps(work: () => Promise<void>): Promise<UIMessage[]> {
+    if (this.expected.length === 0) return await this.#plain();
+    const figures = async (): Promise<unknown[]> => [await this.#owner.steps(), (await this.#newStore().state(this.id)).branches];
+    const before = await figures();
+    await work();
+    expect(await figures()).toEqual(before);
+    return this.expected;
+  }
+
+  /** Saves a beginning of the list, with other words in one answer that no tab can continue. */
+  async #save(): Promise<void> {
+    const list = this.expected.slice(0, 1 + this.#random.below(this.expected.length));
+    const answer = list.findLast(({ role, parts }) => role === "assistant" && !parts.some(isToolUIPart));
+    const text = randomText(this.#random);
+    const changed = (messages: UIMessage[]): UIMessage[] =>
+      messages.map((message) =>
+        message.id === answer?.id
+          ? { ...message, parts: message.parts.map((part) => (part.type === "text" ? { ...part, text } : part)) }
+          : message,
+      );
+    await this.#newStore().save(this.id, changed(list));
+    this.expected = changed(this.expected);
+    for (const [at, earlier] of this.#earlier.entries()) this.#earlier[at] = changed(earlier);
   }
 
   /** Stops at a hold, or at whatever point the answer has reached after a few milliseconds. */
@@ -245,6 +285,10 @@ export class RandomSession {
     return tab;
   }
 
+  #newStore(): Store {
+    return this.#owner.newStore();
+  }
+
   async #load(): Promise<UIMessage[]> {
     return JSON.parse(JSON.stringify(await this.#newStore().load(this.id))) as UIMessage[];
   }
@@ -262,6 +306,16 @@ function withoutErrors(response: Response): Response {
 
 function questionsIn(messages: readonly UIMessage[]): UIMessage[] {
   return messages.filter(({ role }) => role === "user");
+}
+
+/** Makes a refused file and the note in its place equal. */
+function acceptedQuestionsIn(messages: readonly UIMessage[]): UIMessage[] {
+  const isRefused = (part: UIMessage["parts"][number]): boolean =>
+    part.type === "file" ? part.mediaType === refusedType : part.type === "text" && part.text.startsWith("[A file");
+  return questionsIn(messages).map((message) => ({
+    ...message,
+    parts: message.parts.map((part) => (isRefused(part) ? { type: "text", text: "refused" } : part)),
+  }));
 }
 
 /** A failure shows only the messages from the first difference on. */
