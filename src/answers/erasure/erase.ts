@@ -33,7 +33,7 @@ export async function* eraseConversations(
   yield* decide(erasure, found);
   let isFinished = false;
   if (erasure.request.dryRun !== true) {
-    isFinished = yield* cleanedUp(erasure, record(erasure, found));
+    isFinished = yield* cleanedUp(erasure, port.moves.noting(erasure, found.chats, record(erasure, found)));
     yield* checkRest(erasure, isFinished);
   }
   const outcome = create(ErasureOutcomeSchema, {
@@ -96,6 +96,7 @@ async function* record(erasure: Erasure, { chats, related, chosen }: Subject): E
   yield* carryOutParts(erasure, chosen.lastParts);
   // A run under way may store an item until its chat is erased.
   yield* carryOutParts(erasure, await itemsOf(erasure, chats));
+  await erasure.port.moves.eraseAgain(erasure);
 }
 
 async function* eraseChats(erasure: Erasure, chats: readonly Chat[]): Erased {

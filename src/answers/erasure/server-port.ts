@@ -49,6 +49,7 @@ import {
 } from "./model/port.ts";
 import type { ContextState } from "./model/parts.ts";
 import type { Range } from "./model/ranges.ts";
+import { ServerMovedChats } from "./removal/moved-chats.ts";
 import { ServerStayingCopies } from "./removal/staying-copies.ts";
 import { ServerUnconfirmedErasures } from "./removal/unconfirmed.ts";
 import { quotersOf } from "./look-ups/phrases.ts";
@@ -80,6 +81,7 @@ export class ServerErasurePort implements ErasurePort {
   readonly links: ServerChatLinks;
   readonly unconfirmed: ServerUnconfirmedErasures;
   readonly copies: ServerStayingCopies;
+  readonly moves: ServerMovedChats;
   readonly series: ErasureSeries;
   protected readonly call: ConversationCall;
   /** The traces of a running chat are taken from these. */
@@ -94,6 +96,7 @@ export class ServerErasurePort implements ErasurePort {
     this.series = parts.notes.erasures.series();
     this.links = new ServerChatLinks(parts.notes, pass, signal, this.gaps, this.series);
     this.unconfirmed = new ServerUnconfirmedErasures(parts.notes, pass, signal, this.gaps);
+    this.moves = new ServerMovedChats(parts.notes);
     this.copies = new ServerStayingCopies(parts.notes, this);
     this.#parts = parts;
     this.#pass = pass;

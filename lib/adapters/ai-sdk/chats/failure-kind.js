@@ -3,7 +3,7 @@ const sdkRefusal = /^AI_(?:UnsupportedFunctionality|InvalidDataContent|InvalidPr
 const accountWords = /api.?key|credit|billing|quota|usage limit|rate.?limit|location is not supported/i;
 const outageWords = /^AI_RetryError|overload|unavailable|too many requests|time(?:d )?out|server.(?:had an )?error|network|connect|fetch failed/i;
 const fileWords = /(?<![a-z])(?:files?|images?|pdfs?|mime|media|documents?|audio|video|attachments?|url|download[a-z]*)(?![a-z])/i;
-const faultWords = /invalid|unsupported|not (?:supported|allowed)|(?:not|unable to) process|too large|exceed|scheme/i;
+const faultWords = /invalid|unsupported|not (?:supported|allowed)|(?:not|unable to) process|too large|too long|exceed|bad request/i;
 export function failureKindOf(run) {
     if (run.ending !== "failed")
         return undefined;
@@ -11,6 +11,9 @@ export function failureKindOf(run) {
     const cause = causeIn(run);
     if (sdkRefusal.test(cause))
         return "refusal";
+    // The SDK could not load an address. Its host may be down for a moment, or permanently.
+    if (cause.startsWith("AI_DownloadError"))
+        return status === 408 || status === 429 || (status ?? 0) >= 500 ? "unknown" : "refusal";
     // OpenAI's answer to a single request above the limit of a minute.
     if (status === 429)
         return /request too large/i.test(cause) ? "refusal" : "passing";
@@ -21,7 +24,8 @@ export function failureKindOf(run) {
     if (status === undefined) {
         if (outageWords.test(words))
             return "passing";
-        return speaksOfFiles(cause) && faultWords.test(words) ? "refusal" : "unknown";
+        const isOfRequest = speaksOfFiles(cause) || cause.startsWith("AI_APICallError");
+        return isOfRequest && faultWords.test(words) ? "refusal" : "unknown";
     }
     if (refusingStatuses.has(status))
         return "refusal";

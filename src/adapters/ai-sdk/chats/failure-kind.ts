@@ -19,7 +19,7 @@ const outageWords =
 const fileWords =
   /(?<![a-z])(?:files?|images?|pdfs?|mime|media|documents?|audio|video|attachments?|url|download[a-z]*)(?![a-z])/i;
 const faultWords =
-  /invalid|unsupported|not (?:supported|allowed)|(?:not|unable to) process|too large|exceed|scheme/i;
+  /invalid|unsupported|not (?:supported|allowed)|(?:not|unable to) process|too large|too long|exceed|bad request/i;
 
 /** Returns undefined unless the run has failed. */
 export function failureKindOf(run: Run): FailureKind | undefined {
@@ -27,6 +27,9 @@ export function failureKindOf(run: Run): FailureKind | undefined {
   const { status } = run;
   const cause = causeIn(run);
   if (sdkRefusal.test(cause)) return "refusal";
+  // The SDK could not load an address. Its host may be down for a moment, or permanently.
+  if (cause.startsWith("AI_DownloadError"))
+    return status === 408 || status === 429 || (status ?? 0) >= 500 ? "unknown" : "refusal";
   // OpenAI's answer to a single request above the limit of a minute.
   if (status === 429) return /request too large/i.test(cause) ? "refusal" : "passing";
   // An address or the name of a file may have any of the words.
@@ -34,7 +37,8 @@ export function failureKindOf(run: Run): FailureKind | undefined {
   if (accountWords.test(words)) return "passing";
   if (status === undefined) {
     if (outageWords.test(words)) return "passing";
-    return speaksOfFiles(cause) && faultWords.test(words) ? "refusal" : "unknown";
+    const isOfRequest = speaksOfFiles(cause) || cause.startsWith("AI_APICallError");
+    return isOfRequest && faultWords.test(words) ? "refusal" : "unknown";
   }
   if (refusingStatuses.has(status)) return "refusal";
   if (!speaksOfFiles(words) || status === 408 || status > 500) return "passing";

@@ -45,10 +45,7 @@ export class ChatTree {
     const kept = previous?.message.parts.slice(0, keeps) ?? [];
     const added = run?.hasUnseenStep === true ? parts.slice(0, -1) : parts;
     const message = { id, role, ...defined({ metadata, createdAt }), parts: [...kept, ...added] };
-    const runs = [
-      ...(known?.runs ?? []),
-      ...(run === undefined ? [] : [{ run, end: message.parts.length }]),
-    ];
+    const runs = [...(known?.runs ?? []), ...(run === undefined ? [] : [{ run, end: message.parts.length }])];
     const saved = previous === undefined && run === undefined ? message : previous?.saved;
     const abandonedCalls = new Set([...(previous?.abandonedCalls ?? []), ...abandonedCallsOf(message, run)]);
     const cutParts = new Set([...(previous?.cutParts ?? []), ...cutPartsOf(message, run)]);

@@ -9,7 +9,7 @@ import type { Scope, Scopes } from "../../../record/access/scopes.ts";
 import type { ErasureSeries } from "../../../record/erasure/series.ts";
 import type { EntryReference } from "../../../core/causes.ts";
 import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
-import type { EraseResponse } from "../../../gen/converge/ledger/v1/erasure_pb.ts";
+import type { ContextErasure, EraseResponse } from "../../../gen/converge/ledger/v1/erasure_pb.ts";
 import type { ConversationPort } from "../../../readers/conversation.ts";
 import type { EntrySelection } from "../../../readers/formats/format.ts";
 import type { ChatCount } from "../../../indexes/catalog/catalog-port.ts";
@@ -65,6 +65,18 @@ export interface UnconfirmedErasures {
 export interface RememberedCopy extends KnownCopy {
   /** That of the user's application, or empty. */
   readonly prefix: string;
+}
+
+/** The entries that moves of chats have erased, by the chats' first users. */
+export interface MovedChats {
+  /** Passes the results of an erasure on, and remembers them if it is a move. */
+  noting(
+    erasure: Erasure,
+    chats: readonly Chat[],
+    results: AsyncGenerator<ContextErasure, void>,
+  ): AsyncGenerator<ContextErasure, void>;
+  /** Gives those of the request's user a record of its own. A failure becomes a gap. */
+  eraseAgain(erasure: Erasure): Promise<void>;
 }
 
 /** The known copies that erasures have left, by their subject. Failures become gaps. */
@@ -132,6 +144,7 @@ export interface ErasurePort {
   readonly links: ChatLinks;
   readonly unconfirmed: UnconfirmedErasures;
   readonly copies: StayingCopies;
+  readonly moves: MovedChats;
   /** `erase` leaves indexes and files to its clean-up. */
   readonly series: ErasureSeries;
   readonly scopes: Scopes;

@@ -34,8 +34,12 @@ test.each(seeds)(
       const { reportedCalls } = session.assistant;
       for (const period of periods) {
         const calls = period.calls.filter((call) => reportedCalls.includes(call));
-        const sum = (kind: "input" | "output"): number => calls.reduce((all, { tokens }) => all + (tokens?.[kind] ?? 0), 0);
-        expect(await owner.tokensDuring(period.since, period.until)).toEqual({ input: sum("input"), output: sum("output") });
+        const sum = (kind: "input" | "output"): number =>
+          calls.reduce((all, { tokens }) => all + (tokens?.[kind] ?? 0), 0);
+        expect(await owner.tokensDuring(period.since, period.until)).toEqual({
+          input: sum("input"),
+          output: sum("output"),
+        });
       }
     } catch (error) {
       console.error(`The operations of seed ${seed}: ${session.log.join(" ")}`);

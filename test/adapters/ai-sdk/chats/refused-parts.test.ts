@@ -1,6 +1,6 @@
 // A provider refuses a part of the history, or fails for a while, and the user types on.
 import { afterAll, expect, test } from "bun:test";
-import { APICallError, toUIMessageStream } from "ai";
+import { APICallError, DownloadError, toUIMessageStream } from "ai";
 import { type ChatStore, createChatStore, type Generate } from "../../../../src/adapters/ai-sdk/index.ts";
 import { createLedgerClient } from "../../../../src/client/index.ts";
 import { startServerProcess } from "../../../support/server-process.ts";
@@ -180,6 +180,24 @@ test(
     hasExpired = true;
     expect(await chat.ask("One?", "Two?", "Three?")).toBe("-++");
     expect(seen).toContain(good);
+  },
+  limitMs,
+);
+
+test.each([
+  [undefined, "-++"],
+  [404, "-++"],
+  [503, "--+"],
+])(
+  "an address that the SDK cannot load, with the status %p, gives %s",
+  async (statusCode, outcomes) => {
+    const [chat, url] = [new Chat(), "https://example.com/a.png"];
+    chat.generate = (history) => {
+      if (JSON.stringify(history).includes(url))
+        throw new DownloadError({ url, ...(statusCode && { statusCode }), cause: new Error("fetch failed") });
+      return chat.assistant.answer(history);
+    };
+    expect(await chat.ask([file("image/png", url)], "One?", "Two?")).toBe(outcomes);
   },
   limitMs,
 );

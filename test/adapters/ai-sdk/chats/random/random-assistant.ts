@@ -21,7 +21,13 @@ const toolNames = ["weather", "broken", "pay", "pay", "locate"];
 export const refusedType = "image/tiff";
 
 function failure(statusCode: number, message: string): Error {
-  return new APICallError({ message, statusCode, isRetryable: false, url: "http://127.0.0.1/", requestBodyValues: {} });
+  return new APICallError({
+    message,
+    statusCode,
+    isRetryable: false,
+    url: "http://127.0.0.1/",
+    requestBodyValues: {},
+  });
 }
 
 export function randomText(random: SeededRandom): string {
@@ -35,7 +41,11 @@ export class RandomAssistant {
   readonly histories: UIMessage[][] = [];
   readonly #random: SeededRandom;
   readonly #writesData: boolean;
-  readonly #scripted = scriptedModel((prompt) => JSON.stringify(prompt).includes(refusedType) ? [failure(400, `Unsupported file type ${refusedType}`)] : this.#reply());
+  readonly #scripted = scriptedModel((prompt) =>
+    JSON.stringify(prompt).includes(refusedType)
+      ? [failure(400, `Unsupported file type ${refusedType}`)]
+      : this.#reply(),
+  );
   /** The ids of the calls whose tools have begun, and are running or were stopped. */
   readonly #unfinishedTools = new Set<string>();
   #hold: Hold | undefined;
@@ -140,7 +150,10 @@ export class RandomAssistant {
     for (let count = random.below(3); count > 0; count--) actions.push(randomText(random));
     for (let count = random.pick([0, 0, 1, 1, 2]); count > 0; count--)
       actions.push({ tool: random.pick(toolNames), input: { text: randomText(random) } });
-    for (const action of [this.#takeHold(), random.chance(0.1) ? failure(random.pick([429, 500, 503]), "overloaded") : undefined])
+    for (const action of [
+      this.#takeHold(),
+      random.chance(0.1) ? failure(random.pick([429, 500, 503]), "overloaded") : undefined,
+    ])
       if (action !== undefined) actions.splice(random.below(actions.length + 1), 0, action);
     return actions;
   }

@@ -73,7 +73,9 @@ export class RandomSession {
     const requests = this.assistant.histories.length;
     await this.#request()(this.#page);
     expect(this.assistant.histories.length).toBe(requests + 1);
-    expect(acceptedQuestionsIn(this.assistant.histories.at(-1) ?? [])).toEqual(acceptedQuestionsIn(this.#page.held));
+    expect(acceptedQuestionsIn(this.assistant.histories.at(-1) ?? [])).toEqual(
+      acceptedQuestionsIn(this.#page.held),
+    );
     return this.#page.held;
   }
 
@@ -90,7 +92,10 @@ export class RandomSession {
   /** Housekeeping changes no step's time, outcome or tokens, and no branch. */
   async #keepingSteps(work: () => Promise<void>): Promise<UIMessage[]> {
     if (this.expected.length === 0) return await this.#plain();
-    const figures = async (): Promise<unknown[]> => [await this.#owner.steps(), (await this.#newStore().state(this.id)).branches];
+    const figures = async (): Promise<unknown[]> => [
+      await this.#owner.steps(),
+      (await this.#newStore().state(this.id)).branches,
+    ];
     const before = await figures();
     await work();
     expect(await figures()).toEqual(before);
@@ -105,7 +110,10 @@ export class RandomSession {
     const changed = (messages: UIMessage[]): UIMessage[] =>
       messages.map((message) =>
         message.id === answer?.id
-          ? { ...message, parts: message.parts.map((part) => (part.type === "text" ? { ...part, text } : part)) }
+          ? {
+              ...message,
+              parts: message.parts.map((part) => (part.type === "text" ? { ...part, text } : part)),
+            }
           : message,
       );
     await this.#newStore().save(this.id, changed(list));
@@ -311,7 +319,9 @@ function questionsIn(messages: readonly UIMessage[]): UIMessage[] {
 /** Makes a refused file and the note in its place equal. */
 function acceptedQuestionsIn(messages: readonly UIMessage[]): UIMessage[] {
   const isRefused = (part: UIMessage["parts"][number]): boolean =>
-    part.type === "file" ? part.mediaType === refusedType : part.type === "text" && part.text.startsWith("[A file");
+    part.type === "file"
+      ? part.mediaType === refusedType
+      : part.type === "text" && part.text.startsWith("[A file");
   return questionsIn(messages).map((message) => ({
     ...message,
     parts: message.parts.map((part) => (isRefused(part) ? { type: "text", text: "refused" } : part)),
