@@ -19,9 +19,12 @@ const graph = new StateGraph(MessagesAnnotation)
   .addNode("answer", async ({ messages }, config) => {
     const text = messages.at(-1)?.text ?? "";
     if (text.endsWith("?")) {
-      // A real agent would put these notes into the prompt of its model.
+      // A real agent would put all of these into its prompt. Those with a score share words with the text.
       const found = (await config.store?.search(notes, { query: text, limit: 3 })) ?? [];
-      const content = found.map(({ value }) => `You said: ${value.text}`).join("\n");
+      const content = found
+        .filter(({ score }) => score)
+        .map(({ value }) => `You said: ${value.text}`)
+        .join("\n");
       return { messages: [{ role: "ai", content: content || "I have no note about that." }] };
     }
     // The key follows from the text, so a step that runs again adds no second note.

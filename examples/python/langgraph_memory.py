@@ -24,8 +24,9 @@ NOTES = ("users", "7", "notes")
 def answer(state: MessagesState, *, store: BaseStore) -> dict[str, Any]:
     text = state["messages"][-1].text
     if text.endswith("?"):
-        # A real agent would put these notes into the prompt of its model.
-        notes = [f"You said: {item.value['text']}" for item in store.search(NOTES, query=text, limit=3)]
+        # A real agent would put all of these into its prompt. Those with a score share words with the text.
+        found = store.search(NOTES, query=text, limit=3)
+        notes = [f"You said: {item.value['text']}" for item in found if item.score]
         return {"messages": [AIMessage("\n".join(notes) or "I have no note about that.")]}
     # The key follows from the text, so a step that runs again adds no second note.
     store.put(NOTES, hashlib.sha256(text.encode()).hexdigest(), {"text": text})

@@ -6,9 +6,6 @@ export function silentNodesGap(nodes, loss) {
 export function missingPartsGap(nodes) {
     return silentNodesGap(nodes, "parts of conversations may be missing");
 }
-export function isSilentNodesGap(gap) {
-    return /^node .* did not answer/.test(gap);
-}
 export const overlapRemedy = "group by step.source for the sums of each source, or filter by it";
 export function isOverlapGap(gap) {
     return gap.includes("group by step.source");

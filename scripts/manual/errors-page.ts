@@ -37,7 +37,7 @@ The command line has [some reasons of its own](cli-output.md#errors), and so has
 | \`UNREACHABLE\` | both | no ledger answered; an append may or may not be stored | check the address, and retry with the same idempotency key |
 | \`NO_SERVER\` | Python | \`Ledger.local()\` has found no executable | [install](../guide/python.md#install) the extra \`server\` |
 | \`ERASURE_PENDING\` | Python | a node has not confirmed an adapter's erasure | see [While a node is down](../operations/adapters.md#while-a-node-is-down) |
-| \`SEARCH_INCOMPLETE\` | Python | a query of LangGraph's store would miss items, because the search index is incomplete | try again later, or check the server's \`--index\` |
+| \`SEARCH_INCOMPLETE\` | Python | a search of LangGraph's store or ADK's memory would miss items, because the search index is incomplete | try again later, or check the server's \`--index\` |
 
 ## Reasons
 

@@ -1,6 +1,6 @@
 /**
  * The sentences that programs recognise by their words, each beside its recogniser. Released clients and stores have these
- * recognisers built in, so what they test for can never be reworded. Python's are in `_parsed_sentences.py`.
+ * recognisers built in, so what they test for can never be reworded.
  *
  * @module
  */
@@ -8,17 +8,13 @@
 import { quote } from "./errors.ts";
 import { priceRemedy, shortModelName } from "./price-hints.ts";
 
-/** `loss` completes "so …". A LangGraph store warns of this gap, and throws for any other. */
+/** `loss` completes "so …". LangGraph stores up to 0.7.0 recognise this gap by its beginning. */
 export function silentNodesGap(nodes: readonly string[], loss: string): string {
   return `node ${nodes.join(", ")} did not answer, so ${loss}`;
 }
 
 export function missingPartsGap(nodes: readonly string[]): string {
   return silentNodesGap(nodes, "parts of conversations may be missing");
-}
-
-export function isSilentNodesGap(gap: string): boolean {
-  return /^node .* did not answer/.test(gap);
 }
 
 /** Ends the one gap that makes a total too high. */

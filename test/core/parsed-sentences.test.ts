@@ -5,15 +5,15 @@
 
 import { expect, test } from "bun:test";
 import * as sentences from "../../src/core/parsed-sentences.ts";
-import vectors from "../vectors/parsed-sentences.json" with { type: "json" };
 
 test("a gap of silent nodes", () => {
-  const { yes, no } = vectors.silent_nodes;
   expect([
     sentences.silentNodesGap(["a"], "contexts stored only there are missing"),
     sentences.missingPartsGap(["a", "b"]),
-  ]).toEqual(yes);
-  expect([...yes, ...no].filter(sentences.isSilentNodesGap)).toEqual(yes);
+  ]).toEqual([
+    "node a did not answer, so contexts stored only there are missing",
+    "node a, b did not answer, so parts of conversations may be missing",
+  ]);
 });
 
 test("a gap of sources that overlap", () => {

@@ -64,7 +64,7 @@ const narrowFolders: Readonly<Record<string, readonly string[]>> = {
   client: ["gen", "core", "hash/portable.ts", "system/{in-lanes,tasks/or-aborted,tasks/serial}.ts"],
   // Adapters reach the ledger through what the package exports, like any program. They share its helpers.
   adapters: [
-    "core/{backoff,defined,errors,hex,json-scan,label-list,labels,limits,metadata-labels,parsed-sentences,same-bytes,tidying,title,unless-thrown,user-vote,utf8}.ts",
+    "core/{backoff,defined,errors,hex,json-scan,label-list,labels,limits,metadata-labels,parsed-sentences,same-bytes,tidying,time-text,title,unless-thrown,user-vote,utf8}.ts",
     "system/{in-lanes,tasks/or-aborted,tasks/serial}.ts",
     "core/ui-message",
     "client/{addresses,checked-client,entry,index,json-text,ledger-client,long-numbers,option-rules,options,pause,read-pages,split-value}.ts",

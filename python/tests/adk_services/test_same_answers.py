@@ -8,7 +8,6 @@ import pytest
 from google.adk.agents.run_config import RunConfig, StreamingMode
 from google.adk.errors import StaleSessionError
 from google.adk.errors.session_not_found_error import SessionNotFoundError
-from google.adk.memory import InMemoryMemoryService
 from google.adk.platform import time as platform_time
 from google.adk.runners import Runner
 from google.adk.sessions import DatabaseSessionService, InMemorySessionService
@@ -16,7 +15,8 @@ from google.adk.sessions.base_session_service import GetSessionConfig
 from google.adk.sessions.sqlite_session_service import SqliteSessionService
 from pydantic import BaseModel
 
-from adk_services.agent import USER, event, noting_agent, say
+from adk_services.agent import event, noting_agent, say
+from converge_ledger.adk import LedgerSessionService
 from support.samples import IS_LONG, with_repeats
 
 SEEDS, STEPS = (range(10), 300) if IS_LONG else (range(1), 110)
@@ -127,51 +127,22 @@ class Client:
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-async def test_sessions(sessions, reference, recorded, clock, seed):
+async def test_sessions(server, prefix, sessions, reference, recorded, clock, seed):
     seed = f"{seed} {type(reference).__name__}"
     ours, theirs = (Client(service, seed, recorded, clock) for service in (sessions, reference))
     ours.appends_to_stale = theirs.appends_to_stale = not isinstance(reference, InMemorySessionService)
     errors = Counter()
     for step in range(STEPS):
+        if step == STEPS * 2 // 3:
+            ours.service = LedgerSessionService(server.url, prefix=server.copy_by_dump(prefix))
+            for client in ours, theirs:
+                client.held = {
+                    key: await client.service.get_session(app_name=key[0], user_id=key[1], session_id=key[2])
+                    for key in client.held
+                }
         clock[0] += 1
         expected = await outcome(theirs.step())
         assert await outcome(ours.step()) == expected, f"step {step}"
         errors[expected if isinstance(expected, str) else None] += 1
     assert set(errors) <= {None, "AlreadyExistsError", "SessionNotFoundError", "StaleSessionError"}
     assert errors[None] > STEPS / 2
-
-
-@pytest.mark.parametrize("seed", SEEDS)
-async def test_memory(memory, seed):
-    rng = random.Random(seed)
-    words = [f"{first}{second}x" for first in ("ka", "lo", "mi", "nu", "po") for second in ("bar", "dun", "fel", "gor")]
-    source, reference = InMemorySessionService(), InMemoryMemoryService()
-    ids = [{"app_name": "app", "user_id": user} for user in ("user", "user", "user2")]
-    histories = [await source.create_session(**user) for user in ids]
-    compared = 0
-    for step in range(STEPS // 3):
-        session = rng.choice(histories)
-        user = {"app_name": "app", "user_id": session.user_id}
-        turn = [event(" ".join(rng.sample(words, 2)), invocation_id=f"i{step}") for _ in range(2)]
-        # No rewind is rewound: that would bring back memories, which the ledger has erased.
-        targets = [each for each in session.events[-2:] if each.content]
-        if targets and rng.random() < 0.15:
-            turn = [event(invocation_id=f"i{step}", content=None)]
-            turn[0].actions.rewind_before_invocation_id = rng.choice(targets).invocation_id
-        session.events += turn
-        is_whole, deleted, query = rng.random() < 0.5, rng.choice(session.events[1::2] or turn), rng.choice(words)
-        answers = []
-        for service in memory, reference:
-            if is_whole:
-                await service.add_session_to_memory(session)
-            else:
-                await service.add_events_to_memory(**user, events=turn, session_id=session.id)
-            if step % 7 == 0:
-                await service.delete_memory(**user, memory_id=deleted.id)
-            found = await service.search_memory(**user, query=query)
-            answers.append(sorted((entry.model_dump() for entry in found.memories), key=lambda entry: entry["id"]))
-        if len(answers[1]) < 10:
-            assert answers[0] == answers[1], f"step {step}"
-            compared += len(answers[1])
-    assert compared > 10
-    assert not (await memory.search_memory(**USER, query="")).memories

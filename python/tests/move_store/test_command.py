@@ -26,7 +26,7 @@ def test_a_database_with_only_a_store(sides, new_sides, capsys):
     assert main(_arguments(sides, "in")) == 0
     output = capsys.readouterr()
     assert output.out == "items: 1 copied. Comparison: 1 the same, 0 different, 0 failed\n"
-    assert "note on 1 item: `updated_at` is the time of the copy" in output.err
+    assert "note" not in output.err
     assert main(_arguments(sides, "in")) == 0
     assert "note" not in capsys.readouterr().err
     sides.ledger.put(("users", "7"), "k", {"n": 2})

@@ -46,7 +46,7 @@ def test_items_go_in_and_on_to_the_other_database(new_sides, first, second):
         before, between, after = (store.get(namespace, key) for store in (old.database, old.ledger, new.database))
         assert after.value == before.value or index % len(_VALUES) == 2
         assert _time_of(after.created_at) == between.created_at == _time_of(before.created_at)
-        assert _time_of(after.updated_at) == _time_of(before.updated_at)
+        assert _time_of(after.updated_at) == between.updated_at == _time_of(before.updated_at)
 
 
 def test_a_value_larger_than_an_entry(file, new_sides):
@@ -73,8 +73,8 @@ def test_search_after_the_move_filters_and_keeps_the_order(sides, direction):
 def test_queries_find_the_words_of_the_given_fields(file):
     file.database.put(("notes",), "a", {"text": "a red bicycle", "secret": "tulip"})
     file.move("in", "--index-fields", "text")
-    assert [item.key for item in file.ledger.search(("notes",), query="bicycle")] == ["a"]
-    assert file.ledger.search(("notes",), query="tulip") == []
+    assert [item.key for item in file.ledger.search(("notes",), query="bicycle") if item.score] == ["a"]
+    assert [item.score for item in file.ledger.search(("notes",), query="tulip")] == [None]
 
 
 def test_deadlines_are_kept_and_expired_items_stay_hidden(sides, new_sides, capsys):

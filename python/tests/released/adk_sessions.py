@@ -1,5 +1,6 @@
 """Sessions, shared state and memories of ADK."""
 
+from datetime import datetime
 from typing import Any
 
 from google.adk.events import Event
@@ -90,11 +91,17 @@ class AdkMemories(Scenario):
         return {each.id: [each.author, each.timestamp, each.content.parts[0].text] for each in found.memories}
 
     async def retry(self) -> None:
-        await self._add(*self._EVENTS)
+        # With another time, an event would count as changed.
+        found = await LedgerMemoryService(self.ledger).search_memory(**self._OWNER, query="needs")
+        times = {each.id: datetime.fromisoformat(each.timestamp).timestamp() for each in found.memories}
+        await self._add(*(each.model_copy(update={"timestamp": times.get(each.id, 0)}) for each in self._EVENTS))
 
     async def resume(self) -> None:
         rewind = event(id="rewind", invocation_id="rewind")
         rewind.actions.rewind_before_invocation_id = "about ivy"
         # Without the rewound event, only its stored metadata leads to its memory.
-        await self._add(rewind, event("the oak gives shade", id="oak", invocation_id="about oak"))
+        events = [rewind, event("the oak gives shade", id="oak", invocation_id="about oak")]
+        await LedgerMemoryService(self.ledger).add_events_to_memory(
+            **self._OWNER, session_id=AWKWARD_NAME, events=events
+        )
         await self._note("shade on the porch")

@@ -48,10 +48,11 @@ class StoreItems(Scenario):
         keys = ("fern", "", LONG_NAME, "\ud800", "hidden", "unindexed")
         items = [await by_words.aget(words, key) for key in keys]
         fields = {name: name for name in "abcdefgh"}
+        shady = await by_words.asearch(words, query="shade", filter={"room": "hall"})
         return {
             "items": [item and _summary_of(item) for item in items],
             "namespaces": sorted(map(",".join, await by_words.alist_namespaces(prefix=(self.writer,)))),
-            "byWords": _keys_of(await by_words.asearch(words, query="shade", filter={"room": "hall"})),
+            "byWords": _keys_of(item for item in shady if item.score),
             "byFilter": sorted(_keys_of(await by_words.asearch(words, query="water", filter={"room": LONG_NAME * 2}))),
             "byMeaning": _keys_of(await by_meaning.asearch(meaning, query="ab", filter=fields)),
         }

@@ -13,6 +13,6 @@ def test_search_shows_an_item_once_and_a_query_finds_all_its_words(ledger: Ledge
 
     assert excerpts(ledger, prefix, "bicycle") == ["a red bicycle"] * 2
     assert excerpts(ledger, prefix, "indexeditem indexedtext plainitem deleteditem") == []
-    assert {item.key for item in store.search(("notes",), query="bicycle")} == {"first", "second"}
+    assert {item.key for item in store.search(("notes",), query="bicycle") if item.score} == {"first", "second"}
     for query in ("captain", "job"):
-        assert [item.key for item in store.search(("notes",), query=query)] == ["my job"]
+        assert [item.key for item in store.search(("notes",), query=query) if item.score] == ["my job"]

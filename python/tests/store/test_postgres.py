@@ -1,13 +1,14 @@
 """Gives the same random operations to the store and to PostgresStore.
 
 Left out is what the manual lists as different, and test_filter.py has: orderings of two numbers unless both have one
-digit, orderings of other values by a number, and dicts as patterns. Puts of one batch have no order in PostgreSQL.
+digit, orderings of other values by a number or a datetime, and dicts as patterns. Puts of one batch have no order in
+PostgreSQL.
 """
 
 import random
 import time
 from collections.abc import Callable, Iterator
-from datetime import date, datetime
+from datetime import date
 from typing import Any
 
 import pytest
@@ -52,7 +53,7 @@ def random_filter(draw: random.Random) -> dict[str, Any]:
     day, scalar = date(2026, 2, 1), draw.choice(SCALARS)
     conditions = [
         ("digit", orderings([0, 3, 9, "5"])),
-        ("text", orderings([*TEXTS, "2026", day, datetime.fromisoformat("2026-02-01T09:30")])),
+        ("text", orderings([*TEXTS, "2026", day])),
         ("text", draw.choice([*TEXTS, day])),
         ("any", orderings(TEXTS)),
         ("any", draw.choice([scalar, [scalar], None, {}])),
@@ -78,7 +79,8 @@ def random_operation(draw: random.Random, turn: int) -> Op:
         return GetOp(namespace, key, refreshes)
     prefix = draw.choice([(), (), ("a",), labels(1)])
     if kind == "search":
-        return SearchOp(prefix, random_filter(draw), draw.choice([ALL, 2000]), refresh_ttl=refreshes)
+        query = draw.choice([None, None, "x", "What should I drink?"])
+        return SearchOp(prefix, random_filter(draw), draw.choice([ALL, 2000]), query=query, refresh_ttl=refreshes)
     if kind == "page":
         return SearchOp(prefix, random_filter(draw), limit, offset, refresh_ttl=False)
     conditions = [MatchCondition(side, labels(0, [*LABELS, "*", "*", "*"])) for side in ("prefix", "suffix")]
@@ -92,7 +94,9 @@ def content_of(op: Op, answer: Any) -> Any:
         return repr((item.namespace, item.key, sorted(item.value.items()), item.created_at == item.updated_at))
 
     if isinstance(op, SearchOp):
-        return [item.value["turn"] for item in answer], sorted(map(summary, answer)) if op.limit >= ALL else None
+        turns = [item.value["turn"] for item in answer]
+        # PostgresStore ignores a query, and the ledger has its matches first.
+        return sorted(turns) if op.query else turns, sorted(map(summary, answer)) if op.limit >= ALL else None
     return summary(answer) if isinstance(answer, Item) else answer
 
 
@@ -103,13 +107,13 @@ async def test_random_batches_get_the_answers_of_postgres_store(
 ) -> None:
     draw = random.Random(f"{seed} {omit_expired}")
     ttl: Any = {"omit_expired": omit_expired}
-    store = LedgerStore(ledger, prefix=prefix, ttl=ttl)
+    store, other = (LedgerStore(ledger, prefix=prefix, ttl=ttl) for _ in range(2))
     with PostgresStore.from_conn_string(database, ttl=ttl) as postgres:
         postgres.setup()
         postgres.conn.execute("TRUNCATE store")
         for turn in range(80):
             batch = [random_operation(draw, turn) for _ in range(draw.randint(1, 4))]
-            answers = store.batch(batch) if turn % 2 else await store.abatch(batch)
+            answers = store.batch(batch) if turn % 2 else await other.abatch(batch)
             for op, answer, expected in zip(batch, answers, postgres.batch(batch), strict=True):
                 assert content_of(op, answer) == content_of(op, expected), (turn, op)
             if draw.random() < 0.15:

@@ -54,7 +54,7 @@ def test_each_language_finds_updates_and_deletes_the_items_of_the_other(url: str
     for [item] in (words.search(("users",), query="hedges", filter=topic), meaning.search(("users",), query="gh")):
         assert (item.key, item.value["text"], item.created_at) == (key, "high hedge", first.created_at)
         assert item.score > 0
-    assert words.search((), query="cab fed") == []
+    assert [item.score for item in words.search((), query="cab fed")] == [None]
 
 
 JAVASCRIPT_TTL = """

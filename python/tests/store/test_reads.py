@@ -55,6 +55,23 @@ def test_old_versions_are_not_fetched(ledger: Ledger, url: str, prefix: str, opt
     assert counting.fetched < 20
 
 
+def test_a_query_fetches_its_page_and_its_matches_however_many_items_there_are(
+    ledger: Ledger, url: str, prefix: str
+) -> None:
+    store = LedgerStore(counting := Counting(url), prefix=prefix)
+    store.batch(PutOp(("a",), key, {"text": text}) for key, text in (("old", "green tea"), ("other", "x")))
+    [last] = ledger.last(context := store.context_of(("a",)), limit=1)
+    ledger.put_batch(
+        context, [NewEntry(str(n), last.payload, {**last.metadata, "version": f"v{n}"}) for n in range(3000)]
+    )
+    for _ in range(2):
+        store.put(("a",), "new", {"text": "tea"})
+    assert keys_of(store, query="tea", limit=3) == ["new", "old", "2999"]
+    assert keys_of(store, query="tea", offset=2000, limit=2) == ["1001", "1000"]
+    assert keys_of(store, query="tea", offset=3001) == ["0", "other"]
+    assert counting.fetched < 30
+
+
 async def test_items_of_one_millisecond_have_one_order_on_every_path(ledger: Ledger, prefix: str) -> None:
     store = LedgerStore(ledger, prefix=prefix)
     await store.abatch(PutOp(("a", str(n)), str(n), {"text": "tea"}) for n in range(59, 19, -1))

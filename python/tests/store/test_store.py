@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 import pytest
-from langgraph.store.base import Item, PutOp, SearchOp
+from langgraph.store.base import Item, PutOp, SearchItem, SearchOp
 
 from converge_ledger import AsyncLedger, Ledger, LedgerError, NewEntry, PendingNode
 from converge_ledger.langgraph.store import LedgerStore
@@ -24,6 +24,10 @@ def store(ledger: Ledger, prefix: str) -> LedgerStore:
 
 def keys_of(items: Iterable[Item]) -> list[str]:
     return [item.key for item in items]
+
+
+def matches_of(items: Iterable[SearchItem]) -> list[str]:
+    return [item.key for item in items if item.score is not None]
 
 
 def kept_keys(ledger: Ledger, context: str) -> list[str]:
@@ -83,21 +87,23 @@ def test_a_query_finds_the_words_of_current_versions(store: LedgerStore) -> None
     store.put(user, "path", {"text": "a bicycle, or a bicycle bell", "place": "Oslo"}, ["text"])
     store.put(user, "hidden", {"text": "bicycle"}, False)
     store.put(("u", "77"), "neighbour", {"text": "bicycle"})
-    assert keys_of(store.search(user, query="bicycles")) == ["path", "all"]
-    assert keys_of(store.search(user, query="bicycles", offset=1)) == ["all"]
-    assert keys_of(store.search((), query="bell", filter={"place": "Oslo"})) == ["path"]
+    assert keys_of(store.search(user, query="bicycles")) == ["path", "all", "hidden"]
+    assert keys_of(store.search(user, query="bicycles", offset=1)) == ["all", "hidden"]
+    assert keys_of(store.search((), query="bell", filter={"place": "Oslo"})) == ["path", "all"]
     for query, keys in {
         "oslo": ["all"],
         'What did I buy in "the old town"?': ["all"],
         "indexed item version json": [],
         " ": [],
         "bell \ud800 " + " ".join(f"w{at}" for at in range(300)): ["path"],
-        "bell " + "".join(map(chr, range(0x4E00, 0x6000))): ["path"],
+        " ".join(f"w{at}" for at in range(300)) + " bell": ["path"],
+        ",".join(f"w{at}" for at in range(3000)) + ",bell": ["path"],
+        "".join(map(chr, range(0x4E00, 0x6000))) + "bell": ["path"],
     }.items():
-        assert keys_of(store.search((), query=query)) == keys
+        assert matches_of(store.search((), query=query)) == keys
     store.put(user, "all", {"text": "sold the kayak"})
     store.put(user, "path", {"text": "bell"}, False)
-    assert keys_of(store.search((), query="bicycle bell")) == ["neighbour"]
+    assert matches_of(store.search((), query="bicycle bell")) == ["neighbour"]
 
 
 def test_an_update_leaves_no_old_vector_behind(ledger: Ledger, prefix: str) -> None:
@@ -121,7 +127,7 @@ def test_many_superseded_versions_hide_no_other_item(store: LedgerStore, ledger:
     copies = [NewEntry("busy", last.payload, {**own_metadata(last.metadata), "version": f"v{at}"}) for at in range(420)]
     ledger.put_batch(context, copies)
     store.put(("a",), "busy", {"text": "a kayak"})
-    assert keys_of(store.search(("a",), query="bicycle")) == ["old"]
+    assert keys_of(store.search(("a",), query="bicycle")) == ["old", "busy"]
     assert keys_of(store.search(("a",))) == ["busy", "old"]
     store.delete(("a",), "busy")
     assert kept_keys(ledger, context) == ["old"]
@@ -246,8 +252,9 @@ def test_a_value_over_4_mib_is_found_by_its_last_word_and_erased(store: LedgerSt
         (PutOp(("a.b",), "k", {}), "without periods"),
         (PutOp((), "k", {}), "the namespace is empty"),
         (PutOp(("a",), "k" * 8193, {}), "more than 8192"),
-        (PutOp(("a",), "k", {"n": {1}}), "is no JSON"),
-        (PutOp(("a",), "k", {"n": float("nan")}), "is no JSON"),
+        (PutOp(("a",), "k", {"n": [{1}]}), r"value\[.n.\]\[0\] is of type set"),
+        (PutOp(("a",), "k", {"n": {1: "a", "1": "b"}}), "one key in JSON"),
+        (PutOp(("a",), "k", {"n": float("nan")}), "JSON has no NaN"),
         (PutOp(("a",), "k", "text"), "give a dict"),
         (PutOp(("a",), "k", {}, "text"), "give a list of paths"),
         (PutOp(("a",), "k", {}, ttl="5"), "ttl is '5': give a number of minutes"),
@@ -264,45 +271,60 @@ def test_a_mistake_is_refused_before_its_batch_changes_anything(store: LedgerSto
     assert store.get(("a",), "good") is None
 
 
-def test_a_star_is_like_no_query_and_other_queries_without_words_find_nothing(store: LedgerStore) -> None:
+def test_items_that_do_not_match_follow_those_that_do(store: LedgerStore) -> None:
     store.put(("a",), "indexed", {"text": "bell"})
     store.put(("a",), "hidden", {"text": "bell"}, False)
-    for query in ["*", ' "*" ** ']:
+    for query in ["*", ' "*" ** ', "?", "--", '""', "bel*", "What should I drink?"]:
         found = store.search((), query=query)
         assert [(item.key, item.score) for item in found] == [("hidden", None), ("indexed", None)]
-    for query in ["?", "* ?", '""', "bel*"]:
-        assert store.search((), query=query) == []
-    assert keys_of(store.search((), query="* bell")) == ["indexed"]
+    assert keys_of(store.search((), query="* bell")) == ["indexed", "hidden"]
+
+
+def test_all_words_of_a_long_query_add_up_and_its_pages_agree(store: LedgerStore) -> None:
+    texts = {"both": "first last", "none": "x x", **{str(n): f"{'first' if n % 2 else 'last'} x" for n in range(130)}}
+    store.batch(PutOp(("a",), key, {"text": text}) for key, text in texts.items())
+    query = " ".join(["first", *("z" * n for n in range(1, 70)), "last"])
+    expected = keys_of(store.search(("a",), query=query, limit=200))
+    assert (expected[-1], len(set(expected))) == ("none", 132)
+    assert [
+        key for at in range(0, 132, 33) for key in keys_of(store.search((), query=query, offset=at, limit=33))
+    ] == expected
+    store.put(("a",), "both", {"text": "first last"})
+    store.put(("a",), "newer", {"text": "first x"})
+    assert keys_of(store.search(("a",), query=query, limit=1)) == ["both"]
+
+
+def test_a_copy_has_the_times_of_its_original(store: LedgerStore, ledger: Ledger) -> None:
+    imported = {"kind": "plainitem", "time": "2021-01-02T03:04:05.678901234Z"}
+    ledger.append(store.context_of(("a",)), "imported", {}, metadata=imported)
+    ledger.append(store.context_of(("a",)), "moved", {}, metadata={**imported, "created": "0", "updated": "5000"})
+    assert [(item.created_at.isoformat(), item.updated_at.isoformat()) for item in store.search(())] == [
+        ("1970-01-01T00:00:00+00:00", "1970-01-01T00:00:00.000005+00:00"),
+        ("2021-01-02T03:04:05.678901+00:00", "2021-01-02T03:04:05.678901+00:00"),
+    ]
+    store.put(("a",), "imported", {})
+    item = store.get(("a",), "imported")
+    assert (item.created_at.year, item.updated_at.year > 2021) == (2021, True)
+
+
+@pytest.mark.parametrize(
+    ("options", "message"),
+    [
+        ({"ttl": {"default_tll": 5}}, "did you mean default_ttl"),
+        ({"index": {"feilds": ["text"]}}, "did you mean fields"),
+        ({"index": {"text_fields": 5}}, "give a list of paths"),
+        ({"index": {"distance_type": "l2"}}, "only 'cosine'"),
+    ],
+)
+def test_a_setting_that_would_be_ignored_is_refused(url: str, options: Any, message: str) -> None:
+    with pytest.raises((TypeError, ValueError), match=message):
+        LedgerStore(url, **options)
 
 
 @pytest.mark.parametrize("bad", ["shop1", ""])
 def test_a_prefix_without_a_final_slash_is_refused(url: str, bad: str) -> None:
     with pytest.raises(ValueError, match=f"prefix is '{bad}': end it with a slash"):
         LedgerStore(url, prefix=bad)
-
-
-def test_a_silent_node_is_a_warning_and_damage_is_an_error(
-    url: str, prefix: str, caplog: pytest.LogCaptureFixture
-) -> None:
-    gap = "node n-1 did not answer, so contexts stored only there are missing"
-
-    class WithGap(AsyncLedger):
-        def list(self, *arguments: Any, **options: Any) -> Any:
-            options["on_unanswered"](["n-1"])
-            return super().list(*arguments, **options)
-
-        def latest(self, **options: Any) -> Any:
-            options["on_gap"](gap)
-            return super().latest(**options)
-
-    store = LedgerStore(WithGap(url), prefix=prefix)
-    store.put(("a",), "k", {})
-    assert store.list_namespaces() == [("a",)]
-    assert keys_of(store.search((), limit=2000)) == ["k"]
-    assert ["n-1 did not answer" in message for message in caplog.messages] == [True, True]
-    gap = 'entry 1 of context "a" is damaged in the server\'s storage'
-    with pytest.raises(LedgerError, match="is damaged"):
-        store.search((), limit=2000)
 
 
 def test_a_pending_erasure_is_raised_after_all_versions_are_erased(

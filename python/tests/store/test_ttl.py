@@ -31,7 +31,7 @@ async def test_the_defaults_apply_and_expiry_needs_no_sweep(
     store.put(A, "forever", {"text": "bell"}, ttl=None)
     advance(0.4)
     assert len(store.search(A, query="bell")) == 2
-    assert store.search(A, query="30000") == []
+    assert [item.score for item in store.search(A, query="30000")] == [None, None]
     advance(0.4)
     assert (store.get(A, "default", refresh_ttl=False) is not None) == refreshes
     advance(0.2)

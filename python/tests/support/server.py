@@ -86,6 +86,13 @@ class Server:
         assert done.returncode == 0, done.stderr
         return done.stdout
 
+    def copy_by_dump(self, prefix: str) -> str:
+        """Imports a dump of the contexts below a prefix, and returns the prefix of the copy."""
+        dump = Path(self._folder.name) / "dump.jsonl"
+        dump.write_text(self.run("dump", f"{prefix}*"), encoding="utf-8")
+        self.run("import", str(dump), "--prefix", "copy/")
+        return f"copy/{prefix}"
+
     def create_token(self, name: str, *scopes: str) -> str:
         flags = [flag for scope in scopes for flag in ("--allow", scope)]
         return self.run("token", "new", name, *flags).strip()

@@ -12,7 +12,6 @@ from converge_ledger._client.period import parse_period
 from converge_ledger._client.reads import resume_token
 from converge_ledger._client.split_value import entries_of_value
 from converge_ledger._client.time_text import parse_time
-from converge_ledger._parsed_sentences import is_silent_nodes_gap
 from vectors.files import read_vectors
 
 Case = dict[str, Any]
@@ -104,8 +103,3 @@ def test_quantized_vector(case: Case) -> None:
             vector_metadata(case["embedding"], "m")
     else:
         assert vector_metadata(case["embedding"], "m") == {"vector": case["vector"], "vector-model": "m"}
-
-
-def test_the_sentence_of_silent_nodes() -> None:
-    texts = read_vectors("parsed-sentences")["silent_nodes"]
-    assert [text for text in texts["yes"] + texts["no"] if is_silent_nodes_gap(text)] == texts["yes"]

@@ -4,11 +4,13 @@
  * @module
  */
 
+import { updatedNsOf } from "../../adapters/langgraph/store/times.ts";
 import { idOf } from "../../adapters/names.ts";
 import { asObject } from "../../core/json-values.ts";
 import type { Part } from "../erasure/model/parts.ts";
 import type { ErasurePort } from "../erasure/model/port.ts";
 import { adkUserOf } from "../../readers/formats/adk/copies.ts";
+import { memoryMarkers } from "../../readers/formats/adk/words.ts";
 import type { StoredValue } from "../../readers/formats/format-reader.ts";
 import { rangesByContext, valuesIn } from "./planned-entries.ts";
 import { dateOf, storedJsonOf } from "./stored-json.ts";
@@ -37,8 +39,8 @@ export async function* itemsIn(port: ErasurePort, parts: readonly Part[]): Async
 
 /** It reads twice, so that it keeps only the sequence of each key. */
 async function* newestIn(context: string, values: Values, isMemory: boolean): AsyncGenerator<Item, void> {
-  const isCopy = ({ metadata }: StoredValue): boolean =>
-    isMemory ? metadata["text"] === "+" : bookkeepingKinds.has(metadata["kind"]);
+  const isCopy = ({ key, metadata }: StoredValue): boolean =>
+    isMemory ? metadata["text"] === "+" || memoryMarkers.has(key) : bookkeepingKinds.has(metadata["kind"]);
   const newest = new Map<string, bigint>();
   for await (const value of values()) if (!isCopy(value)) newest.set(value.key, value.sequence);
   for await (const value of values()) {
@@ -47,7 +49,13 @@ async function* newestIn(context: string, values: Values, isMemory: boolean): As
     const kind = isMemory ? "memory" : itemKinds.has(metadata["kind"]) ? "item" : "entry";
     if (kind !== "entry" && sequence < (newest.get(key) ?? 0n)) continue;
     const name = kind === "item" ? (key === "%" ? "" : (idOf(metadata["key"] ?? key) ?? key)) : key;
-    yield { kind, context, key: name, updated: dateOf(timeNs), value: storedJsonOf(payload) };
+    yield {
+      kind,
+      context,
+      key: name,
+      updated: dateOf(updatedNsOf({ metadata, appendedAtNs: timeNs })),
+      value: storedJsonOf(payload),
+    };
   }
 }
 

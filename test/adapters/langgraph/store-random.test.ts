@@ -1,5 +1,5 @@
 /**
- * Compares with InMemoryStore. Left out are times, the order of a search without a query, which LangGraph does not specify, and
+ * Compares with InMemoryStore. Two writers take turns, and continue on an imported dump. Left out are times, the order of the items that match no query, which LangGraph does not specify, and
  * namespaces without items, which InMemoryStore goes on listing. A search with a large limit reads the items, and pages use the index.
  */
 
@@ -14,6 +14,7 @@ import {
 import * as fc from "fast-check";
 import { LedgerStore } from "../../../src/adapters/langgraph/index.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
+import { cli } from "../../conversations/erasing.ts";
 import { isReleaseTier } from "../../support/release-tier.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { testSeed } from "../../support/test-seed.ts";
@@ -33,9 +34,16 @@ const namespace = fc.oneof(fc.constantFrom(["a"], ["a", "a"], ["a", "ab", "a"]),
 const key = fc.constantFrom("k", "k", "", "a/b", "parts:1", "ü".repeat(100));
 const scalar = fc.constantFrom(0, 1, 2.5, "1", "x", "x", "", true, null);
 const value = fc.record(
-  { n: scalar, s: scalar, list: fc.array(scalar, { maxLength: 2 }) },
-  { requiredKeys: [] },
+  {
+    note: fc.constantFrom("tea", "green tea", "a red bicycle", "nuts"),
+    n: scalar,
+    s: scalar,
+    list: fc.array(scalar, { maxLength: 2 }),
+  },
+  { requiredKeys: ["note"] },
 );
+const longMessage = [...Array.from({ length: 70 }, (_, n) => `filler${"z".repeat(n)}`), "nuts"].join(" ");
+const wordQuery = fc.constantFrom("", "", "tea", "green bicycle", "dessert?", longMessage);
 const condition = fc.oneof(
   scalar,
   fc.dictionary(fc.constantFrom("$eq", "$ne", "$gt", "$gte", "$lt", "$lte"), scalar, { maxKeys: 2 }),
@@ -48,10 +56,10 @@ const matchCondition = fc.record({
   path: fc.array(fc.oneof(label, fc.constant("*")), { maxLength: 2 }),
 });
 const operation = fc.oneof(
-  { weight: 5, arbitrary: fc.record({ namespace, key, value }) },
+  { weight: 5, arbitrary: fc.record({ namespace, key, value, index: fc.constantFrom(undefined, ["note"]) }) },
   fc.record({ namespace, key, value: fc.constant(null) }),
   fc.record({ namespace, key }),
-  { weight: 3, arbitrary: fc.record({ namespacePrefix: labels(0), filter, ...page }) },
+  { weight: 3, arbitrary: fc.record({ namespacePrefix: labels(0), filter, query: wordQuery, ...page }) },
   fc.record({
     matchConditions: fc.array(matchCondition, { maxLength: 2 }),
     maxDepth: fc.constantFrom(undefined, 1, 2),
@@ -74,8 +82,17 @@ async function checkFor(
     return (answer) => expect(contentOf(answer as Item | null)).toBe(expected);
   }
   if ("namespacePrefix" in op) {
-    const everything = { filter: op.filter ?? {}, limit: 2000 };
-    const all = (await store.search(op.namespacePrefix, everything)).map(contentOf);
+    const everything = { filter: op.filter ?? {}, query: op.query ?? "", limit: 2000 };
+    const items = await store.search(op.namespacePrefix, everything);
+    const words = everything.query.split(" ");
+    const matches = items.map((item) =>
+      String(item.value["note"])
+        .split(" ")
+        .some((word) => words.includes(word)),
+    );
+    expect(items.map(({ score }) => score !== undefined)).toEqual(matches);
+    expect(matches).toEqual(matches.toSorted((a, b) => Number(b) - Number(a)));
+    const all = items.map(contentOf);
     expect(all.toSorted()).toEqual(
       (await memory.search(op.namespacePrefix, everything)).map(contentOf).toSorted(),
     );
@@ -95,13 +112,20 @@ test("random batches get the answers of InMemoryStore", async () => {
   });
   await fc.assert(
     fc.property(batches, async (all) => {
-      const [memory, store] = [
-        new InMemoryStore(),
-        new LedgerStore({ client, prefix: newPrefix(), filterRules: "in-memory" }),
-      ];
-      for (const batch of all) {
+      const open = (prefix: string): LedgerStore =>
+        new LedgerStore({ client, prefix, filterRules: "in-memory" });
+      const [memory, prefix] = [new InMemoryStore(), newPrefix()];
+      let [store, other] = [open(prefix), open(prefix)];
+      for (const [turn, batch] of all.entries()) {
+        if (turn === 15) {
+          const before = await store.search([], { limit: 1000 });
+          const { out } = await cli(server.url, ["dump", `${prefix}*`]);
+          await cli(server.url, ["import", "--prefix", "copy/"], { input: out });
+          [store, other] = [open(`copy/${prefix}`), open(`copy/${prefix}`)];
+          expect(await store.search([], { limit: 1000 })).toEqual(before);
+        }
         const checks = await Promise.all(batch.map((op) => checkFor(op, memory, store)));
-        const answers = await store.batch(batch);
+        const answers = await (turn % 2 === 0 ? store : other).batch(batch);
         for (const [at, check] of checks.entries()) check(answers[at]);
         await memory.batch(batch);
       }

@@ -24,9 +24,11 @@ function open(options: Partial<LedgerStoreOptions> = {}): { store: LedgerStore; 
   return { store: new LedgerStore({ client, prefix, ...options }), prefix };
 }
 
+const fillers = (length: number): string[] => Array.from({ length }, (_, at) => `w${at}`);
 const keysOf = (items: readonly Item[]): string[] => items.map(({ key }) => key);
+/** Returns the keys of the matches. */
 const found = async (store: LedgerStore, query: string): Promise<string[]> =>
-  keysOf(await store.search([], { query }));
+  keysOf((await store.search([], { query })).filter(({ score }) => score !== undefined));
 
 /** Returns the keys of the entries that are neither erased nor records of an erasure. */
 async function keptKeys(context: string): Promise<string[]> {
@@ -86,16 +88,20 @@ test("a query finds the words of current versions, within index and whole labels
   await store.put(["u", "7"], "path", { text: "a bicycle, or a bicycle bell", place: "Oslo" }, ["text"]);
   await store.put(["u", "7"], "hidden", { text: "bicycle" }, false);
   await store.put(["u", "77"], "neighbour", { text: "bicycle" });
-  expect(keysOf(await store.search(["u", "7"], { query: "bicycles" }))).toEqual(["path", "all"]);
-  expect(keysOf(await store.search(["u", "7"], { query: "bicycles", offset: 1 }))).toEqual(["all"]);
-  expect(keysOf(await store.search([], { query: "bell", filter: { place: "Oslo" } }))).toEqual(["path"]);
+  expect(keysOf(await store.search(["u", "7"], { query: "bicycles" }))).toEqual(["path", "all", "hidden"]);
+  expect(keysOf(await store.search(["u", "7"], { query: "bicycles", offset: 1 }))).toEqual(["all", "hidden"]);
+  expect(keysOf(await store.search([], { query: "bell", filter: { place: "Oslo" } }))).toEqual([
+    "path",
+    "all",
+  ]);
   expect(await found(store, "oslo")).toEqual(["all"]);
   expect(await found(store, 'What did I buy in "the old town"?')).toEqual(["all"]);
   for (const query of ["indexed item version json", "?", " "]) expect(await found(store, query)).toEqual([]);
-  const message = `bell ${Array.from({ length: 300 }, (_, at) => `w${at}`).join(" ")}`;
   for (const query of [
-    message,
-    `bell ${String.fromCodePoint(...Array.from({ length: 5000 }, (_, at) => 0x4e_00 + at))}`,
+    `bell \ud800 ${fillers(300).join(" ")}`,
+    `${fillers(300).join(" ")} bell`,
+    `${fillers(3000).join(",")},bell`,
+    `${String.fromCodePoint(...Array.from({ length: 5000 }, (_, at) => 0x4e_00 + at))}bell`,
   ])
     expect(await found(store, query)).toEqual(["path"]);
   await store.put(["u", "7"], "all", { text: "sold the kayak" });
@@ -103,15 +109,59 @@ test("a query finds the words of current versions, within index and whole labels
   expect(await found(store, "bicycle bell")).toEqual(["neighbour"]);
 });
 
-test("the query * is like no query, and other queries without words find nothing", async () => {
+test("items that do not match follow those that do", async () => {
   const { store } = open();
   await store.put(["a"], "indexed", { text: "bell" });
   await store.put(["a"], "hidden", { text: "bell" }, false);
   const all = await store.search([]);
   expect(all).toHaveLength(2);
-  for (const query of ["*", ' "*" ** ']) expect(await store.search([], { query })).toEqual(all);
-  for (const query of ["?", "* ?", '""', "bel*"]) expect(await found(store, query)).toEqual([]);
-  expect(await found(store, "* bell")).toEqual(["indexed"]);
+  for (const query of ["*", ' "*" ** ', "?", "--", '""', "bel*", "What should I drink?"])
+    expect(await store.search([], { query })).toEqual(all);
+  expect(keysOf(await store.search([], { query: "* bell", limit: Infinity }))).toEqual(["indexed", "hidden"]);
+});
+
+test("all words of a long query add up, and its pages agree", async () => {
+  const { store } = open();
+  const texts = [
+    "x x",
+    ...Array.from({ length: 130 }, (_, n) => `${n % 2 ? "first" : "last"} x`),
+    "first last",
+    "first x",
+  ];
+  await store.batch(texts.map((text, at) => ({ namespace: ["a"], key: `${at}`, value: { text } })));
+  const query = ["first", ...Array.from({ length: 70 }, (_, n) => "z".repeat(n)), "last"].join(" ");
+  const expected = keysOf(await store.search([], { query, limit: 200 }));
+  expect([expected[0], expected.at(-1), new Set(expected).size]).toEqual(["131", "0", 133]);
+  const pages = [0, 40, 80, 120].map((offset) => store.search([], { query, offset, limit: 40 }));
+  expect(keysOf((await Promise.all(pages)).flat())).toEqual(expected);
+});
+
+test("a copy has the times of its original", async () => {
+  const { store } = open();
+  const time = "2021-01-02T03:04:05.678Z";
+  const imported = { kind: "plainitem", time };
+  const moved = { ...imported, created: "0", updated: "5000000" };
+  await client.put(store.contextOf(["a"]), "imported", {}, { metadata: imported });
+  await client.put(store.contextOf(["a"]), "moved", {}, { metadata: moved });
+  expect(await store.search([])).toMatchObject([
+    { createdAt: new Date(0), updatedAt: new Date(5) },
+    { createdAt: new Date(time), updatedAt: new Date(time) },
+  ]);
+  await store.put(["a"], "imported", {});
+  const item = await store.get(["a"], "imported");
+  expect([item?.createdAt.toISOString(), item?.updatedAt.toISOString() === time]).toEqual([time, false]);
+});
+
+test("a long number of Python keeps its digits through a read, a put and a filter", async () => {
+  const { store } = open();
+  const json = '{"id":9007199254740993}';
+  await client.append(store.contextOf(["a"]), { key: "k", payload: json, metadata: { kind: "plainitem" } });
+  const { value = {} } = (await store.get(["a"], "k")) ?? {};
+  await store.put(["a"], "k", value);
+  expect((await client.last(store.contextOf(["a"]), { limit: 1 }))[0]?.text()).toBe(json);
+  const count = async (id: unknown): Promise<number> => (await store.search([], { filter: { id } })).length;
+  const conditions = [value["id"], 9_007_199_254_740_993n, { $gt: 2 ** 53 }, 2 ** 53];
+  expect(await Promise.all(conditions.map(count))).toEqual([1, 1, 1, 0]);
 });
 
 test.each(["shop1", ""])("the prefix %j is refused", (prefix) => {
@@ -355,7 +405,13 @@ test("a mistake is refused before its batch changes anything", async () => {
     [{ ...good, namespace: ["a.b"] }, "periods"],
     [{ ...good, key: "k".repeat(8193) }, "more than 8192"],
     [{ ...good, key: 7 }, "the key is of type number"],
-    [{ ...good, value: { n: 1n } }, "is no JSON"],
+    [{ ...good, value: { n: 1n } }, "value.n is a bigint"],
+    [{ ...good, value: { list: [new Map([[1, 2]])] } }, "value.list[0] is of type Map"],
+    [{ ...good, value: { tags: new Set(["x"]) } }, "value.tags is of type Set"],
+    [{ ...good, value: { failure: new Error("x") } }, "value.failure is of type Error"],
+    [{ ...good, value: { n: Number.NaN } }, "value.n is NaN"],
+    [{ namespacePrefix: [], filter: { n: { $in: new Set([1]) } } }, "filter.n.$in is of type Set"],
+    [{ namespacePrefix: [], filter: { n: new Date(Number.NaN) } }, "an invalid Date"],
     [{ ...good, value: ["x"] }, "is no JSON object"],
     [{ ...good, options: { ttl: Number.NaN } }, "ttl is NaN"],
     [{ ...good, index: "text" }, "give a list of paths"],
@@ -364,6 +420,8 @@ test("a mistake is refused before its batch changes anything", async () => {
   ] as const)
     await expect(store.batch([good, bad as never])).rejects.toThrow(message);
   expect(await store.search([])).toEqual([]);
+  await expect(store.search([], { filters: { n: 1 } } as never)).rejects.toThrow("filter?");
+  await expect(store.listNamespaces({ max_depth: 1 } as never)).rejects.toThrow("maxDepth");
   expect(() => open({ ttl: { defaultTtl: "5" } } as never)).toThrow("give a number of minutes");
   expect(() => open({ filterRules: "sql" } as never)).toThrow('give "postgres" or "in-memory"');
 });
@@ -390,26 +448,6 @@ test.skipIf(Bun.which("node") === null)(
     );
   },
 );
-
-test("a silent node is a warning, and damage is an error", async () => {
-  let gap = "node n-1 did not answer, so contexts stored only there are missing";
-  const list: LedgerClient["list"] = (options) => {
-    options?.onUnanswered?.(["n-1"]);
-    return client.list(options);
-  };
-  const latest: LedgerClient["latest"] = (options) => {
-    options?.onGap?.(gap);
-    return client.latest(options);
-  };
-  const { store } = open({ client: { ...client, list, latest } });
-  await store.put(["a"], "k", {});
-  using warn = spyOn(console, "warn").mockReturnValue();
-  expect(await store.listNamespaces()).toEqual([["a"]]);
-  expect(keysOf(await store.search([], { limit: 2000 }))).toEqual(["k"]);
-  expect(warn.mock.calls.map(([text]) => String(text).includes("n-1 did not answer"))).toEqual([true, true]);
-  gap = `entry 1 of context "a" is damaged in the server's storage`;
-  await expect(store.search([], { limit: 2000 })).rejects.toThrow("is damaged");
-});
 
 test("a pending erasure is thrown after all versions are erased", async () => {
   const { store, prefix } = open();

@@ -49,12 +49,13 @@ export const storeItems: Scenario = {
     const keys = ["fern", "", longName, "\ud800", "hidden", "unindexed"];
     const items = await Promise.all(keys.map((key) => byWords.get(words, key)));
     const filter = Object.fromEntries(Array.from("abcdefgh", (name) => [name, name]));
+    const shady = await byWords.search(words, { query: "shade", filter: { room: "hall" } });
     return {
       items: items.map((item) => item && summaryOf(item)),
       namespaces: (await byWords.listNamespaces({ prefix: [setup.writer] }))
         .map((labels) => labels.join())
         .toSorted(),
-      byWords: keysOf(await byWords.search(words, { query: "shade", filter: { room: "hall" } })),
+      byWords: keysOf(shady.filter(({ score }) => score)),
       byFilter: keysOf(
         await byWords.search(words, { query: "water", filter: { room: longName.repeat(2) } }),
       ).toSorted(),

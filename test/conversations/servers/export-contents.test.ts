@@ -217,6 +217,7 @@ test("only the current items are copied, with all their digits, also large ones 
   const memory = ["adk/app/users/tern/memory", "c".repeat(32)] as const;
   await client.append(...memory, { id: "m", content: { parts: [{ text: "Likes fish" }] } });
   await client.append(...memory, "Likes fish", { metadata: { text: "+" } });
+  await client.append(memory[0], "memory-order", { all: {} });
   const { files: copy } = await copyOf(client, "tern");
   const items = copy.json("items.json") as { kind: string; key: string; value: unknown }[];
   expect(items.map(({ kind, key }) => `${kind} ${key}`).sort()).toEqual([

@@ -1,5 +1,7 @@
+import { jsonText } from "../../../client/json-text.js";
 import { quote } from "../../../core/errors.js";
 import { fieldFilters } from "./layout.js";
+import { instantOf } from "./times.js";
 const operators = new Map([
     ["$eq", isEqual],
     ["$ne", (value, operand) => !isEqual(value, operand)],
@@ -20,10 +22,20 @@ const negations = new Map([
 ]);
 const serverFieldsMax = 3;
 export function checkFilter(filter) {
+    checkOperand(filter, "filter");
     for (const [field, condition] of Object.entries(filter))
         for (const [name] of comparisonsOf(condition))
             if (!operators.has(name))
                 throw new TypeError(`the filter on ${quote(field)} has the operator ${quote(name)}: use ${[...operators.keys()].join(", ")}`);
+}
+function checkOperand(operand, path) {
+    if (typeof operand !== "object" || operand === null)
+        return;
+    const members = Object.entries(operand);
+    if (members.length === 0)
+        jsonText(operand, path);
+    for (const [name, member] of members)
+        checkOperand(member, `${path}.${name}`);
 }
 export function matchesFilter(value, filter, rules) {
     return Object.entries(filter).every(([field, condition]) => {
@@ -59,18 +71,35 @@ function comparisonsOf(condition) {
     return hasOperators ? Object.entries(condition) : [["$eq", condition]];
 }
 function orderOf(value, operand, rules) {
-    const [number, bound] = [Number(value), Number(operand)];
-    const byValue = number === bound ? 0 : number - bound;
+    const byValue = signOf(numberOf(value), numberOf(operand));
     if (rules === "in-memory")
         return byValue;
     if (value === null)
         return Number.NaN;
-    const text = operand instanceof Date && typeof value === "string" ? operand.toJSON() : operand;
-    if (typeof text !== "string")
+    if (operand instanceof Date && typeof value === "string")
+        return orderOfTime(value, operand);
+    if (typeof operand !== "string")
         return byValue;
-    if (!Number.isNaN(byValue) && ![value, text].some(isBlank))
+    if (!Number.isNaN(byValue) && ![value, operand].some(isBlank))
         return byValue;
-    return compareCodePoints(typeof value === "string" ? value : JSON.stringify(value), text);
+    return compareCodePoints(typeof value === "string" ? value : JSON.stringify(value), operand);
+}
+function orderOfTime(value, time) {
+    return signOf(instantOf(value) ?? Number.NaN, BigInt(time.getTime()) * 1000000n);
+}
+function signOf(a, b) {
+    if (Number.isNaN(a) || Number.isNaN(b))
+        return Number.NaN;
+    return Number(a > b) - Number(a < b);
+}
+function numberOf(value) {
+    if (typeof value === "bigint")
+        return value;
+    const digits = typeof value === "string" || value instanceof Number ? value.toString() : "";
+    return /^-?\d{16,4300}$/.test(digits) ? BigInt(digits) : Number(value);
+}
+function isNumber(value) {
+    return typeof value === "number" || typeof value === "bigint" || value instanceof Number;
 }
 function isBlank(value) {
     return typeof value === "string" && value.trim() === "";
@@ -86,7 +115,9 @@ function isAmong(value, list) {
 }
 function isEqual(a, b) {
     if (b instanceof Date)
-        return typeof a === "string" && a === b.toJSON();
+        return orderOfTime(a, b) === 0;
+    if (isNumber(a) && isNumber(b))
+        return signOf(numberOf(a), numberOf(b)) === 0;
     if (!isContainer(a) || !isContainer(b))
         return a === b;
     const names = Object.keys(a);
@@ -95,5 +126,5 @@ function isEqual(a, b) {
         names.every((name) => isEqual(a[name], b[name])));
 }
 function isContainer(value) {
-    return typeof value === "object" && value !== null && !(value instanceof Date);
+    return typeof value === "object" && value !== null && !(value instanceof Date || value instanceof Number);
 }

@@ -1,9 +1,11 @@
+import { parseUnrounded } from "../../../client/long-numbers.js";
 import { quote } from "../../../core/errors.js";
+import { unlessThrown } from "../../../core/unless-thrown.js";
 import { readBackwards } from "../../backwards.js";
-import { parseObject } from "../../json.js";
+import { isObject } from "../../json.js";
 import { isExpired } from "./expiry.js";
 import { hasKind, itemKeyOf, itemKinds, stateKinds } from "./layout.js";
-import { createdNsOf } from "./version.js";
+import { createdNsOf, updatedNsOf } from "./times.js";
 export async function newestOf(ledger, context, key, kinds) {
     for await (const entry of readBackwards(ledger, context, { key }, 1))
         if (hasKind(entry, kinds))
@@ -26,8 +28,9 @@ export async function hasItems(ledger, context) {
     return false;
 }
 export async function valueOf(ledger, { context, entry }) {
-    const value = parseObject(await ledger.read(context, entry).text());
-    if (value !== undefined)
+    const json = await ledger.read(context, entry).text();
+    const value = unlessThrown(() => parseUnrounded(json));
+    if (isObject(value))
         return value;
     throw new TypeError(`the item ${quote(itemKeyOf(entry))} of ${quote(context)} is no readable JSON object: put or delete it`);
 }
@@ -37,6 +40,6 @@ export async function itemOf(ledger, namespace, { context, entry }) {
         key: itemKeyOf(entry),
         namespace: [...namespace],
         createdAt: new Date(Number(createdNsOf(entry) / 1000000n)),
-        updatedAt: entry.time,
+        updatedAt: new Date(Number(updatedNsOf(entry) / 1000000n)),
     };
 }

@@ -1,4 +1,3 @@
-import { quote } from "../../../core/errors.js";
 import { firstDefined } from "../../concurrently.js";
 import { hasItems } from "./items.js";
 import { contextOf, namespaceOf } from "./layout.js";
@@ -8,14 +7,9 @@ export async function listNamespaces(ledger, prefix, operation) {
     const path = matchConditions.find(({ matchType }) => matchType === "prefix")?.path ?? [];
     const below = contextOf(prefix, path.includes("*") ? path.slice(0, path.indexOf("*")) : path);
     const found = [];
-    const unanswered = new Set();
-    const onUnanswered = (nodes) => {
-        for (const node of nodes)
-            unanswered.add(node);
-    };
     for (let startAfter = ""; found.length < offset + limit;) {
         const page = [];
-        for await (const info of ledger.list({ prefix: below, startAfter, limit: pageContexts, onUnanswered }))
+        for await (const info of ledger.list({ prefix: below, startAfter, limit: pageContexts }))
             page.push(info.contextId);
         const groups = groupsOf(prefix, page, operation);
         const isLast = page.length < pageContexts;
@@ -34,9 +28,6 @@ export async function listNamespaces(ledger, prefix, operation) {
         if (end > startAfter)
             startAfter = end;
     }
-    if (unanswered.size > 0)
-        // oxlint-disable-next-line no-console -- BaseStore has no way to report an incomplete answer
-        console.warn(`converge-ledger: ${[...unanswered].join(", ")} did not answer, so namespaces below ${quote(below)} that are stored only there are missing`);
     return found.slice(offset);
 }
 function groupsOf(prefix, contexts, { matchConditions = [], maxDepth }) {

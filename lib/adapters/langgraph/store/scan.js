@@ -1,4 +1,3 @@
-import { isSilentNodesGap } from "../../../core/parsed-sentences.js";
 import { firstDefined } from "../../concurrently.js";
 import { pastDeadline } from "./expiry.js";
 import { hasKind, itemKinds, itemNameOf, namespaceOf, newestFirst, stateKinds, } from "./layout.js";
@@ -26,7 +25,7 @@ export async function currentItems(selection, offset = 0, limit = Infinity) {
 }
 async function latest({ ledger, prefix, where }, options) {
     const items = { prefix, among: states, where: { "meta.kind": itemKinds, ...where } };
-    const { entries } = await ledger.latest({ ...items, newestFirst: true, onGap, ...options });
+    const { entries } = await ledger.latest({ ...items, newestFirst: true, ...options });
     return entries.map(({ contextId, entry }) => ({ context: contextId, entry }));
 }
 export async function ifWanted({ storePrefix, passes }, item) {
@@ -35,10 +34,4 @@ export async function ifWanted({ storePrefix, passes }, item) {
 }
 function distinctItems(items) {
     return [...new Map(items.map((item) => [itemNameOf(item), item])).values()].sort(newestFirst);
-}
-function onGap(gap) {
-    if (!isSilentNodesGap(gap))
-        throw new Error(`the search would miss items (${gap}): tell the operator`);
-    // oxlint-disable-next-line no-console -- BaseStore has no way to report an incomplete answer
-    console.warn(`converge-ledger: a search of the store may have missed items: ${gap}`);
 }

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { BaseStore, type IndexConfig, type Operation, type OperationResults, type PutOperation } from "@langchain/langgraph-checkpoint";
+import { BaseStore, type IndexConfig, type Operation, type OperationResults, type PutOperation, type SearchItem } from "@langchain/langgraph-checkpoint";
 import { type AdapterOptions } from "../../connect.js";
 import type { FilterRules } from "./filter.js";
 export type LedgerStoreOptions = AdapterOptions & {
-    /** As for `InMemoryStore`. Without `embeddings`, a query finds the words of `fields`. */
+    /** As for `InMemoryStore`. Without `embeddings`, a query ranks by the words of `fields`. */
     readonly index?: Partial<IndexConfig>;
     /** The name under which vectors are stored: `langgraph` unless set. Only vectors of the same name are compared. */
     readonly vectorModel?: string;
@@ -34,6 +34,8 @@ type Put = PutOperation & {
         readonly ttl?: number;
     };
 };
+type SearchOptions = Parameters<BaseStore["search"]>[1];
+type ListOptions = Parameters<BaseStore["listNamespaces"]>[0];
 export declare class LedgerStore extends BaseStore {
     #private;
     constructor(options: LedgerStoreOptions);
@@ -44,6 +46,8 @@ export declare class LedgerStore extends BaseStore {
     /** Erases the expired items with all their versions, and returns their number. With the option `erase` false, it is 0. */
     sweepExpiredItems(): Promise<number>;
     put(namespace: string[], key: string, value: NonNullable<Put["value"]>, index?: Put["index"], options?: Put["options"]): Promise<void>;
+    search(namespacePrefix: string[], options?: SearchOptions): Promise<SearchItem[]>;
+    listNamespaces(options?: ListOptions): Promise<string[][]>;
     /** Returns the id of the context that has a namespace's items. */
     contextOf(namespace: readonly string[]): string;
     /** As in LangGraph's own stores, reads see the state before the batch, and the last put of an item counts. */

@@ -14,7 +14,7 @@ import { isExpired, refresh } from "./expiry.js";
 import { currentItem, itemOf } from "./items.js";
 import { contextOf, entryKeyOf } from "./layout.js";
 import { listNamespaces } from "./namespaces.js";
-import { rankingByWords, searchItems } from "./search.js";
+import { searchItems } from "./search.js";
 import { sweep } from "./sweep.js";
 import { hasDirection, Version } from "./version.js";
 const optionRules = {
@@ -32,6 +32,14 @@ const ttlRules = {
     sweepIntervalMinutes: true,
 };
 const putRules = { ttl: true };
+const searchRules = { filter: true, query: true, limit: true, offset: true };
+const listRules = {
+    prefix: true,
+    suffix: true,
+    maxDepth: true,
+    limit: true,
+    offset: true,
+};
 const delayMsMax = 2 ** 31 - 1;
 export class LedgerStore extends BaseStore {
     #ledger;
@@ -104,6 +112,14 @@ export class LedgerStore extends BaseStore {
         };
         await this.batch([put]);
     }
+    async search(namespacePrefix, options) {
+        checkOptions("LedgerStore.search", options, searchRules);
+        return await super.search(namespacePrefix, options);
+    }
+    async listNamespaces(options) {
+        checkOptions("LedgerStore.listNamespaces", options, listRules);
+        return await super.listNamespaces(options);
+    }
     contextOf(namespace) {
         return contextOf(this.#prefix, namespace);
     }
@@ -158,13 +174,13 @@ export class LedgerStore extends BaseStore {
             indexWaitMs: this.#indexWaitMs,
             refreshes: this.#ttl.refreshOnRead ?? false,
         };
-        return await searchItems(scope, query ? await this.#rankingOf(query) : {}, offset, limit);
+        return await searchItems(scope, query ? await this.#rankingOf(query) : undefined, offset, limit);
     }
     async #rankingOf(query) {
         if (this.#embeddings === undefined)
-            return rankingByWords(query);
+            return { text: query };
         const vector = await this.#embeddings.embedQuery(query);
-        return hasDirection(vector) ? { vector, vectorModel: this.#vectorModel } : {};
+        return hasDirection(vector) ? { vector, vectorModel: this.#vectorModel } : undefined;
     }
     async #embed(allTexts) {
         const model = this.#vectorModel;

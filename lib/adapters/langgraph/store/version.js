@@ -1,8 +1,11 @@
 import { vectorMetadata } from "../../../client/index.js";
+import { jsonText } from "../../../client/json-text.js";
+import { parseUnrounded } from "../../../client/long-numbers.js";
 import { quote } from "../../../core/errors.js";
 import { ttlMetadata } from "./expiry.js";
 import { entryKeyOf, fieldMetadata, keyMetadata, kinds } from "./layout.js";
 import { textsAt } from "./paths.js";
+import { createdNsOf } from "./times.js";
 const pieceLength = 500_000;
 const pieceOverlap = 1000;
 const jsonType = { "content-type": "application/json" };
@@ -18,7 +21,7 @@ export class Version {
         this.#key = key;
         this.#ttl = ttl;
         this.#json = jsonOf(key, value);
-        const stored = JSON.parse(this.#json);
+        const stored = parseUnrounded(this.#json);
         const paths = index === false ? [] : (index ?? defaultPaths);
         this.#fields = fieldMetadata(stored);
         this.#isIndexedWhole = paths.length === 1 && paths[0] === "$" && this.#json.length <= pieceLength;
@@ -48,25 +51,14 @@ export class Version {
         return [...texts, { key, payload: this.#json, metadata }];
     }
 }
-export function createdNsOf({ metadata, appendedAtNs }) {
-    const { created = "" } = metadata;
-    return /^\d{1,19}$/.test(created) ? BigInt(created) : appendedAtNs;
-}
 export function hasDirection(vector) {
     return vector?.some((part) => part !== 0) ?? false;
 }
 function jsonOf(key, value) {
-    const subject = `the value of ${quote(key)}`;
-    let json;
-    try {
-        json = JSON.stringify(value);
-    }
-    catch (cause) {
-        throw new TypeError(`${subject} is no JSON (${String(cause)}): convert it first`, { cause });
-    }
-    if (json?.startsWith("{") && !(value instanceof Map || value instanceof Set || value instanceof Promise))
+    const json = jsonText(value, `the item ${quote(key)}: value`);
+    if (json.startsWith("{"))
         return json;
-    throw new TypeError(`${subject} is no JSON object: give one, such as { text: "…" }`);
+    throw new TypeError(`the value of ${quote(key)} is no JSON object: give one, such as { text: "…" }`);
 }
 function piecesOf(text) {
     return Array.from({ length: Math.ceil(text.length / pieceLength) }, (_, at) => text.slice(at * pieceLength, (at + 1) * pieceLength + pieceOverlap));

@@ -47,6 +47,21 @@ class Confirmations:
             raise erasure_pending(f"the erasure is recorded, but not confirmed for {', '.join(self._missing)}", remedy)
 
 
+async def erase_values(ledger: AsyncLedger, context: str, sequences: Iterable[int], reason: str) -> list[Erasure]:
+    """Erases the values at these sequences, with few calls for adjacent ones."""
+    ranges: list[range] = []
+    for sequence in sorted(sequences):
+        start = ranges.pop().start if ranges and ranges[-1].stop == sequence else sequence
+        ranges.append(range(start, sequence + 1))
+    erasures: list[Erasure] = []
+    for each in ranges:
+        # The parts of a large value come before it, so only the first of a range can have any.
+        erasures += await ledger.erase_value(context, each.start, reason=reason)
+        if rest := each[1:]:
+            erasures.append(await ledger.erase(context, rest, reason=reason))
+    return erasures
+
+
 async def erase_contexts(ledger: AsyncLedger, contexts: Iterable[str], reason: str) -> None:
     """Erases whole contexts in order; one that does not exist is fine.
 

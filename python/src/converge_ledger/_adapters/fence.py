@@ -9,7 +9,7 @@ from collections.abc import Iterable, Sequence
 from time import monotonic
 
 from .. import AsyncLedger, Entry, Receipt
-from .erase import ERASURE_KEY, Confirmations, erased_range_of, is_erasure_record
+from .erase import ERASURE_KEY, Confirmations, erase_values, erased_range_of, is_erasure_record
 
 PRUNE_REASON = "thread pruned"
 """The reason in the erasure records of `prune` in LangGraph's saver."""
@@ -84,16 +84,8 @@ class Fence:
 
 async def erase_late_writes(ledger: AsyncLedger, context: str, sequences: Iterable[int]) -> None:
     """Erases the values at these sequences. Raises if a node has not confirmed that."""
-    ranges: list[range] = []
-    for sequence in sorted(sequences):
-        start = ranges.pop().start if ranges and ranges[-1].stop == sequence else sequence
-        ranges.append(range(start, sequence + 1))
     confirmations = Confirmations()
-    for each in ranges:
-        # The parts of a large value come before it, so only the first of a range can have any.
-        confirmations.add(context, *await ledger.erase_value(context, each.start, reason=LATE_WRITE_REASON))
-        if rest := each[1:]:
-            confirmations.add(context, await ledger.erase(context, rest, reason=LATE_WRITE_REASON))
+    confirmations.add(context, *await erase_values(ledger, context, sequences, LATE_WRITE_REASON))
     confirmations.require_all()
 
 

@@ -58,7 +58,7 @@ def checked_call[**P, T](function: Callable[P, T]) -> Callable[P, T]:
     def checked(*arguments: P.args, **options: P.kwargs) -> T:
         for name, value in options.items():
             if name not in names:
-                raise TypeError(f"{call}() got an unexpected keyword argument {name!r}; {_advice(name, names)}")
+                raise TypeError(f"{call}() got an unexpected keyword argument {name!r}; {advice_on(name, names)}")
             _check_value(name, value, defaults)
         return function(*arguments, **options)
 
@@ -93,7 +93,7 @@ def _check_value(name: str, value: object, defaults: Mapping[str, Any]) -> None:
         raise TypeError(f"{name} is of type {type(value).__name__}: give a function")
 
 
-def _advice(given: str, names: Collection[str]) -> str:
+def advice_on(given: str, names: Collection[str]) -> str:
     likely = likely_option(given, names)
     return f"did you mean {likely}?" if likely else f"it takes {', '.join(sorted(names)) or 'none'}"
 

@@ -116,6 +116,16 @@ class SessionLog(StateLog):
                 return created["user_id"], created["id"]
         return None
 
+    async def has_had_more_than(self, position: Position) -> bool:
+        """Tells if a link follows, or a deleted session had the same id."""
+        if (await self.extent()).floor:
+            return True
+        async with aclosing(self.ledger.get(self.context, after=position.sequence)) as entries:
+            async for entry in entries:
+                if is_link(entry, Extent()):
+                    return True
+        return False
+
     async def link(self, follows: Position, key: str, payload: bytes) -> Position:
         """Appends a link, or finds it stored by an earlier attempt."""
         while True:

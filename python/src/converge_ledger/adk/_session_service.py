@@ -22,6 +22,7 @@ from .._adapters.names import id_of
 from .._client.options import checked_call
 from ._events import CREATED, Change, change_in, encode_created, encode_events, events_in
 from ._layout import DELETION_REASON, Layout
+from ._revision import Revision, revision_of, set_revision
 from ._session_log import ConflictError, ErasedError, Head, Position, SessionLog
 from ._shared_state import SharedState
 from ._state_log import SNAPSHOT_BYTES, SNAPSHOT_INTERVAL, Extent, best_effort
@@ -57,7 +58,7 @@ class LedgerSessionService(BaseSessionService):
         change = change_in(CREATED, payload)
         await self._share(session, position, change)
         session.state = change.session
-        _set_position(session, log, position, SNAPSHOT_BYTES - len(payload))
+        set_revision(session, log.context, Revision(position, SNAPSHOT_BYTES - len(payload)))
         await self._add_shared_state(app_name, [session])
         return session
 
@@ -68,9 +69,11 @@ class LedgerSessionService(BaseSessionService):
         stored = await log.read()
         if stored.head is None:
             return None
-        session = _session_at(stored.head, stored.allowance, log, app_name, user_id, session_id.strip())
-        await self._repair(session, stored.head)
         config = config or GetSessionConfig()
+        has_all_events = config.num_recent_events is None and config.after_timestamp is None
+        session = _session_at(stored.head, app_name, user_id, session_id.strip())
+        set_revision(session, log.context, Revision(stored.head.position, stored.allowance, has_all_events))
+        await self._repair(session, stored.head)
         session.events = await log.events(stored, config.num_recent_events, config.after_timestamp)
         await self._add_shared_state(app_name, [session])
         return session
@@ -84,9 +87,13 @@ class LedgerSessionService(BaseSessionService):
             stored = await log.read(Extent.of(info))
             if stored.head is None:
                 return None
-            user, session = map(id_of, names)
-            ids = await log.ids(stored.extent) if user is None or session is None else (user, session)
-            return None if ids is None else _session_at(stored.head, stored.allowance, log, app_name, *ids)
+            user, name = map(id_of, names)
+            ids = await log.ids(stored.extent) if user is None or name is None else (user, name)
+            if ids is None:
+                return None
+            session = _session_at(stored.head, app_name, *ids)
+            set_revision(session, log.context, Revision(stored.head.position, stored.allowance, has_all_events=False))
+            return session
 
         contexts = [info async for info in self._ledger.list(prefix=self._layout.sessions(app_name, user_id))]
         sessions = [session for session in await concurrently(contexts, read) if session is not None]
@@ -121,7 +128,8 @@ class LedgerSessionService(BaseSessionService):
             key, payload = encode_events(events)
             if await _is_repeated(log, session, key, payload, events[0].id):
                 return
-            follows, allowance = _position_of(session, log) or await self._find_position(session, log)
+            revision = revision_of(session, log.context) or await self._find_revision(session, log)
+            follows, allowance, has_all_events = revision
             try:
                 position = await log.link(follows, key, payload)
             except ConflictError:
@@ -133,12 +141,12 @@ class LedgerSessionService(BaseSessionService):
                 await super().append_event(session, event)
             session.last_update_time = events[-1].timestamp
             allowance -= len(payload)
-            _set_position(session, log, position, allowance)
+            set_revision(session, log.context, Revision(position, allowance, has_all_events))
             if allowance < 0 or position.sequence // SNAPSHOT_INTERVAL > follows.sequence // SNAPSHOT_INTERVAL:
                 with best_effort(f"store a snapshot of {log.context}"):
-                    _set_position(session, log, position, await log.compact(position))
+                    set_revision(session, log.context, Revision(position, await log.compact(position), has_all_events))
 
-    async def _find_position(self, session: Session, log: SessionLog) -> tuple[Position, int]:
+    async def _find_revision(self, session: Session, log: SessionLog) -> Revision:
         """Checks a Session object that this service did not return, such as one that was rebuilt from JSON."""
         stored = await log.read()
         if stored.head is None:
@@ -148,7 +156,7 @@ class LedgerSessionService(BaseSessionService):
             if [event.id for event in newest] != [event.id for event in session.events[-1:]]:
                 raise _stale(session)
         await self._repair(session, stored.head)
-        return stored.head.position, stored.allowance
+        return Revision(stored.head.position, stored.allowance)
 
     async def _share(self, session: Session, position: Position, change: Change) -> None:
         """Copies the app and user values of a link to their contexts. No link follows before this has ended."""
@@ -206,27 +214,10 @@ async def _is_repeated(log: SessionLog, session: Session, key: str, payload: byt
     return all(event in stored for event in events_in(key, payload))
 
 
-def _session_at(head: Head, allowance: int, log: SessionLog, app_name: str, user_id: str, session_id: str) -> Session:
-    session = Session(
+def _session_at(head: Head, app_name: str, user_id: str, session_id: str) -> Session:
+    return Session(
         app_name=app_name, user_id=user_id, id=session_id, state=head.state, last_update_time=head.update_time
     )
-    _set_position(session, log, head.position, allowance)
-    return session
-
-
-def _set_position(session: Session, log: SessionLog, position: Position, allowance: int) -> None:
-    # ADK keeps this attribute for the revision of a store, and its BufferedSessionService passes it on.
-    session._storage_update_marker = f"{log.context}@{allowance}@{position.sequence}:{position.content_hash}"
-
-
-def _position_of(session: Session, log: SessionLog) -> tuple[Position, int] | None:
-    """Returns the session's newest link, and the bytes of further links after which a snapshot is due."""
-    start, _, position = (getattr(session, "_storage_update_marker", None) or "").rpartition("@")
-    context, _, allowance = start.rpartition("@")
-    if context != log.context:
-        return None
-    sequence, _, content_hash = position.partition(":")
-    return Position(int(sequence), content_hash), int(allowance)
 
 
 def _stale(session: Session) -> StaleSessionError:

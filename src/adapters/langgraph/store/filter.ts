@@ -5,8 +5,10 @@
  */
 
 import type { SelectionOptions } from "../../../client/index.ts";
+import { jsonText } from "../../../client/json-text.ts";
 import { quote } from "../../../core/errors.ts";
 import { fieldFilters } from "./layout.ts";
+import { instantOf } from "./times.ts";
 
 export type Filter = Readonly<Record<string, unknown>>;
 
@@ -36,14 +38,23 @@ const negations = new Map([
 /** With up to four filters each, so many fields stay within the server's limit. */
 const serverFieldsMax = 3;
 
-/** Throws a TypeError for an unknown operator, which would match nothing. */
+/** Throws a TypeError for an unknown operator, and for an operand such as a `Set`, which would match nothing or everything. */
 export function checkFilter(filter: Filter): void {
+  checkOperand(filter, "filter");
   for (const [field, condition] of Object.entries(filter))
     for (const [name] of comparisonsOf(condition))
       if (!operators.has(name))
         throw new TypeError(
           `the filter on ${quote(field)} has the operator ${quote(name)}: use ${[...operators.keys()].join(", ")}`,
         );
+}
+
+/** Unlike a value, it may be a bigint, infinite or undefined. */
+function checkOperand(operand: unknown, path: string): void {
+  if (typeof operand !== "object" || operand === null) return;
+  const members = Object.entries(operand);
+  if (members.length === 0) jsonText(operand, path);
+  for (const [name, member] of members) checkOperand(member, `${path}.${name}`);
 }
 
 export function matchesFilter(value: Filter, filter: Filter, rules: FilterRules): boolean {
@@ -89,14 +100,34 @@ function comparisonsOf(condition: unknown): [operator: string, operand: unknown]
 
 /** Returns the sign of the value minus the operand, or NaN if they have no order. Two numbers compare by value, also as texts. */
 function orderOf(value: unknown, operand: unknown, rules: FilterRules): number {
-  const [number, bound] = [Number(value), Number(operand)];
-  const byValue = number === bound ? 0 : number - bound;
+  const byValue = signOf(numberOf(value), numberOf(operand));
   if (rules === "in-memory") return byValue;
   if (value === null) return Number.NaN;
-  const text = operand instanceof Date && typeof value === "string" ? operand.toJSON() : operand;
-  if (typeof text !== "string") return byValue;
-  if (!Number.isNaN(byValue) && ![value, text].some(isBlank)) return byValue;
-  return compareCodePoints(typeof value === "string" ? value : JSON.stringify(value), text);
+  if (operand instanceof Date && typeof value === "string") return orderOfTime(value, operand);
+  if (typeof operand !== "string") return byValue;
+  if (!Number.isNaN(byValue) && ![value, operand].some(isBlank)) return byValue;
+  return compareCodePoints(typeof value === "string" ? value : JSON.stringify(value), operand);
+}
+
+function orderOfTime(value: unknown, time: Date): number {
+  return signOf(instantOf(value) ?? Number.NaN, BigInt(time.getTime()) * 1_000_000n);
+}
+
+function signOf(a: number | bigint, b: number | bigint): number {
+  if (Number.isNaN(a) || Number.isNaN(b)) return Number.NaN;
+  return Number(a > b) - Number(a < b);
+}
+
+/** Whole numbers stay exact. */
+function numberOf(value: unknown): number | bigint {
+  if (typeof value === "bigint") return value;
+  const digits = typeof value === "string" || value instanceof Number ? value.toString() : "";
+  return /^-?\d{16,4300}$/.test(digits) ? BigInt(digits) : Number(value);
+}
+
+/** A number that a double cannot hold is read as a `Number` object. */
+function isNumber(value: unknown): boolean {
+  return typeof value === "number" || typeof value === "bigint" || value instanceof Number;
 }
 
 /** `Number` takes these for 0. */
@@ -115,7 +146,8 @@ function isAmong(value: unknown, list: unknown): boolean {
 }
 
 function isEqual(a: unknown, b: unknown): boolean {
-  if (b instanceof Date) return typeof a === "string" && a === b.toJSON();
+  if (b instanceof Date) return orderOfTime(a, b) === 0;
+  if (isNumber(a) && isNumber(b)) return signOf(numberOf(a), numberOf(b)) === 0;
   if (!isContainer(a) || !isContainer(b)) return a === b;
   const names = Object.keys(a);
   return (
@@ -126,5 +158,5 @@ function isEqual(a: unknown, b: unknown): boolean {
 }
 
 function isContainer(value: unknown): value is Filter {
-  return typeof value === "object" && value !== null && !(value instanceof Date);
+  return typeof value === "object" && value !== null && !(value instanceof Date || value instanceof Number);
 }

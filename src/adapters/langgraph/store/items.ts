@@ -6,12 +6,14 @@
 
 import type { Item } from "@langchain/langgraph-checkpoint";
 import type { LedgerClient, LedgerEntry } from "../../../client/index.ts";
+import { parseUnrounded } from "../../../client/long-numbers.ts";
 import { quote } from "../../../core/errors.ts";
+import { unlessThrown } from "../../../core/unless-thrown.ts";
 import { readBackwards } from "../../backwards.ts";
-import { parseObject } from "../../json.ts";
+import { isObject } from "../../json.ts";
 import { isExpired } from "./expiry.ts";
 import { hasKind, itemKeyOf, itemKinds, type Located, stateKinds } from "./layout.ts";
-import { createdNsOf } from "./version.ts";
+import { createdNsOf, updatedNsOf } from "./times.ts";
 
 export async function newestOf(
   ledger: LedgerClient,
@@ -45,8 +47,9 @@ export async function hasItems(ledger: LedgerClient, context: string): Promise<b
 }
 
 export async function valueOf(ledger: LedgerClient, { context, entry }: Located): Promise<Item["value"]> {
-  const value = parseObject(await ledger.read(context, entry).text());
-  if (value !== undefined) return value;
+  const json = await ledger.read(context, entry).text();
+  const value = unlessThrown(() => parseUnrounded(json));
+  if (isObject(value)) return value;
   throw new TypeError(
     `the item ${quote(itemKeyOf(entry))} of ${quote(context)} is no readable JSON object: put or delete it`,
   );
@@ -62,6 +65,6 @@ export async function itemOf(
     key: itemKeyOf(entry),
     namespace: [...namespace],
     createdAt: new Date(Number(createdNsOf(entry) / 1_000_000n)),
-    updatedAt: entry.time,
+    updatedAt: new Date(Number(updatedNsOf(entry) / 1_000_000n)),
   };
 }

@@ -6,7 +6,6 @@
 
 import type { ListNamespacesOperation, MatchCondition } from "@langchain/langgraph-checkpoint";
 import type { LedgerClient } from "../../../client/index.ts";
-import { quote } from "../../../core/errors.ts";
 import { firstDefined } from "../../concurrently.ts";
 import { hasItems } from "./items.ts";
 import { contextOf, namespaceOf } from "./layout.ts";
@@ -30,13 +29,9 @@ export async function listNamespaces(
   const path = matchConditions.find(({ matchType }) => matchType === "prefix")?.path ?? [];
   const below = contextOf(prefix, path.includes("*") ? path.slice(0, path.indexOf("*")) : path);
   const found: string[][] = [];
-  const unanswered = new Set<string>();
-  const onUnanswered = (nodes: readonly string[]): void => {
-    for (const node of nodes) unanswered.add(node);
-  };
   for (let startAfter = ""; found.length < offset + limit;) {
     const page: string[] = [];
-    for await (const info of ledger.list({ prefix: below, startAfter, limit: pageContexts, onUnanswered }))
+    for await (const info of ledger.list({ prefix: below, startAfter, limit: pageContexts }))
       page.push(info.contextId);
     const groups = groupsOf(prefix, page, operation);
     const isLast = page.length < pageContexts;
@@ -51,11 +46,6 @@ export async function listNamespaces(
     const end = `${contextOf(prefix, last).slice(0, -1)}0`;
     if (end > startAfter) startAfter = end;
   }
-  if (unanswered.size > 0)
-    // oxlint-disable-next-line no-console -- BaseStore has no way to report an incomplete answer
-    console.warn(
-      `converge-ledger: ${[...unanswered].join(", ")} did not answer, so namespaces below ${quote(below)} that are stored only there are missing`,
-    );
   return found.slice(offset);
 }
 

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { isSilentNodesGap } from "../../../core/parsed-sentences.ts";
 import type { LatestOptions, LedgerClient } from "../../../client/index.ts";
 import { firstDefined } from "../../concurrently.ts";
 import { pastDeadline } from "./expiry.ts";
@@ -63,7 +62,7 @@ export async function currentItems(
 
 async function latest({ ledger, prefix, where }: ItemSelection, options: LatestOptions): Promise<Located[]> {
   const items = { prefix, among: states, where: { "meta.kind": itemKinds, ...where } };
-  const { entries } = await ledger.latest({ ...items, newestFirst: true, onGap, ...options });
+  const { entries } = await ledger.latest({ ...items, newestFirst: true, ...options });
   return entries.map(({ contextId, entry }) => ({ context: contextId, entry }));
 }
 
@@ -78,11 +77,4 @@ export async function ifWanted(
 /** Returns the newest first. Of two versions of an item, the later one in the list counts. */
 function distinctItems(items: readonly Located[]): Located[] {
   return [...new Map(items.map((item) => [itemNameOf(item), item])).values()].sort(newestFirst);
-}
-
-/** Other nodes have copies of a silent node's contexts. A damaged entry may be an item's update or deletion. */
-function onGap(gap: string): void {
-  if (!isSilentNodesGap(gap)) throw new Error(`the search would miss items (${gap}): tell the operator`);
-  // oxlint-disable-next-line no-console -- BaseStore has no way to report an incomplete answer
-  console.warn(`converge-ledger: a search of the store may have missed items: ${gap}`);
 }

@@ -1,42 +1,19 @@
 /**
- * One search of a store. For a query or a filter on strings, the index names candidates, and each is checked against the current version
- * of its item. Otherwise, or if the index is incomplete, most candidates fail or their order is in doubt, the items are read. So an
- * answer is never short.
+ * One search of a store: the items that match its query, the best first, then all others, the newest first.
  *
  * @module
  */
 
 import type { SearchItem } from "@langchain/langgraph-checkpoint";
-import {
-  type LedgerEntry,
-  readFailure,
-  type SearchHit,
-  type SearchOptions,
-  type SearchResult,
-} from "../../../client/index.ts";
-import { quote } from "../../../core/errors.ts";
-import { pause } from "../../../client/pause.ts";
-import { limits } from "../../../core/limits.ts";
 import { inLanes } from "../../../system/in-lanes.ts";
 import { callsMax } from "../../concurrently.ts";
 import { isExpired, refresh } from "./expiry.ts";
 import { type Filter, type FilterRules, matchesFilter, requiredStrings, serverFilters } from "./filter.ts";
-import { currentItem, itemOf, valueOf } from "./items.ts";
-import {
-  bestFirst,
-  fieldFilters,
-  itemNameOf,
-  kinds,
-  type Located,
-  millisecondOf,
-  namespaceOf,
-  newestFirst,
-  stateKinds,
-} from "./layout.ts";
-import { areFewer, currentItems, ifWanted, type ItemSelection } from "./scan.ts";
-
-/** Words, a vector, or neither for the newest first. */
-export type Ranking = Pick<SearchOptions, "text" | "vector" | "vectorModel">;
+import { ItemIndex, type Ranking } from "./item-index.ts";
+import { itemOf, valueOf } from "./items.ts";
+import { bestFirst, fieldFilters, itemNameOf, type Located, namespaceOf, newestFirst } from "./layout.ts";
+import type { ItemSelection } from "./scan.ts";
+import { wordScores } from "./word-scores.ts";
 
 export interface SearchScope extends Omit<ItemSelection, "where" | "passes"> {
   readonly filter: Filter;
@@ -45,34 +22,24 @@ export interface SearchScope extends Omit<ItemSelection, "where" | "passes"> {
   readonly refreshes: boolean;
 }
 
-type Where = Record<string, readonly string[]>;
-
-/** After so many failed candidates, reading the items is quicker than further pages. */
-const rejectedMax = 300;
-/** For more hits, reading the items is quicker than pages of the index. */
-const indexHitsMax = 1000;
-const repeatsMax = 4;
-const indexPollMs = 500;
-const filterValuesMax = 64;
-const queryWordsMax = 64;
-const rankedKinds = [kinds.indexedItem, kinds.text];
-
-/** Ranks by the first 64 different words, without the quotation marks that would make a phrase required. `*` is like no query. */
-export function rankingByWords(query: string): Ranking {
-  const words = new Set(query.toWellFormed().split(/[\s"“”„‟＂«»「」]+/));
-  words.delete("");
-  const text = [...words].slice(0, queryWordsMax).join(" ");
-  return /^[* ]+$/.test(text) ? {} : { text };
-}
-
 export async function searchItems(
   scope: SearchScope,
-  ranking: Ranking,
+  ranking: Ranking | undefined,
   offset: number,
   limit: number,
 ): Promise<SearchItem[]> {
-  if (limit === 0 || ranking.text === "") return [];
-  const page = await new Search(scope, ranking).page(offset, limit);
+  if (limit === 0 || offset === Infinity) return [];
+  const index = new ItemIndex(
+    selectionOf(scope),
+    fieldFilters(requiredStrings(scope.filter)),
+    scope.indexWaitMs,
+  );
+  const matches = ranking === undefined ? [] : await best(index, ranking, offset + limit);
+  let page = matches.slice(offset, offset + limit);
+  if (page.length < limit)
+    page = page.concat(
+      await others(index, matches, Math.max(0, offset - matches.length), limit - page.length),
+    );
   if (scope.refreshes) await refresh(scope.ledger, page);
   return await inLanes(page, callsMax, async (match) => ({
     ...(await itemOf(scope.ledger, namespaceOf(scope.storePrefix, match.context) ?? [], match)),
@@ -80,168 +47,37 @@ export async function searchItems(
   }));
 }
 
-class Search {
-  readonly #scope: SearchScope;
-  readonly #selection: ItemSelection;
-  readonly #isRanked: boolean;
-  readonly #fields: Where;
-  #ranking: Ranking;
-
-  constructor(scope: SearchScope, ranking: Ranking) {
-    this.#scope = scope;
-    const where = Object.keys(scope.filter).length === 0 ? undefined : serverFilters(scope.filter);
-    this.#selection = { ...scope, where, passes: (item) => this.#passes(item) };
-    this.#ranking = ranking;
-    this.#isRanked = ranking.text !== undefined || ranking.vector !== undefined;
-    this.#fields = fieldFilters(requiredStrings(scope.filter));
-  }
-
-  async page(offset: number, limit: number): Promise<Located[]> {
-    const wanted = offset + limit;
-    if (!this.#isRanked) {
-      const newest = Object.keys(this.#fields).length > 0 ? await this.#newestFromIndex(wanted) : undefined;
-      return newest?.slice(offset, wanted) ?? (await currentItems(this.#selection, offset, limit));
-    }
-    let matches = await this.#fromIndex(wanted);
-    matches ??= await this.#scored(await currentItems(this.#selection), wanted);
-    matches.sort(bestFirst);
-    if (this.#ranking.vector !== undefined && matches.length < wanted) {
-      // As in InMemoryStore, items without a vector follow.
-      const scored = new Set(matches.map(itemNameOf));
-      const newest = await new Search(this.#scope, {}).page(0, wanted);
-      matches = matches.concat(newest.filter((match) => !scored.has(itemNameOf(match))));
-    }
-    return matches.slice(offset, wanted);
-  }
-
-  /** Returns undefined if the page may end within a millisecond: there the index is not in the order of time. */
-  async #newestFromIndex(wanted: number): Promise<Located[] | undefined> {
-    const matches = (await this.#fromIndex(wanted + 1))?.sort(newestFirst);
-    if (matches === undefined || matches.length <= wanted) return matches;
-    const milliseconds = matches.map(millisecondOf);
-    return milliseconds[wanted - 1] === milliseconds.at(-1) ? undefined : matches;
-  }
-
-  /** Returns undefined if the index does not lead to the answer. */
-  async #fromIndex(wanted: number): Promise<Located[] | undefined> {
-    if (wanted > indexHitsMax) return undefined;
-    const where = { "meta.kind": this.#isRanked ? rankedKinds : stateKinds, ...this.#fields };
-    const states = new Map<string, Promise<LedgerEntry | undefined>>();
-    const matches = new Map<string, Located>();
-    const updated = new Map<string, Located>();
-    let checked = 0;
-    let mayBeFew = true;
-    for await (const { hits, complete } of pages(wanted, (limit, token) => this.#page(where, limit, token))) {
-      if (!complete) return undefined;
-      for (const match of await inLanes(hits, callsMax, (hit) => this.#check(hit, states))) {
-        const kept = this.#isRanked && match?.score === undefined ? updated : matches;
-        if (match !== undefined && !kept.has(itemNameOf(match))) kept.set(itemNameOf(match), match);
-      }
-      if (matches.size >= wanted) break;
-      checked += hits.length;
-      if (checked - matches.size > rejectedMax + matches.size) return undefined;
-      if (!mayBeFew || checked < 2 * states.size + repeatsMax) continue;
-      // The hits are mostly versions of the same items, which may be all that there are.
-      mayBeFew = false;
-      if (await areFewer(this.#selection, filterValuesMax)) return undefined;
-    }
-    // An update during the search must not hide an item of which both versions match.
-    const unscored = [...updated.values()].filter((item) => !matches.has(itemNameOf(item)));
-    return [...matches.values(), ...(await this.#scored(unscored, wanted))];
-  }
-
-  /** Returns the current item of a hit if it passes the filter, with the score if the hit belongs to that version. */
-  async #check(
-    hit: SearchHit,
-    states: Map<string, Promise<LedgerEntry | undefined>>,
-  ): Promise<Located | undefined> {
-    const { ledger } = this.#scope;
-    const { context } = hit;
-    const name = itemNameOf(hit);
-    if (!states.has(name)) states.set(name, currentItem(ledger, context, hit.entry.key));
-    const entry = await states.get(name);
-    if (entry === undefined || !(await ifWanted(this.#selection, { context, entry }))) return undefined;
-    const isScored =
-      this.#isRanked &&
-      (hit.entry.sequence === entry.sequence || (await this.#versionOf(hit)) === entry.metadata["version"]);
-    return { context, entry, ...(isScored && { score: hit.score }) };
-  }
-
-  async #versionOf({ context, entry, shortened }: SearchHit): Promise<string | undefined> {
-    if (!shortened) return entry.metadata["version"];
-    const [whole] = await this.#scope.ledger.last(context, { before: entry.sequence + 1n, limit: 1 });
-    return whole?.metadata["version"];
-  }
-
-  async #passes(item: Located): Promise<boolean> {
-    const { ledger, filter, filterRules } = this.#scope;
-    if (await isExpired(ledger, item)) return false;
-    return (
-      Object.keys(filter).length === 0 || matchesFilter(await valueOf(ledger, item), filter, filterRules)
-    );
-  }
-
-  /** Asks the index for exactly these versions. A filter changes no score, so the scores of all questions can be compared. */
-  async #scored(items: readonly Located[], wanted: number): Promise<Located[]> {
-    const groups = Array.from({ length: Math.ceil(items.length / filterValuesMax) }, (_, at) =>
-      items.slice(at * filterValuesMax, (at + 1) * filterValuesMax),
-    );
-    const matches: Located[] = [];
-    for (const group of groups) {
-      const waiting = new Map(group.map((item) => [itemNameOf(item), item]));
-      const versions = group.map(({ entry }) => entry.metadata["version"] ?? "");
-      const where = { "meta.kind": rankedKinds, "meta.version": versions };
-      for await (const { hits } of pages(wanted, (limit, token) => this.#completePage(where, limit, token))) {
-        for (const hit of hits) {
-          const item = waiting.get(itemNameOf(hit));
-          if (item !== undefined) matches.push({ ...item, score: hit.score });
-          waiting.delete(itemNameOf(hit));
-        }
-        if (waiting.size === 0 || group.length - waiting.size >= wanted) break;
-      }
-    }
-    return matches;
-  }
-
-  /** Waits for an index that lags, as it does after many puts. */
-  async #completePage(where: Where, limit: number, pageToken: string): Promise<SearchResult> {
-    const { prefix, indexWaitMs } = this.#scope;
-    const endMs = performance.now() + indexWaitMs;
-    for (;;) {
-      const page = await this.#page(where, limit, pageToken);
-      if (page.complete) return page;
-      if (performance.now() >= endMs)
-        throw new Error(
-          `the search below ${quote(prefix)} would miss items (${page.gaps.join("; ")}): try again later, or check the server's --index`,
-        );
-      await pause(indexPollMs, undefined);
-    }
-  }
-
-  /** A query is often a whole message. One that the server finds too long is halved. */
-  async #page(where: Where, limit: number, pageToken: string): Promise<SearchResult> {
-    const { ledger, prefix } = this.#scope;
-    const { text = "", vector } = this.#ranking;
-    try {
-      const meaning = vector !== undefined;
-      return await ledger.search({ ...this.#ranking, prefix, where, near: false, meaning, limit, pageToken });
-    } catch (error) {
-      const { reason, field } = readFailure(error);
-      if (reason !== "PARAMETER_INVALID" || field !== "text" || text.length < 2) throw error;
-      this.#ranking = { text: text.slice(0, text.length / 2).toWellFormed() };
-      return await this.#page(where, limit, pageToken);
-    }
-  }
+function selectionOf(scope: SearchScope): ItemSelection {
+  const { ledger, filter, filterRules } = scope;
+  const hasFilter = Object.keys(filter).length > 0;
+  const passes = async (item: Located): Promise<boolean> =>
+    !(await isExpired(ledger, item)) &&
+    (!hasFilter || matchesFilter(await valueOf(ledger, item), filter, filterRules));
+  return { ...scope, where: hasFilter ? serverFilters(filter) : undefined, passes };
 }
 
-async function* pages(
-  wanted: number,
-  read: (limit: number, pageToken: string) => Promise<SearchResult>,
-): AsyncGenerator<SearchResult, void> {
-  let page = await read(Math.min(wanted, limits.searchHitsMax), "");
-  yield page;
-  while (page.nextPageToken !== "") {
-    page = await read(limits.searchHitsMax, page.nextPageToken);
-    yield page;
-  }
+/** Returns fewer than `count` only if there are no more. */
+async function best(index: ItemIndex, ranking: Ranking, count: number): Promise<Located[]> {
+  if (ranking.text === undefined) return await index.best(ranking, count);
+  const items = new Map<string, Located>();
+  const scores = await wordScores(ranking.text, count, async (text, wanted) => {
+    const matches = await index.best({ text }, wanted);
+    for (const match of matches) items.set(itemNameOf(match), match);
+    return new Map(matches.map((match) => [itemNameOf(match), match.score ?? 0]));
+  });
+  return Array.from(items, ([name, item]) => ({ ...item, score: scores.get(name) ?? 0 })).sort(bestFirst);
+}
+
+/** Returns a page of the items that are no matches. Each match moves it by at most one place among all items. */
+async function others(
+  index: ItemIndex,
+  matches: readonly Located[],
+  offset: number,
+  limit: number,
+): Promise<Located[]> {
+  const items = await index.newest(offset, limit + matches.length);
+  const [first] = items;
+  const passed = offset > 0 && first ? matches.filter((match) => newestFirst(match, first) < 0).length : 0;
+  const names = new Set(matches.map(itemNameOf));
+  return items.filter((item) => !names.has(itemNameOf(item))).slice(passed, passed + limit);
 }

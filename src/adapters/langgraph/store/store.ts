@@ -10,6 +10,7 @@ import {
   type Operation,
   type OperationResults,
   type PutOperation,
+  type SearchItem,
   type SearchOperation,
   validateNamespace,
 } from "@langchain/langgraph-checkpoint";
@@ -26,15 +27,16 @@ import { callsMax } from "../../concurrently.ts";
 import { deleteItem } from "./deletion.ts";
 import { isExpired, refresh } from "./expiry.ts";
 import type { FilterRules } from "./filter.ts";
+import type { Ranking } from "./item-index.ts";
 import { currentItem, itemOf } from "./items.ts";
 import { contextOf, entryKeyOf } from "./layout.ts";
 import { listNamespaces } from "./namespaces.ts";
-import { type Ranking, rankingByWords, searchItems } from "./search.ts";
+import { searchItems } from "./search.ts";
 import { sweep } from "./sweep.ts";
 import { hasDirection, type Vectors, Version } from "./version.ts";
 
 export type LedgerStoreOptions = AdapterOptions & {
-  /** As for `InMemoryStore`. Without `embeddings`, a query finds the words of `fields`. */
+  /** As for `InMemoryStore`. Without `embeddings`, a query ranks by the words of `fields`. */
   readonly index?: Partial<IndexConfig>;
   /** The name under which vectors are stored: `langgraph` unless set. Only vectors of the same name are compared. */
   readonly vectorModel?: string;
@@ -59,6 +61,8 @@ interface TtlOptions {
 
 /** `ttl` is in minutes. */
 type Put = PutOperation & { readonly options?: { readonly ttl?: number } };
+type SearchOptions = Parameters<BaseStore["search"]>[1];
+type ListOptions = Parameters<BaseStore["listNamespaces"]>[0];
 
 const optionRules: OptionRules<LedgerStoreOptions> = {
   ...adapterRules,
@@ -75,6 +79,14 @@ const ttlRules: OptionRules<TtlOptions> = {
   sweepIntervalMinutes: true,
 };
 const putRules: OptionRules<Put["options"]> = { ttl: true };
+const searchRules: OptionRules<SearchOptions> = { filter: true, query: true, limit: true, offset: true };
+const listRules: OptionRules<ListOptions> = {
+  prefix: true,
+  suffix: true,
+  maxDepth: true,
+  limit: true,
+  offset: true,
+};
 
 /** Timers fire at once for a longer delay. */
 const delayMsMax = 2 ** 31 - 1;
@@ -176,6 +188,16 @@ export class LedgerStore extends BaseStore {
     await this.batch([put]);
   }
 
+  override async search(namespacePrefix: string[], options?: SearchOptions): Promise<SearchItem[]> {
+    checkOptions("LedgerStore.search", options, searchRules);
+    return await super.search(namespacePrefix, options);
+  }
+
+  override async listNamespaces(options?: ListOptions): Promise<string[][]> {
+    checkOptions("LedgerStore.listNamespaces", options, listRules);
+    return await super.listNamespaces(options);
+  }
+
   /** Returns the id of the context that has a namespace's items. */
   contextOf(namespace: readonly string[]): string {
     return contextOf(this.#prefix, namespace);
@@ -237,13 +259,13 @@ export class LedgerStore extends BaseStore {
       indexWaitMs: this.#indexWaitMs,
       refreshes: this.#ttl.refreshOnRead ?? false,
     };
-    return await searchItems(scope, query ? await this.#rankingOf(query) : {}, offset, limit);
+    return await searchItems(scope, query ? await this.#rankingOf(query) : undefined, offset, limit);
   }
 
-  async #rankingOf(query: string): Promise<Ranking> {
-    if (this.#embeddings === undefined) return rankingByWords(query);
+  async #rankingOf(query: string): Promise<Ranking | undefined> {
+    if (this.#embeddings === undefined) return { text: query };
     const vector = await this.#embeddings.embedQuery(query);
-    return hasDirection(vector) ? { vector, vectorModel: this.#vectorModel } : {};
+    return hasDirection(vector) ? { vector, vectorModel: this.#vectorModel } : undefined;
   }
 
   async #embed(allTexts: readonly string[]): Promise<Vectors> {

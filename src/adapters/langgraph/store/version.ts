@@ -6,10 +6,13 @@
 
 import type { PutOperation } from "@langchain/langgraph-checkpoint";
 import { type LedgerEntry, type NewValue, vectorMetadata } from "../../../client/index.ts";
+import { jsonText } from "../../../client/json-text.ts";
+import { parseUnrounded } from "../../../client/long-numbers.ts";
 import { quote } from "../../../core/errors.ts";
 import { ttlMetadata } from "./expiry.ts";
 import { entryKeyOf, fieldMetadata, keyMetadata, kinds } from "./layout.ts";
 import { textsAt } from "./paths.ts";
+import { createdNsOf } from "./times.ts";
 
 /** The embeddings of a batch, by their text. */
 export interface Vectors {
@@ -39,7 +42,7 @@ export class Version {
     this.#key = key;
     this.#ttl = ttl;
     this.#json = jsonOf(key, value);
-    const stored = JSON.parse(this.#json) as Record<string, unknown>;
+    const stored = parseUnrounded(this.#json) as Record<string, unknown>;
     const paths = index === false ? [] : (index ?? defaultPaths);
     this.#fields = fieldMetadata(stored);
     this.#isIndexedWhole = paths.length === 1 && paths[0] === "$" && this.#json.length <= pieceLength;
@@ -74,27 +77,15 @@ export class Version {
   }
 }
 
-export function createdNsOf({ metadata, appendedAtNs }: LedgerEntry): bigint {
-  const { created = "" } = metadata;
-  return /^\d{1,19}$/.test(created) ? BigInt(created) : appendedAtNs;
-}
-
 /** A vector of zeros is similar to nothing, and the ledger refuses it. */
 export function hasDirection(vector: readonly number[] | undefined): vector is readonly number[] {
   return vector?.some((part) => part !== 0) ?? false;
 }
 
 function jsonOf(key: string, value: unknown): string {
-  const subject = `the value of ${quote(key)}`;
-  let json: string | undefined;
-  try {
-    json = JSON.stringify(value);
-  } catch (cause) {
-    throw new TypeError(`${subject} is no JSON (${String(cause)}): convert it first`, { cause });
-  }
-  if (json?.startsWith("{") && !(value instanceof Map || value instanceof Set || value instanceof Promise))
-    return json;
-  throw new TypeError(`${subject} is no JSON object: give one, such as { text: "…" }`);
+  const json = jsonText(value, `the item ${quote(key)}: value`);
+  if (json.startsWith("{")) return json;
+  throw new TypeError(`the value of ${quote(key)} is no JSON object: give one, such as { text: "…" }`);
 }
 
 function piecesOf(text: string): string[] {

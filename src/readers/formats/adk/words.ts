@@ -18,8 +18,11 @@ import {
 import { eventMessage } from "./events.ts";
 
 export const memoryKey = /^[\da-f]{32}$/;
+/** The keys of the entries beside memories, which have only hashes. */
+export const memoryMarkers: ReadonlySet<string> = new Set(["memory-order", "memory-deleted"]);
 
 export function adkEntry(entry: Entry, json: unknown): FrameworkEntry | undefined {
+  if (memoryMarkers.has(entry.key) && hasOnlyMetadata(entry, "session")) return { contents: [], header: [] };
   const contents = memoryKey.test(entry.key) ? memoryContents(entry, json) : sessionContents(entry, json);
   return contents && { contents, header: [], isVerbatim: true };
 }

@@ -39,6 +39,11 @@ class Item:
         rounded = {vector_metadata(vector, "any")["vector"] for vector in self.vectors.values()}
         return digest_of(sorted(rounded)) if rounded else ""
 
+    def repeats(self, other: Item) -> bool:
+        """Tells if this is a later put of an equal item, and a copy would lose nothing. SQLite has whole seconds."""
+        is_later = self.updated_ns - other.updated_ns >= 10**9
+        return is_later and self.vectors_digest == other.vectors_digest and other.ends_by(self.expires_ms)
+
     def ends_by(self, time_ms: int | None) -> bool:
         """None stands for no deadline."""
         return time_ms is None or (self.expires_ms is not None and self.expires_ms <= time_ms)

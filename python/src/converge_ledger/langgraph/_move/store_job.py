@@ -22,12 +22,11 @@ from .store_log import Stored, StoreLog, hash_of
 from .store_tables import StoreTables, open_tables
 
 _FOREIGN = "the table `store` is not that of a PostgresStore or SqliteStore for Python"
-_TIMES = "`updated_at` is the time of the copy; the way back restores the old one"
 _HIDDEN = "expired, so stored in the ledger but omitted from reads"
 _EXPIRED = "expired, and left out"
 _ROUNDED_TTL = "PostgreSQL rounds the TTL up to whole minutes; the deadline is exact"
 _ROUNDED_VECTORS = "the ledger has rounded the vectors to one byte for each dimension"
-_UNINDEXED = "no vector in the database, so not found by a query in the ledger either"
+_UNINDEXED = "no vector in the database, so no query matches it in the ledger either"
 _NO_TABLE = "the vectors are missing: call setup() of the store with its `index`, and run the move again"
 _NO_FIELD = "vectors of another model or of a nested field are missing: give --vector-model or --index-fields"
 
@@ -93,7 +92,6 @@ class _StoreJob(Job[ItemKey]):
         self._log, self._tables, self._keys = log, tables, keys
         self._is_back, self._overwrite, self._restore = is_back, overwrite, options.restore
         self._newest_turns: dict[tuple[str, ...], asyncio.Event] = {}
-        self._has_appended = False
         self.notes: Counter[str] = Counter()
 
     def name(self, key: ItemKey) -> str:
@@ -116,7 +114,7 @@ class _StoreJob(Job[ItemKey]):
                 await wait_for_turn()
                 tables = self._tables
                 written = await self._log.write(key, source, tables.origin, has_index=tables.has_vectors)
-                mark, self._has_appended = self._mark_of(written, source), True
+                mark = self._mark_of(written, source)
             elif entry is not None and step in ("write", "extend", "same"):
                 mark = self._mark_of(entry, source)
             else:
@@ -176,6 +174,8 @@ class _StoreJob(Job[ItemKey]):
         if self._tables.has_vectors and source.vectors_digest not in ("", target.vectors_digest):
             is_unchanged = not target.vectors or (base and base.vectors_digest == target.vectors_digest)
             return "write" if is_unchanged else "ahead"
+        if source.repeats(target):
+            return "write"
         return "same" if source.expires_ms is None or source.ends_by(target.expires_ms) else "extend"
 
     def _decide_missing(self, source: Item, sides: _Sides, base: Mark | None) -> Outcome | _Step | None:
@@ -240,7 +240,6 @@ class _StoreJob(Job[ItemKey]):
             }
         else:
             applies = {
-                _TIMES: is_moved_in and self._has_appended,
                 _HIDDEN: source.ends_by(now_ms()),
                 _ROUNDED_VECTORS: source.vectors,
                 _UNINDEXED: self._tables.has_vectors and is_moved_in and not source.vectors,

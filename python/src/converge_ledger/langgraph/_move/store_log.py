@@ -29,15 +29,14 @@ from ..store._layout import (
     item_key_of,
     namespace_of,
 )
-from ..store._version import Vectors, Version, created_ns_of
+from ..store._times import CREATED, UPDATED, created_ns_of, updated_ns_of
+from ..store._version import Vectors, Version
 from .store_item import Item, ItemKey, Mark, digest_of
 from .store_keys import Change
 from .store_vectors import indexed_texts, vector_of, vectors_by_field
 
 _MARKS = "@moved"
 """Ends the id of the marks' context. It is no namespace, so the marks outlive the erasure of an item or a namespace."""
-_UPDATED = "updated"
-"""Metadata with the database's `updated_at` in nanoseconds, for the way back."""
 
 
 @dataclass(frozen=True)
@@ -65,7 +64,7 @@ class StoreLog:
             if namespace := namespace_of(self.prefix, info.context):
                 async for entry in self.ledger.get(info.context):
                     if has_kind(entry, STATE_KINDS):
-                        time = entry.appended_at_ns if has_kind(entry, ITEM_KINDS) else None
+                        time = updated_ns_of(entry) if has_kind(entry, ITEM_KINDS) else None
                         yield ItemKey(namespace, item_key_of(entry)), time
 
     async def read(self, key: ItemKey) -> Stored:
@@ -81,9 +80,8 @@ class StoreLog:
             if each.metadata.get("vector-model") == self.vector_model
         }
         vectors = vectors_by_field(value, self._paths_of(entry), by_text)
-        updated = int(entry.metadata.get(_UPDATED, entry.appended_at_ns))
         deadline = await deadline_of(self.ledger, entry)
-        item = Item(value, created_ns_of(entry), updated, ttl_minutes_of(entry), deadline, vectors)
+        item = Item(value, created_ns_of(entry), updated_ns_of(entry), ttl_minutes_of(entry), deadline, vectors)
         return Stored(entry, item, len(vectors) < len(with_vectors))
 
     async def write(self, key: ItemKey, item: Item, origin: str, *, has_index: bool) -> Receipt:
@@ -92,7 +90,7 @@ class StoreLog:
         version = Version(PutOp(key.namespace, key.key, item.value, paths, item.ttl_minutes), ())
         *texts, last = version.entries(None, Vectors(self.vector_model, by_text))
         metadata = {name: text for name, text in (last.metadata or {}).items() if name != "expires"}
-        metadata |= {MOVED: origin, "created": str(item.created_ns), _UPDATED: str(item.updated_ns)}
+        metadata |= {MOVED: origin, CREATED: str(item.created_ns), UPDATED: str(item.updated_ns)}
         if item.expires_ms is not None:
             metadata["expires"] = f"{item.expires_ms}ms"
         if by_text and texts:

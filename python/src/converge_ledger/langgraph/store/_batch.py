@@ -19,10 +19,11 @@ from ._check_operation import check_operation
 from ._deletion import delete_item
 from ._expiry import is_expired, refresh
 from ._filter import Filter
+from ._index import Ranking
 from ._items import current_item, item_of
 from ._layout import context_of, entry_key_of
 from ._namespaces import list_namespaces
-from ._search import Ranking, SearchScope, ranking_by_words, search_items
+from ._search import SearchScope, search_items
 from ._version import Vectors, Version
 
 
@@ -98,13 +99,13 @@ class Batch:
             await refresh(ledger, [entry])
         return await item_of(ledger, op.namespace, entry)
 
-    def _ranking_of(self, query: str | None, query_vectors: Mapping[str, Sequence[float]]) -> Ranking:
+    def _ranking_of(self, query: str | None, query_vectors: Mapping[str, Sequence[float]]) -> Ranking | None:
         if not query:
-            return Ranking()
+            return None
         vector = query_vectors.get(query)
         if vector is None:
-            return ranking_by_words(query)
-        return Ranking(vector=vector, vector_model=self._settings.vector_model) if any(vector) else Ranking()
+            return Ranking(query)
+        return Ranking(vector=vector, vector_model=self._settings.vector_model) if any(vector) else None
 
     async def _apply(self, context: str, vectors: Vectors, confirmations: Confirmations) -> None:
         ledger, changes = self._settings.ledger, self._changes[context]

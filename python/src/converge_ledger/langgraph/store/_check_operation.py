@@ -1,14 +1,18 @@
 """Finds the mistakes in an operation, so that a batch fails before it has changed anything."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 from langgraph.store.base import GetOp, InvalidNamespaceError, ListNamespacesOp, Op, PutOp, SearchOp
+
+from converge_ledger._client.options import advice_on
 
 from ._filter import check_condition
 from ._layout import context_of
 
 _MINUTES_MAX = 10**9
+_TTL_KEYS = ("default_ttl", "omit_expired", "refresh_on_read", "sweep_interval_minutes")
+_INDEX_KEYS = ("dims", "embed", "fields", "text_fields", "distance_type", "ann_index_config")
 
 
 def check_operation(prefix: str, op: Op) -> None:
@@ -31,14 +35,31 @@ def check_operation(prefix: str, op: Op) -> None:
         )
 
 
-def check_paths(name: str, paths: Any) -> None:
+def _check_paths(name: str, paths: Any) -> None:
     if paths is not None and not (isinstance(paths, (list, tuple)) and all(isinstance(path, str) for path in paths)):
         raise TypeError(f"{name} is {paths!r}: give a list of paths, such as ['text']")
 
 
-def check_ttl_config(config: Any, *, erases: bool) -> None:
+def paths_in(index: Any) -> Sequence[str]:
+    """Returns the paths of an index's config. It may be that of PostgresStore, or have SqliteStore's `text_fields`."""
+    _check_keys("index", index, _INDEX_KEYS, "{'fields': ['text']}")
+    if index.get("distance_type", "cosine") != "cosine":
+        raise ValueError(f"index['distance_type'] is {index['distance_type']!r}: the ledger has only 'cosine'")
+    name = "fields" if "fields" in index else "text_fields"
+    _check_paths(f"index[{name!r}]", index.get(name))
+    return index.get(name) or ["$"]
+
+
+def _check_keys(name: str, config: object, known: Sequence[str], example: str) -> None:
     if not isinstance(config, Mapping):
-        raise TypeError(f"ttl is {config!r}: give a dict, such as {{'default_ttl': 60}}")
+        raise TypeError(f"{name} is {config!r}: give a dict, such as {example}")
+    for key in config:
+        if key not in known:
+            raise TypeError(f"{name} has the unknown key {key!r}; {advice_on(str(key), known)}")
+
+
+def check_ttl_config(config: Any, *, erases: bool) -> None:
+    _check_keys("ttl", config, _TTL_KEYS, "{'default_ttl': 60}")
     _check_minutes("ttl['default_ttl']", config.get("default_ttl"))
     check_interval("ttl['sweep_interval_minutes']", config.get("sweep_interval_minutes"))
     if not erases and not config.get("omit_expired", True):
@@ -64,7 +85,7 @@ def _check_item(prefix: str, op: GetOp | PutOp) -> None:
         if not op.namespace:
             raise InvalidNamespaceError("the namespace is empty: give at least one label")
         _check_minutes("ttl", op.ttl)
-        check_paths("index", None if op.index is False else op.index)
+        _check_paths("index", None if op.index is False else op.index)
 
 
 def _check_namespace(prefix: str, namespace: Any) -> None:

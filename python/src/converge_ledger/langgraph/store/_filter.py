@@ -1,6 +1,6 @@
 """The `filter` of a search, with the rules of LangGraph's PostgresStore or InMemoryStore.
 
-Under both, numbers are ordered by value, and a dict without operators filters inner fields.
+Under both, numbers are ordered by value, a datetime by its instant, and a dict without operators filters inner fields.
 """
 
 import json
@@ -10,13 +10,14 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from datetime import date, time
+from datetime import date, datetime, time
 from enum import Enum
 from itertools import islice
 from typing import Any
 from uuid import UUID
 
 from ._layout import field_filters
+from ._times import instant_of
 
 _ORDERINGS: dict[str, Callable[[Any, Any], bool]] = {
     "$gt": operator.gt,
@@ -100,6 +101,9 @@ class Filter:
     def _compares(self, value: Any, name: str, operand: Any) -> bool:
         if name not in _ORDERINGS:
             return bool(value == operand if self.in_memory else _is_equal(value, operand)) == (name == "$eq")
+        if isinstance(operand, datetime):
+            instant = instant_of(value)
+            return instant is not None and _ORDERINGS[name](instant, instant_of(operand))
         number, bound = _number_of(value), _number_of(operand)
         if number is not None and bound is not None:
             return _ORDERINGS[name](number, bound)
@@ -124,6 +128,8 @@ def _is_equal(value: Any, operand: Any) -> bool:
         )
     if isinstance(operand, Enum):
         return _is_equal(value, operand.value)
+    if isinstance(operand, datetime):
+        return instant_of(value) == instant_of(operand)
     if isinstance(operand, (date, time, UUID)):
         return bool(value == (str(operand) if isinstance(operand, UUID) else operand.isoformat()))
     return isinstance(value, bool) == isinstance(operand, bool) and bool(value == operand)

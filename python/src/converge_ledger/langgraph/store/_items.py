@@ -13,7 +13,7 @@ from converge_ledger._client.entry import time_of
 
 from ._expiry import is_expired
 from ._layout import ITEM_KINDS, STATE_KINDS, has_kind, item_key_of
-from ._version import created_ns_of
+from ._times import created_ns_of, updated_ns_of
 
 
 async def newest_of(ledger: AsyncLedger, context: str, key: str, kinds: Sequence[str]) -> Entry | None:
@@ -58,7 +58,7 @@ async def item_of(ledger: AsyncLedger, namespace: tuple[str, ...], entry: Entry)
         key=item_key_of(entry),
         namespace=namespace,
         created_at=time_of(created_ns_of(entry)),
-        updated_at=entry.time,
+        updated_at=time_of(updated_ns_of(entry)),
     )
 
 

@@ -1,6 +1,5 @@
 """Lists the namespaces that have items."""
 
-import logging
 from collections import defaultdict
 from collections.abc import Sequence
 from itertools import compress, takewhile
@@ -14,7 +13,6 @@ from ._items import has_items
 from ._layout import context_of, namespace_of
 
 _PAGE_CONTEXTS = 1000
-_logger = logging.getLogger("converge_ledger.langgraph")
 
 _Namespace = tuple[str, ...]
 
@@ -27,10 +25,8 @@ async def list_namespaces(
     below = context_of(prefix, tuple(takewhile(lambda label: label != "*", path)))
     wanted, after = op.offset + op.limit, ""
     found: list[_Namespace] = []
-    unanswered: set[str] = set()
     while len(found) < wanted:
-        listed = ledger.list(below, start_after=after, limit=_PAGE_CONTEXTS, on_unanswered=unanswered.update)
-        page = [info.context async for info in listed]
+        page = [info.context async for info in ledger.list(below, start_after=after, limit=_PAGE_CONTEXTS)]
         groups = _contexts_by_namespace(prefix, page, op)
         is_last = len(page) < _PAGE_CONTEXTS
         if is_last and not after:
@@ -42,11 +38,6 @@ async def list_namespaces(
         if found and len(found[-1]) == op.max_depth:
             # The other contexts below this namespace add nothing. "0" is the character after "/".
             after = max(after, context_of(prefix, found[-1])[:-1] + "0")
-    if unanswered:
-        nodes = ", ".join(sorted(unanswered))
-        _logger.warning(
-            "%s did not answer, so namespaces below %r that are stored only there are missing", nodes, below
-        )
     return found[op.offset :]
 
 

@@ -1,6 +1,5 @@
 """Reads the current items below a prefix, without the index."""
 
-import logging
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -8,8 +7,6 @@ from typing import Any
 
 from converge_ledger import AsyncLedger, Entry, LedgerError
 from converge_ledger._adapters.concurrently import concurrently
-from converge_ledger._errors import client_error
-from converge_ledger._parsed_sentences import is_silent_nodes_gap
 
 from ._expiry import past_deadline
 from ._layout import ITEM_KINDS, STATE_KINDS, has_kind, namespace_of
@@ -17,7 +14,6 @@ from ._layout import ITEM_KINDS, STATE_KINDS, has_kind, namespace_of
 _STATES = {"meta.kind": STATE_KINDS}
 _PAGE_ENTRIES_MAX = 1000
 _OFFSET_MAX = 2**32 - 1
-_logger = logging.getLogger("converge_ledger.langgraph")
 
 
 @dataclass(frozen=True)
@@ -60,7 +56,7 @@ class ItemSelection:
 
     async def _latest(self, **options: Any) -> list[Entry]:
         options.setdefault("where", {"meta.kind": ITEM_KINDS, **(self.where or {})})
-        page = await self.ledger.latest(prefix=self.prefix, among=_STATES, newest_first=True, on_gap=_on_gap, **options)
+        page = await self.ledger.latest(prefix=self.prefix, among=_STATES, newest_first=True, **options)
         return page.entries
 
 
@@ -83,10 +79,3 @@ async def _first(
         found.extend(filter(None, await check(following)))
         checked += len(following)
     return found
-
-
-def _on_gap(gap: str) -> None:
-    """Other nodes have copies of a silent node's contexts. A damaged entry may be an item's update or deletion."""
-    if not is_silent_nodes_gap(gap):
-        raise client_error("DATA_LOSS", f"the search would miss items ({gap})", "tell the operator")
-    _logger.warning("a search of the store may have missed items: %s", gap)

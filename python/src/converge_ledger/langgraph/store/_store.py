@@ -8,11 +8,12 @@ from langgraph.store.base import BaseStore, IndexConfig, Op, Result, TTLConfig, 
 from converge_ledger import Token
 from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._adapters.connect import Target, connect
+from converge_ledger._adapters.index_wait import check_index_wait
 from converge_ledger._client.options import checked_call
 from converge_ledger._runtime import run_blocking
 
 from ._batch import Batch, Settings
-from ._check_operation import check_interval, check_paths, check_ttl_config
+from ._check_operation import check_interval, check_ttl_config, paths_in
 from ._layout import context_of
 from ._sweep import Sweeper, SweeperFuture, awaitable_in_loop, sweep
 
@@ -26,7 +27,7 @@ class LedgerStore(BaseStore):
         url: The server's address, several addresses, or a client.
         token: Needs to read and append below the prefix, and to erase there for `delete`.
         prefix: The beginning of the context ids. Must end with a slash.
-        index: As for InMemoryStore. Without `embed`, a query finds the words of `fields`.
+        index: As for InMemoryStore. Without `embed`, a query ranks by the words of `fields`.
         vector_model: The name under which vectors are stored. Only vectors of the same name are compared.
         erase: False to keep the versions of a deleted item in the ledger.
         index_wait: Seconds that a query waits for an incomplete index before it fails.
@@ -55,17 +56,15 @@ class LedgerStore(BaseStore):
         check_ttl_config({} if ttl is None else ttl, erases=erase)
         if filter_rules not in ("postgres", "in-memory"):
             raise ValueError(f"filter_rules is {filter_rules!r}: give 'postgres' or 'in-memory'")
-        embed, fields = (index or {}).get("embed"), (index or {}).get("fields")
-        check_paths("index['fields']", fields)
-        if not index_wait >= 0:
-            raise ValueError(f"index_wait is {index_wait!r}: give seconds from 0 on")
+        embed, paths = (index or {}).get("embed"), paths_in({} if index is None else index)
+        check_index_wait(index_wait)
         self.index_config = index
         self.embeddings = None if embed is None else ensure_embeddings(embed)
         self.ttl_config = ttl
         self._settings = Settings(
             connect(url, token=token),
             prefix,
-            fields or ["$"],
+            paths,
             vector_model,
             erase,
             index_wait,

@@ -1,18 +1,18 @@
 """The entries of one version of an item: its indexed texts, then the item. All have the item's key."""
 
 import json
-import re
 import secrets
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
 
 from langgraph.store.base import PutOp, get_text_at_path
 
 from converge_ledger import Entry, NewEntry, vector_metadata
+from converge_ledger._client.json_values import json_bytes
 
 from ._expiry import ttl_metadata
 from ._layout import INDEXED_ITEM, PLAIN_ITEM, TEXT, entry_key_of, field_metadata, key_metadata
+from ._times import CREATED, created_ns_of
 
 _PIECE_LENGTH = 500_000
 """The server finds the words in the first 1,048,576 characters of an entry."""
@@ -53,7 +53,7 @@ class Version:
         shared = {"content-type": "application/json", "version": secrets.token_hex(16), **self._fields}
         metadata = {**shared, **self._key_metadata, **ttl_metadata(self._ttl)}
         if previous is not None:
-            metadata["created"] = str(created_ns_of(previous))
+            metadata[CREATED] = str(created_ns_of(previous))
         if self._is_indexed_whole:
             return [self._entry(INDEXED_ITEM, self._json, {**metadata, **vectors.metadata_of(self.texts[0])})]
         texts = [
@@ -77,15 +77,7 @@ def first_piece_of(text: str) -> str:
     return text[: _PIECE_LENGTH + _PIECE_OVERLAP]
 
 
-def created_ns_of(entry: Entry) -> int:
-    created = entry.metadata.get("created", "")
-    return int(created) if re.fullmatch(r"[0-9]{1,19}", created) else entry.appended_at_ns
-
-
-def _json_of(key: str, value: Any) -> str:
+def _json_of(key: str, value: object) -> str:
     if not isinstance(value, Mapping):
         raise TypeError(f"the value of {key!r} is of type {type(value).__name__}: give a dict")
-    try:
-        return json.dumps(dict(value), ensure_ascii=False, allow_nan=False, separators=(",", ":"))
-    except (TypeError, ValueError) as error:
-        raise TypeError(f"the value of {key!r} is no JSON ({error}): convert it first") from error
+    return json_bytes(dict(value), f"item {key[:80]!r}: value").decode()
