@@ -1,5 +1,6 @@
 import { readBackwards } from "../backwards.js";
 import { isItem, isStaged, markerKey, markerOf, ownSdk } from "./layout.js";
+import { formerSequenceOf, renumbered } from "./re-appended.js";
 export class History {
     ledger;
     contextId;
@@ -11,7 +12,7 @@ export class History {
     }
     async head() {
         for await (const entry of this.#backwards({ key: markerKey }, 1)) {
-            const marker = markerOf(entry);
+            const marker = await this.#markerOf(entry);
             if (marker !== undefined)
                 return { sequence: Number(entry.sequence), start: marker.start };
         }
@@ -34,11 +35,11 @@ export class History {
                     }
         };
         let { start } = head;
-        let through = 0;
+        let newest;
         let waiting;
         for await (const entry of this.#backwards({ after: start }, limit + 1)) {
-            through ||= Number(entry.sequence);
-            const marker = markerOf(entry);
+            newest ??= entry;
+            const marker = entry.key === markerKey ? await this.#markerOf(entry) : undefined;
             if (waiting !== undefined && (entry.sequence <= waiting.through || marker !== undefined)) {
                 await collectAdded(waiting);
                 waiting = undefined;
@@ -58,7 +59,7 @@ export class History {
         }
         if (waiting !== undefined)
             await collectAdded(waiting);
-        return { through, entries: entries.toReversed() };
+        return { through: Number(newest?.sequence ?? 0), newest, entries: entries.toReversed() };
     }
     async items(entries) {
         const items = [];
@@ -77,6 +78,25 @@ export class History {
                 return operation;
         }
         return undefined;
+    }
+    async has({ sequence, id }) {
+        const [entry] = await this.ledger.last(this.contextId, { before: sequence + 1n, limit: 1 });
+        return entry?.sequence === sequence && (entry.id === id || entry.erased !== undefined);
+    }
+    async #markerOf(entry) {
+        const marker = markerOf(entry);
+        let lowest = formerSequenceOf(entry.metadata);
+        if (marker === undefined || lowest === undefined)
+            return marker;
+        const moved = new Map([[lowest, Number(entry.sequence)]]);
+        for await (const { sequence, metadata } of this.#backwards({ before: Number(entry.sequence) }, 16)) {
+            if (sequence < lowest)
+                break;
+            const former = formerSequenceOf(metadata);
+            if (former !== undefined && former < lowest)
+                moved.set((lowest = former), Number(sequence));
+        }
+        return { ...marker, ...renumbered(marker, moved) };
     }
     #backwards(range, expected) {
         return readBackwards(this.ledger, this.contextId, range, expected);

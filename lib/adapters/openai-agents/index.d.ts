@@ -3,5 +3,4 @@
  *
  * @module
  */
-export { withAtomicCompaction } from "./compaction.js";
 export { LedgerSession, type LedgerSessionOptions } from "./session.js";

@@ -1,2 +1,1 @@
-export { withAtomicCompaction } from "./compaction.js";
 export { LedgerSession } from "./session.js";

@@ -1,9 +1,16 @@
 import { unlessThrown } from "../../core/unless-thrown.js";
+import { labelsMetadataName } from "../labels.js";
 import { encodeName } from "../names.js";
+import { userMetadataName } from "../user.js";
+import { formerSequenceOf } from "./re-appended.js";
 export const markerKey = "marker";
 export const ownSdk = "javascript";
 const itemKeyPrefix = "item:";
 const typeLengthMax = 64;
+export function itemMetadataOf({ metadata }) {
+    const names = new Set(["sdk", userMetadataName, labelsMetadataName]);
+    return Object.fromEntries(Object.entries(metadata).filter(([name]) => names.has(name)));
+}
 export function isItem({ key, metadata }) {
     return key.startsWith(itemKeyPrefix) && metadata["sdk"] !== undefined;
 }
@@ -15,8 +22,9 @@ export function markerOf(entry) {
         return undefined;
     const marker = unlessThrown(() => entry.json()) ?? {};
     const { start, through, removes, adds } = marker;
+    const own = formerSequenceOf(entry.metadata) ?? entry.sequence;
     const areEarlier = (values) => Array.isArray(values) &&
-        values.every((value) => Number.isInteger(value) && value >= 0 && value < entry.sequence);
+        values.every((value) => Number.isInteger(value) && value >= 0 && value < own);
     const isValid = areEarlier([start, through]) &&
         areEarlier(removes) &&
         Array.isArray(adds) &&

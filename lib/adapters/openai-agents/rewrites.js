@@ -21,9 +21,9 @@ export function planTransaction({ operationId, transaction }) {
             return undefined;
         if (applied !== undefined)
             throw new Error(`operation ${operationId} was applied with a different transaction: use a new operationId`);
-        const { through, entries } = await history.tail(head, expected.length);
+        const { entries, ...read } = await history.tail(head, expected.length);
         if (canonicalJson(await history.items(entries)) === suffix)
-            return { kind, through, removes: entries, adds, operation: { id: operationId, digest } };
+            return { kind, ...read, removes: entries, adds, operation: { id: operationId, digest } };
         // The same transaction of another writer may have changed the suffix just now.
         if ((await history.operation(head, operationId))?.digest === digest)
             return undefined;
@@ -33,7 +33,7 @@ export function planTransaction({ operationId, transaction }) {
 export function planMutations(mutations) {
     const known = structuredClone(mutations.filter(({ type }) => type === "replace_function_call"));
     return async (history, head) => {
-        const { through, entries } = await history.tail(head, Infinity);
+        const { entries, ...read } = await history.tail(head, Infinity);
         const stored = await history.items(entries);
         let items = stored;
         for (const { callId, replacement } of known) {
@@ -46,7 +46,7 @@ export function planMutations(mutations) {
         if (from < 0)
             return undefined;
         const adds = encodeItems("replacement", items.slice(from));
-        return { kind: "replace", through, removes: entries.slice(from), adds };
+        return { kind: "replace", ...read, removes: entries.slice(from), adds };
     };
 }
 function canonicalJson(value) {

@@ -27,7 +27,10 @@ export declare class LedgerSession<Item = any> {
     popItem(): Promise<Item | undefined>;
     /** Empties the history. Its entries stay in the ledger: `erase` destroys them. */
     clearSession(): Promise<void>;
-    /** Replaces the whole history in one step. The former items stay in the ledger. */
+    /**
+     * Replaces in one step what the caller has read and added, or all items if it has read nothing. What other writers have added since
+     * then follows the new items. Throws if they have removed one of the replaced items. The former items stay in the ledger.
+     */
     replaceHistoryWithCompaction(items: readonly Item[], run?: RunContext): Promise<void>;
     /** Appends items or replaces the last ones, once for each `operationId`. */
     applyHistoryTransaction(args: HistoryTransactionArgs<Item>, run?: RunContext): Promise<void>;

@@ -8,51 +8,58 @@ export async function addItems(history, items, metadata) {
     const bytes = items.reduce((sum, { payload }) => sum + utf8Length(payload), 0);
     // Within these limits no item is split, and all fit in one batch.
     if (items.length <= limits.batchEntriesMax && bytes <= limits.payloadBytesMax)
-        await put(history, items, { sdk: ownSdk, ...metadata });
-    else
-        await changeAtEnd(history, { kind: "add", adds: items }, metadata);
-}
-export async function changeAtEnd(history, change, metadata) {
-    const plan = async (_, head) => ({
-        ...change,
-        through: (await history.tail(head, 0)).through,
-    });
-    await changeHistory(history, plan, metadata);
+        return (await put(history, items, metadata, {})) ?? [];
+    const plan = async (_, head) => {
+        const { through, newest } = await history.tail(head, 0);
+        return { kind: "add", through, newest, adds: items };
+    };
+    const made = await changeHistory(history, plan, metadata);
+    return typeof made === "string" ? [] : made.added;
 }
 export async function changeHistory(history, plan, metadata) {
     let staged = [];
-    let ranges = [];
+    let added = [];
     for (;;) {
         const head = await history.head();
         const change = await plan(history, head);
         if (change === undefined)
-            return;
-        const { adds = [], removes = [], ...fields } = change;
+            return "no change";
+        const { adds = [], removes = [], newest, ...fields } = change;
         if (adds.length !== staged.length || adds.some(({ payload }, at) => payload !== staged[at]?.payload)) {
-            staged = adds;
-            const stored = await put(history, adds, { sdk: ownSdk, staged: "true", ...metadata });
+            const stored = await put(history, adds, metadata, { staged: "true" });
             if (stored === undefined)
-                return;
-            ranges = stored;
+                return "deleted";
+            [staged, added] = [adds, stored];
             continue;
         }
         const marker = {
             ...fields,
             start: removes === "all" ? change.through : head.start,
             removes: removes === "all" ? [] : removes.map(({ sequence }) => Number(sequence)),
-            adds: ranges,
+            adds: rangesOf(added),
         };
-        if (await appendMarker(history, marker, head))
-            return;
+        const sequence = await appendMarker(history, marker, head);
+        if (sequence === undefined)
+            continue;
+        const named = new Map([newest, added.at(-1)].flatMap((place) => (place ? [[place.id, place]] : [])));
+        const areThere = await Promise.all([...named.values()].map(async (place) => place.sequence < sequence && (await history.has(place))));
+        if (areThere.every(Boolean))
+            return { added, removes };
+        await history.ledger.erase(history.contextId, sequence, { reason: "named entries that a failover lost" });
+        [staged, added] = [[], []];
     }
 }
-async function put({ ledger, contextId, fence }, items, metadata) {
-    const receipts = await ledger.putBatch(contextId, items.map((item) => ({ ...item, metadata })));
-    if ((await fence?.keeps(receipts)) === false)
-        return undefined;
+async function put({ ledger, contextId, fence }, items, metadata, marks) {
+    const receipts = await ledger.putBatch(contextId, items.map((item) => ({
+        ...item,
+        metadata: { ...(item.metadata ?? { sdk: ownSdk, ...metadata }), ...marks },
+    })));
+    return (await fence?.keeps(receipts)) === false ? undefined : receipts;
+}
+function rangesOf(places) {
     const ranges = [];
-    for (const receipt of receipts) {
-        const sequence = Number(receipt.sequence);
+    for (const place of places) {
+        const sequence = Number(place.sequence);
         const last = ranges.at(-1);
         if (last?.[1] === sequence - 1)
             last[1] = sequence;
@@ -73,7 +80,7 @@ async function appendMarker(history, marker, head) {
             });
             // An erased marker keeps its idempotency key, and answers any payload as a duplicate.
             if (!duplicate || entry.erased === undefined)
-                return true;
+                return entry.sequence;
             previous = entry.sequence;
         }
         catch (error) {
@@ -82,7 +89,7 @@ async function appendMarker(history, marker, head) {
             // The other marker cannot be read before it is committed.
             await pause(waitMs, undefined);
             if ((await history.head()).sequence !== head.sequence)
-                return false;
+                return undefined;
             waitMs *= 2;
         }
     }

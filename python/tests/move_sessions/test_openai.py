@@ -13,6 +13,7 @@ from sqlalchemy.ext.asyncio import create_async_engine
 
 from converge_ledger.openai_agents import LedgerSession
 from move_sessions.moving import SCHEMES, Killed, killed_at, move, path_of
+from openai_session.items import compacting
 from support.samples import seeds
 
 
@@ -66,6 +67,20 @@ async def test_an_item_keeps_the_time_of_its_row(database, own, logged, move_in,
     assert start <= float(entry.metadata["time"]) <= end
 
 
+@pytest.mark.parametrize("database", SCHEMES, indirect=True)
+@pytest.mark.every_run
+async def test_a_move_back_keeps_the_times_of_the_items(database, logged, move_back, url, prefix, async_ledger):
+    for text, seconds in ("old", "1600000000"), ("newer", "1700000000"):
+        metadata = {"sdk": "python", "time": seconds}
+        await async_ledger.append(logged().context, "item:message", *items(text), metadata=metadata)
+    await logged().add_items(items("today"))
+    [today] = await async_ledger.last(logged().context, limit=1)
+    await move_back(database)
+    await move("openai-agents", database, url, prefix + "again/")
+    times = [float(entry.metadata["time"]) async for entry in async_ledger.get(prefix + "again/garden")]
+    assert [int(seconds) for seconds in times] == [1600000000, 1700000000, int(today.time.timestamp())]
+
+
 @function_tool(needs_approval=True)
 def cut() -> str:
     return "cut"
@@ -108,10 +123,12 @@ async def test_random_operations_on_alternating_sides(seed, database, new_databa
     for _ in range(8):
         for name in chance.choices(names, k=6):
             added = items(*chance.choices(["same", "same", "\0\ud83d"], k=chance.randint(1, 3)))
-            step = chance.choice(["add", "add", "pop", "compact"])
+            step = chance.choice(["add", "add", "pop", "replace", "compact"])
             for session in expected[name], sides[name][side]:
-                if step == "compact":
+                if step == "replace":
                     await session.clear_session()
+                if step == "compact":
+                    await compacting(session).run_compaction({"force": True})
                 await (session.pop_item() if step == "pop" else session.add_items(added))
         outcomes = await (move_back if side else move_in)(database, delete=True)
         assert outcomes.keys() <= {"copied", "removed", "same"}

@@ -1,6 +1,5 @@
 import runpy
 from contextlib import closing
-from types import SimpleNamespace
 
 import pytest
 from agents import (
@@ -13,13 +12,12 @@ from agents import (
     function_tool,
     trace,
 )
+from agents.extensions.memory.encrypt_session import EncryptedSession
 from agents.memory import SessionABC
 from agents.testing import ScriptedModel, assistant_message, function_call
 
 from converge_ledger.openai_agents import LedgerSession, _session
-from openai_session.items import entries_of, messages
-
-SUMMARY = {"type": "compaction", "id": "cmp_1", "encrypted_content": "opaque"}
+from openai_session.items import SUMMARY, compacting, entries_of, messages
 
 
 @function_tool
@@ -64,21 +62,6 @@ async def converse(open_session):
     await Runner.run(agent, "Go on", session=open_session())
     model.assert_complete()
     return [call.input for call in model.calls], await open_session().get_items(1000)
-
-
-def compacting(session, *, automatic=True, during_request=None):
-    async def compact(**_):
-        if during_request is not None:
-            await during_request()
-        return SimpleNamespace(output=[SUMMARY])
-
-    return OpenAIResponsesCompactionSession(
-        "garden",
-        session,
-        client=SimpleNamespace(responses=SimpleNamespace(compact=compact)),
-        compaction_mode="input",
-        should_trigger_compaction=lambda _: automatic,
-    )
 
 
 async def answer_once(session):
@@ -131,16 +114,74 @@ async def test_an_item_added_while_the_api_compacts_keeps_the_history(session, o
     assert [item["role"] for item in await session.get_items()] == ["user", "assistant", "user"]
 
 
+class Indexed(LedgerSession):
+    async def add_items(self, items):
+        await super().add_items(items)
+
+
+def encrypted(ledger, prefix):
+    return EncryptedSession("garden", LedgerSession("garden", ledger, prefix=prefix), "key")
+
+
+OPENERS = {
+    "plain": lambda ledger, prefix: LedgerSession("garden", ledger, prefix=prefix),
+    "subclass": lambda ledger, prefix: Indexed("garden", ledger, prefix=prefix),
+    "encrypted": encrypted,
+}
+
+
+@pytest.mark.parametrize("opened", OPENERS.values(), ids=OPENERS)
+async def test_a_manual_compaction_that_fails_at_its_last_write_leaves_the_history(opened, observed, prefix):
+    async def fail():
+        raise ConnectionError
+
+    session = opened(observed, prefix)
+    await session.add_items(messages("a", "b"))
+    observed.before_marker = fail
+    with pytest.raises(ConnectionError):
+        await compacting(session).run_compaction({"force": True})
+    assert await session.get_items() == messages("a", "b")
+    assert await observed.last(prefix + "garden", key="marker") == []
+
+
+@pytest.mark.parametrize("opened", OPENERS.values(), ids=OPENERS)
+async def test_a_manual_compaction_keeps_a_turn_that_repeats_the_last(opened, async_ledger, prefix):
+    session, other = opened(async_ledger, prefix), opened(async_ledger, prefix)
+    await session.add_items(messages("again"))
+    wrapper = compacting(session, during_request=lambda: other.add_items(messages("again")))
+    await wrapper.run_compaction({"force": True})
+    assert await other.get_items() == [SUMMARY, *messages("again")]
+
+
+async def test_a_manual_compaction_keeps_what_is_added_after_its_last_read(session, other, observed):
+    async def add_and_pop():
+        await other.add_items(messages("kept", "popped"))
+        await other.pop_item()
+        await other.add_items(messages("last"))
+
+    await session.add_items(messages("a"))
+    observed.before_marker = add_and_pop
+    await compacting(session).run_compaction({"force": True})
+    assert await other.get_items() == [SUMMARY, *messages("kept", "last")]
+
+
+async def test_a_summary_does_not_bring_back_a_history_that_was_cleared_meanwhile(session, other, observed):
+    await session.add_items(messages("a"))
+    observed.before_marker = other.clear_session
+    await compacting(session).run_compaction({"force": True})
+    assert await other.get_items() == []
+
+
 @pytest.mark.parametrize("automatic", [True, False])
 async def test_compaction_calls_the_methods_of_a_subclass(async_ledger, prefix, automatic):
     added = []
 
-    class Indexed(LedgerSession):
+    class Noting(LedgerSession):
         async def add_items(self, items):
             added.extend(items)
             await super().add_items(items)
 
-    session = Indexed("s", async_ledger, prefix=prefix)
+    session = Noting("s", async_ledger, prefix=prefix)
     await compact_once(session, automatic)
     assert await session.get_items() == added[-1:] == [SUMMARY]
 

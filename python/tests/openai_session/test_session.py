@@ -3,14 +3,15 @@ import json
 import random
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from functools import partial
 from pathlib import Path
 
 import pytest
 from agents import SQLiteSession
 
-from converge_ledger import LedgerError, NewEntry
+from converge_ledger import AsyncLedger, LedgerError, NewEntry
 from converge_ledger.openai_agents import LedgerSession, _writer
-from openai_session.items import entries_of, messages, numbered
+from openai_session.items import SUMMARY, compacting, entries_of, messages, numbered
 from support.samples import seeds
 from support.server import REPOSITORY
 
@@ -19,15 +20,37 @@ SEEDS = seeds(1, release=3, long=100)
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-async def test_random_calls_have_the_answers_of_sqlite_session(async_ledger, prefix, seed):
+async def test_random_calls_have_the_answers_of_sqlite_session(server, async_ledger, prefix, seed, tmp_path):
     draw = random.Random(seed)
     settings = [None, {"limit": 3}, {"limit": 0}][seed % 3]
-    ours = LedgerSession("s", async_ledger, prefix=prefix, session_settings=settings)
-    snapshots = None
-    with closing(SQLiteSession("s", session_settings=settings)) as theirs:
-        for step in range(60):
+
+    def open_writers():
+        return [LedgerSession("s", async_ledger, prefix=prefix, session_settings=settings) for _ in range(2)]
+
+    calls = ["add"] * 8 + ["pop", "get", "snapshot", "replace"] * 3 + ["compact"] * 4 + ["clear", "erase", "copy"]
+    writers, snapshots = open_writers(), None
+    with closing(SQLiteSession("s", tmp_path / "own.db", session_settings=settings)) as theirs:
+        for step in range(80):
             items = messages(*(f"é😀\ud800 {step} {at}" for at in range(draw.randrange(5))))
-            match draw.choice(["add"] * 4 + ["pop", "pop", "get", "get", "clear"] + ["snapshot", "replace"] * 2):
+            ours, other = draw.sample(writers, 2)
+            match draw.choice(calls):
+                case "compact":
+                    during = partial(other.add_items, items)
+                    await compacting(ours, during_request=during).run_compaction({"force": True})
+                    during = partial(theirs.add_items, items)
+                    await compacting(theirs, during_request=during).run_compaction({"force": True})
+                    # If the SDK has read no items, it misses the other writer, and its own session loses the new ones.
+                    if await theirs.get_items(2**31) == [SUMMARY]:
+                        await theirs.add_items(items)
+                case "erase":
+                    await ours.erase()
+                    await theirs.clear_session()
+                    writers, snapshots = open_writers(), None
+                case "copy":
+                    server.run("dump", ours.context, "-o", str(tmp_path / f"{step}.jsonl"))
+                    server.run("import", str(tmp_path / f"{step}.jsonl"), "--prefix", "c")
+                    prefix = "c" + prefix
+                    writers, snapshots = open_writers(), None
                 case "add":
                     await ours.add_items(items)
                     await theirs.add_items(items)
@@ -47,7 +70,7 @@ async def test_random_calls_have_the_answers_of_sqlite_session(async_ledger, pre
                     start = draw.randrange(3)
                     replaced = [await snapshot.replace_suffix(start, items) for snapshot in snapshots]
                     assert replaced[0] == replaced[1]
-            assert await ours.get_items(2**31) == await theirs.get_items(2**31)
+            assert await writers[0].get_items(2**31) == await theirs.get_items(2**31)
 
 
 @pytest.mark.parametrize("case", VECTORS["read"], ids=lambda case: case["name"])
@@ -59,6 +82,39 @@ async def test_reads_the_layout(session, async_ledger, case):
         assert await session.get_items(limit) == history[-limit:]
     assert [await session.pop_item() for _ in history] == history[::-1]
     assert await session.get_items() == []
+
+
+@pytest.mark.parametrize("case", VECTORS["reAppended"], ids=lambda case: case["name"])
+async def test_reads_the_layout_after_a_fork(session, server, case, tmp_path):
+    stamp = {"contextId": session.context, "time": "2026-12-24T18:30:00.000Z", "hash": "0" * 64}
+    lines = [json.dumps({**entry, **stamp, "sequence": at}) for at, entry in enumerate(case["entries"], 1)]
+    (tmp_path / "dump.jsonl").write_text("\n".join(lines))
+    server.run("import", str(tmp_path / "dump.jsonl"))
+    history = messages(*case["history"])
+    assert await session.get_items() == history
+    assert [await session.pop_item() for _ in history] == history[::-1]
+    assert await session.get_items() == []
+
+
+async def test_a_pop_names_no_entry_that_has_taken_the_place_of_a_lost_one(async_ledger, start_server, prefix):
+    class Failing:
+        """Changes to the promoted ledger with its first marker."""
+
+        current = async_ledger
+
+        def __getattr__(self, name):
+            if name == "append":
+                self.current = promoted
+            return getattr(self.current, name)
+
+    async with AsyncLedger(start_server().url) as promoted:
+        survivor = LedgerSession("s", promoted, prefix=prefix)
+        await survivor.add_items(messages("a", "new", "newer"))
+        session = LedgerSession("s", async_ledger, prefix=prefix)
+        await session.add_items(messages("a", "lost"))
+        session._history._ledger = session._writer._ledger = Failing()
+        assert [await session.pop_item()] == messages("newer")
+        assert await survivor.get_items() == messages("a", "new")
 
 
 async def test_writes_the_layout(session, async_ledger):

@@ -8,6 +8,7 @@ import type { LedgerClient, LedgerEntry } from "../../client/index.ts";
 import { readBackwards } from "../backwards.ts";
 import type { Fence } from "../fence.ts";
 import { isItem, isStaged, type Marker, markerKey, markerOf, type Operation, ownSdk } from "./layout.ts";
+import { formerSequenceOf, renumbered } from "./re-appended.ts";
 
 /** The newest marker's sequence and `start`; both 0 if the session has no marker. */
 export interface Head {
@@ -15,9 +16,13 @@ export interface Head {
   readonly start: number;
 }
 
+/** An entry, which a failover may lose. */
+export type Place = Pick<LedgerEntry, "sequence" | "id">;
+
 export interface Tail {
   /** The newest sequence that was read. */
   readonly through: number;
+  readonly newest: Place | undefined;
   /** The last items of the history, oldest first. */
   readonly entries: readonly LedgerEntry[];
 }
@@ -36,7 +41,7 @@ export class History {
 
   async head(): Promise<Head> {
     for await (const entry of this.#backwards({ key: markerKey }, 1)) {
-      const marker = markerOf(entry);
+      const marker = await this.#markerOf(entry);
       if (marker !== undefined) return { sequence: Number(entry.sequence), start: marker.start };
     }
     return { sequence: 0, start: 0 };
@@ -59,12 +64,12 @@ export class History {
     };
 
     let { start } = head;
-    let through = 0;
+    let newest: Place | undefined;
     /** A marker whose items come before those that other writers appended between its read and its write. */
     let waiting: Marker | undefined;
     for await (const entry of this.#backwards({ after: start }, limit + 1)) {
-      through ||= Number(entry.sequence);
-      const marker = markerOf(entry);
+      newest ??= entry;
+      const marker = entry.key === markerKey ? await this.#markerOf(entry) : undefined;
       if (waiting !== undefined && (entry.sequence <= waiting.through || marker !== undefined)) {
         await collectAdded(waiting);
         waiting = undefined;
@@ -78,7 +83,7 @@ export class History {
       if (entries.length === limit) break;
     }
     if (waiting !== undefined) await collectAdded(waiting);
-    return { through, entries: entries.toReversed() };
+    return { through: Number(newest?.sequence ?? 0), newest, entries: entries.toReversed() };
   }
 
   /** Throws if the SDK of another language wrote one of the items. */
@@ -102,6 +107,25 @@ export class History {
       if (operation?.id === id) return operation;
     }
     return undefined;
+  }
+
+  /** Tells if a sequence still has its entry, erased or not. */
+  async has({ sequence, id }: Place): Promise<boolean> {
+    const [entry] = await this.ledger.last(this.contextId, { before: sequence + 1n, limit: 1 });
+    return entry?.sequence === sequence && (entry.id === id || entry.erased !== undefined);
+  }
+
+  async #markerOf(entry: LedgerEntry): Promise<Marker | undefined> {
+    const marker = markerOf(entry);
+    let lowest = formerSequenceOf(entry.metadata);
+    if (marker === undefined || lowest === undefined) return marker;
+    const moved = new Map([[lowest, Number(entry.sequence)]]);
+    for await (const { sequence, metadata } of this.#backwards({ before: Number(entry.sequence) }, 16)) {
+      if (sequence < lowest) break;
+      const former = formerSequenceOf(metadata);
+      if (former !== undefined && former < lowest) moved.set((lowest = former), Number(sequence));
+    }
+    return { ...marker, ...renumbered(marker, moved) };
   }
 
   #backwards(range: Parameters<typeof readBackwards>[2], expected: number): AsyncIterable<LedgerEntry> {

@@ -4,5 +4,4 @@
  * @module
  */
 
-export { withAtomicCompaction } from "./compaction.ts";
 export { LedgerSession, type LedgerSessionOptions } from "./session.ts";

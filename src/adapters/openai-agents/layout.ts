@@ -6,7 +6,10 @@
 
 import type { LedgerEntry } from "../../client/index.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
+import { labelsMetadataName } from "../labels.ts";
 import { encodeName } from "../names.ts";
+import { userMetadataName } from "../user.ts";
+import { formerSequenceOf } from "./re-appended.ts";
 
 export const markerKey = "marker";
 /** The metadata `sdk` of the items that this adapter writes. */
@@ -23,7 +26,7 @@ export interface Marker {
   readonly kind: "add" | "pop" | "clear" | "replace";
   /** The history has only items after this sequence, and those that later markers add. */
   readonly start: number;
-  /** The newest sequence that the writer had read. The added items stand directly after it. */
+  /** The added items stand directly after this sequence. */
   readonly through: number;
   readonly removes: readonly number[];
   /** Staged items, which count from this marker on. */
@@ -40,6 +43,14 @@ export interface Operation {
 export interface EncodedItem {
   readonly key: string;
   readonly payload: string;
+  /** That of the original, if the item is a copy. */
+  readonly metadata?: Readonly<Record<string, string>>;
+}
+
+/** Returns the metadata that a copy of an item keeps. */
+export function itemMetadataOf({ metadata }: LedgerEntry): Record<string, string> {
+  const names = new Set(["sdk", userMetadataName, labelsMetadataName]);
+  return Object.fromEntries(Object.entries(metadata).filter(([name]) => names.has(name)));
 }
 
 export function isItem({ key, metadata }: LedgerEntry): boolean {
@@ -57,9 +68,10 @@ export function markerOf(entry: LedgerEntry): Marker | undefined {
   const marker: Partial<Record<keyof Marker, unknown>> =
     unlessThrown(() => entry.json<object | null>()) ?? {};
   const { start, through, removes, adds } = marker;
+  const own = formerSequenceOf(entry.metadata) ?? entry.sequence;
   const areEarlier = (values: unknown): values is number[] =>
     Array.isArray(values) &&
-    values.every((value: number) => Number.isInteger(value) && value >= 0 && value < entry.sequence);
+    values.every((value: number) => Number.isInteger(value) && value >= 0 && value < own);
   const isValid =
     areEarlier([start, through]) &&
     areEarlier(removes) &&

@@ -33,9 +33,9 @@ export function planTransaction({ operationId, transaction }: HistoryTransaction
       throw new Error(
         `operation ${operationId} was applied with a different transaction: use a new operationId`,
       );
-    const { through, entries } = await history.tail(head, expected.length);
+    const { entries, ...read } = await history.tail(head, expected.length);
     if (canonicalJson(await history.items(entries)) === suffix)
-      return { kind, through, removes: entries, adds, operation: { id: operationId, digest } };
+      return { kind, ...read, removes: entries, adds, operation: { id: operationId, digest } };
     // The same transaction of another writer may have changed the suffix just now.
     if ((await history.operation(head, operationId))?.digest === digest) return undefined;
     throw new Error("the history no longer ends with expectedSuffix: read it again");
@@ -46,7 +46,7 @@ export function planTransaction({ operationId, transaction }: HistoryTransaction
 export function planMutations(mutations: readonly HistoryMutation<unknown>[]): Plan {
   const known = structuredClone(mutations.filter(({ type }) => type === "replace_function_call"));
   return async (history, head) => {
-    const { through, entries } = await history.tail(head, Infinity);
+    const { entries, ...read } = await history.tail(head, Infinity);
     const stored = await history.items<{ type?: unknown; callId?: unknown }>(entries);
     let items = stored;
     for (const { callId, replacement } of known) {
@@ -59,7 +59,7 @@ export function planMutations(mutations: readonly HistoryMutation<unknown>[]): P
     const from = stored.findIndex((item, at) => item !== items[at]);
     if (from < 0) return undefined;
     const adds = encodeItems("replacement", items.slice(from));
-    return { kind: "replace", through, removes: entries.slice(from), adds };
+    return { kind: "replace", ...read, removes: entries.slice(from), adds };
   };
 }
 

@@ -7,12 +7,15 @@ import { Fence } from "../fence.ts";
 import { givenLabels, labelsMetadata, type LabelsOption } from "../labels.ts";
 import { nameOf, requiredId } from "../names.ts";
 import { givenUser, memberOf, type UserId, userMetadata, userOfRunContext } from "../user.ts";
+import { planCompaction } from "./compaction.ts";
 import type { HistoryMutation, HistoryTransactionArgs, RunContext } from "./contract.ts";
-import { History } from "./history.ts";
+import { History, type Place } from "./history.ts";
 import { encodeItems } from "./layout.ts";
+import { CachedItems, type ItemIds, ReadItems } from "./read-items.ts";
 import { planMutations, planTransaction } from "./rewrites.ts";
 import { RunFences } from "./run-fences.ts";
-import { addItems, changeAtEnd, changeHistory, type Plan, type RunMetadata } from "./writer.ts";
+import { callingStep } from "./sdk-caller.ts";
+import { addItems, changeHistory, type Plan, type RunMetadata } from "./writer.ts";
 
 export type LedgerSessionOptions = AdapterOptions & {
   /** A random UUID unless given. */
@@ -47,6 +50,11 @@ export class LedgerSession<Item = any> {
   readonly #fences = new RunFences();
   /** The SDK's compaction session names no run. It reads once more before it stores a summary, so for that only a read with items counts. */
   readonly #lastFences: Partial<Record<Basis, Fence | undefined>> = {};
+  /** By run. The session itself stands for calls without one. */
+  readonly #reads = new WeakMap<object, ReadItems>();
+  readonly #cached = new CachedItems();
+  /** How far the SDK has come with a replacement that it makes by a clear and an add. */
+  #replacing: "announced" | "inline" | "summary" | undefined;
 
   constructor(options: LedgerSessionOptions) {
     checkOptions("LedgerSession", options, optionRules);
@@ -72,57 +80,88 @@ export class LedgerSession<Item = any> {
     if (!Number.isInteger(limit) && Math.abs(limit) !== Infinity)
       throw new TypeError(`limit is ${String(limit)}: give a whole number, or undefined for all items`);
     if (limit <= 0) return [];
+    const step = callingStep();
+    if (step === "inline") this.#replacing = "announced";
+    else if (this.#replacing === "announced") this.#replacing = undefined;
     return await this.#inOrder(async (history) => {
       const { through, entries } = await history.tail(await history.head(), limit);
       const newFence = (): Fence => new Fence(this.#ledger, history.contextId, BigInt(through));
       if (run !== undefined) this.#fences.noteRead(run, newFence());
       this.#lastFences.answer = newFence();
       if (entries.length > 0) this.#lastFences.summary = newFence();
+      const ids = new Set(idsOf(entries));
+      if (step === "candidates") this.#cached.replace(ids);
+      else if (step !== "backup" && step !== "inline") {
+        this.#cached.noteRead(ids, limit);
+        if (ids.size < limit) this.#readsOf(run).noteRead(ids);
+      }
       return await history.items<Item>(entries);
     });
   }
 
   /** Adds all of the items or none. */
   async addItems(items: readonly Item[], run?: RunContext): Promise<void> {
+    const [step, replacing] = [callingStep(), this.#replacing];
+    // A replacement that has failed has left the history as it was.
+    if (step === "restore") return;
     const encoded = encodeItems("items", items);
-    await this.#write(
-      (history) => addItems(history, encoded, this.#metadataOf(run)),
-      run,
-      items,
-      basisOf(items),
-    );
+    const basis = basisOf(items);
+    if (step === "replace" || (replacing === "summary" && basis === "summary"))
+      return await this.#storeSummary(items);
+    if (replacing === "inline" && basis === "summary") {
+      this.#replacing = undefined;
+      return await this.replaceHistoryWithCompaction(items);
+    }
+    const add = async (history: History): Promise<void> => {
+      const ids = idsOf(await addItems(history, encoded, this.#metadataOf(run)));
+      const reads = this.#readsOf(run);
+      reads.noteAdded(ids);
+      this.#cached.noteRun(reads.all);
+      if (step === "wrapper") for (const id of ids) this.#cached.ids.add(id);
+    };
+    await this.#write(add, run, items, basis);
   }
 
   /** Removes the last item from the history and returns it. Its entry stays in the ledger. */
   async popItem(): Promise<Item | undefined> {
     let item: Item | undefined;
     await this.#change(async (history, head) => {
-      const { through, entries } = await history.tail(head, 1);
+      const { entries, ...read } = await history.tail(head, 1);
       [item] = await history.items<Item>(entries);
-      return entries.length === 0 ? undefined : { kind: "pop", through, removes: entries };
+      return entries.length === 0 ? undefined : { kind: "pop", ...read, removes: entries };
     });
     return item;
   }
 
   /** Empties the history. Its entries stay in the ledger: `erase` destroys them. */
   async clearSession(): Promise<void> {
+    const step = callingStep();
+    const isInline = step === "wrapper" && this.#replacing === "announced";
+    this.#replacing = step === "replace" ? "summary" : isInline ? "inline" : undefined;
+    // The items that follow replace the history in one step.
+    if (this.#replacing !== undefined || step === "restore") return;
     await this.#change(async (history, head) => {
-      const { through, entries } = await history.tail(head, 1);
+      const { entries, ...read } = await history.tail(head, 1);
+      this.#cached.replace([]);
       return entries.length === 0 && head.sequence === 0
         ? undefined
-        : { kind: "clear", through, removes: "all" };
+        : { kind: "clear", ...read, removes: "all" };
     });
   }
 
-  /** Replaces the whole history in one step. The former items stay in the ledger. */
+  /**
+   * Replaces in one step what the caller has read and added, or all items if it has read nothing. What other writers have added since
+   * then follows the new items. Throws if they have removed one of the replaced items. The former items stay in the ledger.
+   */
   async replaceHistoryWithCompaction(items: readonly Item[], run?: RunContext): Promise<void> {
-    const adds = encodeItems("items", items);
-    const change = { kind: "replace", removes: "all", adds } as const;
-    await this.#write(
-      (history) => changeAtEnd(history, change, this.#metadataOf(run)),
-      run,
+    const reads = this.#readsOf(run);
+    await this.#compact(
       items,
-      "summary",
+      run,
+      () => (run === undefined ? reads.all : reads.beforeLastRead),
+      (history) => {
+        throw changedMeanwhile(history);
+      },
     );
   }
 
@@ -139,6 +178,7 @@ export class LedgerSession<Item = any> {
   async erase(): Promise<void> {
     await this.#inOrder(({ ledger, contextId }) => {
       delete this.#lastFences.answer;
+      this.#reads.delete(this);
       return eraseContexts(ledger, [contextId], "session erased");
     });
   }
@@ -147,8 +187,54 @@ export class LedgerSession<Item = any> {
     return { ...userMetadata(this.#user ?? userOfRunContext(run?.context)), ...this.#labels };
   }
 
+  #readsOf(run: RunContext | undefined): ReadItems {
+    const reads = this.#reads.get(run ?? this) ?? new ReadItems();
+    this.#reads.set(run ?? this, reads);
+    return reads;
+  }
+
   #change(plan: Plan, run?: RunContext): Promise<void> {
-    return this.#write((history) => changeHistory(history, plan, this.#metadataOf(run)), run);
+    return this.#write(async (history) => {
+      const made = await changeHistory(history, plan, this.#metadataOf(run));
+      if (typeof made === "string") return;
+      const reads = this.#readsOf(run);
+      if (made.removes === "all") reads.noteReplaced([]);
+      else reads.noteRemoved(idsOf(made.removes ?? []));
+      reads.noteAdded(idsOf(made.added));
+    }, run);
+  }
+
+  /** The run has ended well, so an outdated summary is only dropped. The SDK caches it, though, until a replacement fails. */
+  #storeSummary(items: readonly Item[]): Promise<void> {
+    this.#replacing = undefined;
+    const cached = this.#cached;
+    return this.#compact(
+      items,
+      undefined,
+      () => cached.ids,
+      (history) => {
+        if (cached.isStale) throw changedMeanwhile(history);
+        cached.isStale = true;
+      },
+    );
+  }
+
+  #compact(
+    items: readonly Item[],
+    run: RunContext | undefined,
+    covered: () => ItemIds | undefined,
+    onOutdated: (history: History) => void,
+  ): Promise<void> {
+    const summary = encodeItems("items", items);
+    const compact = async (history: History): Promise<void> => {
+      const made = await changeHistory(history, planCompaction(summary, covered()), this.#metadataOf(run));
+      if (made === "no change" && (await history.fence?.isOpen()) !== false) onOutdated(history);
+      if (typeof made === "string") return;
+      const ids = idsOf(made.added.slice(0, summary.length));
+      this.#readsOf(run).noteReplaced(ids);
+      this.#cached.replace(ids);
+    };
+    return this.#write(compact, run, items, "summary");
   }
 
   /** Does nothing if the history that a run or a summary builds on is deleted. */
@@ -170,6 +256,16 @@ export class LedgerSession<Item = any> {
   #inOrder<Result>(call: (history: History) => Promise<Result>): Promise<Result> {
     return this.#calls.run(async () => await call(new History(this.#ledger, await this.getContextId())));
   }
+}
+
+function idsOf(entries: readonly Place[]): string[] {
+  return entries.map(({ id }) => id);
+}
+
+function changedMeanwhile({ contextId }: History): Error {
+  return new Error(
+    `the summary is not stored, because items that it covers were removed from ${JSON.stringify(contextId)} meanwhile: try again`,
+  );
 }
 
 /** The outputs of models and tools have a status. Items without one begin a chat, and build on nothing. */

@@ -2,7 +2,7 @@
  * Changes the history of a session, whole or not at all.
  *
  * The idempotency key of a marker names the marker before it. So the ledger accepts only one of the markers that follow from the same
- * state, and the other writers read again.
+ * state, and the other writers read again. A writer erases its marker if a failover has given the sequences in it to other entries.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { type LedgerEntry, readFailure } from "../../client/index.ts";
 import { utf8Length } from "../../core/utf8.ts";
 import { pause } from "../../client/pause.ts";
 import { limits } from "../../core/limits.ts";
-import type { Head, History } from "./history.ts";
+import type { Head, History, Place } from "./history.ts";
 import { type EncodedItem, type Marker, markerKey, type Operation, ownSdk, type Range } from "./layout.ts";
 
 /** The waits for another writer's marker double up to this one: about 30 s in all. */
@@ -19,8 +19,10 @@ const waitMsMax = 16_384;
 
 export interface Change {
   readonly kind: Marker["kind"];
-  /** The newest sequence that the change is based on. */
+  /** As in `Marker`. */
   readonly through: number;
+  /** The newest entry that the plan has read. */
+  readonly newest: Place | undefined;
   readonly removes?: readonly LedgerEntry[] | "all";
   readonly adds?: readonly EncodedItem[];
   readonly operation?: Operation;
@@ -32,54 +34,58 @@ export type RunMetadata = Readonly<Record<string, string>>;
 /** Returns the change to make to a history with this head, if any. */
 export type Plan = (history: History, head: Head) => Promise<Change | undefined>;
 
+/** Returns the entries of the items; none if the history that they belong to is deleted. */
 export async function addItems(
   history: History,
   items: readonly EncodedItem[],
   metadata: RunMetadata,
-): Promise<void> {
+): Promise<readonly Place[]> {
   const bytes = items.reduce((sum, { payload }) => sum + utf8Length(payload), 0);
   // Within these limits no item is split, and all fit in one batch.
   if (items.length <= limits.batchEntriesMax && bytes <= limits.payloadBytesMax)
-    await put(history, items, { sdk: ownSdk, ...metadata });
-  else await changeAtEnd(history, { kind: "add", adds: items }, metadata);
+    return (await put(history, items, metadata, {})) ?? [];
+  const plan: Plan = async (_, head) => {
+    const { through, newest } = await history.tail(head, 0);
+    return { kind: "add", through, newest, adds: items };
+  };
+  const made = await changeHistory(history, plan, metadata);
+  return typeof made === "string" ? [] : made.added;
 }
 
-/** Makes a change that does not depend on the items of the history. */
-export async function changeAtEnd(
-  history: History,
-  change: Omit<Change, "through">,
-  metadata: RunMetadata,
-): Promise<void> {
-  const plan: Plan = async (_, head) => ({
-    ...change,
-    through: (await history.tail(head, 0)).through,
-  });
-  await changeHistory(history, plan, metadata);
-}
+/** The entries of the items that a change has added and removed; or why it was not made. */
+type Outcome =
+  { readonly added: readonly Place[]; readonly removes: Change["removes"] } | "no change" | "deleted";
 
 /** Makes the change that `plan` returns, if any. Calls `plan` again whenever the history may have changed. */
-export async function changeHistory(history: History, plan: Plan, metadata: RunMetadata): Promise<void> {
+export async function changeHistory(history: History, plan: Plan, metadata: RunMetadata): Promise<Outcome> {
   let staged: readonly EncodedItem[] = [];
-  let ranges: Range[] = [];
+  let added: readonly Place[] = [];
   for (;;) {
     const head = await history.head();
     const change = await plan(history, head);
-    if (change === undefined) return;
-    const { adds = [], removes = [], ...fields } = change;
+    if (change === undefined) return "no change";
+    const { adds = [], removes = [], newest, ...fields } = change;
     if (adds.length !== staged.length || adds.some(({ payload }, at) => payload !== staged[at]?.payload)) {
-      staged = adds;
-      const stored = await put(history, adds, { sdk: ownSdk, staged: "true", ...metadata });
-      if (stored === undefined) return;
-      ranges = stored;
+      const stored = await put(history, adds, metadata, { staged: "true" });
+      if (stored === undefined) return "deleted";
+      [staged, added] = [adds, stored];
       continue;
     }
     const marker: Marker = {
       ...fields,
       start: removes === "all" ? change.through : head.start,
       removes: removes === "all" ? [] : removes.map(({ sequence }) => Number(sequence)),
-      adds: ranges,
+      adds: rangesOf(added),
     };
-    if (await appendMarker(history, marker, head)) return;
+    const sequence = await appendMarker(history, marker, head);
+    if (sequence === undefined) continue;
+    const named = new Map([newest, added.at(-1)].flatMap((place) => (place ? [[place.id, place]] : [])));
+    const areThere = await Promise.all(
+      [...named.values()].map(async (place) => place.sequence < sequence && (await history.has(place))),
+    );
+    if (areThere.every(Boolean)) return { added, removes };
+    await history.ledger.erase(history.contextId, sequence, { reason: "named entries that a failover lost" });
+    [staged, added] = [[], []];
   }
 }
 
@@ -87,16 +93,23 @@ export async function changeHistory(history: History, plan: Plan, metadata: RunM
 async function put(
   { ledger, contextId, fence }: History,
   items: readonly EncodedItem[],
-  metadata: Record<string, string>,
-): Promise<Range[] | undefined> {
+  metadata: RunMetadata,
+  marks: Record<string, string>,
+): Promise<readonly Place[] | undefined> {
   const receipts = await ledger.putBatch(
     contextId,
-    items.map((item) => ({ ...item, metadata })),
+    items.map((item) => ({
+      ...item,
+      metadata: { ...(item.metadata ?? { sdk: ownSdk, ...metadata }), ...marks },
+    })),
   );
-  if ((await fence?.keeps(receipts)) === false) return undefined;
+  return (await fence?.keeps(receipts)) === false ? undefined : receipts;
+}
+
+function rangesOf(places: readonly Place[]): Range[] {
   const ranges: [number, number][] = [];
-  for (const receipt of receipts) {
-    const sequence = Number(receipt.sequence);
+  for (const place of places) {
+    const sequence = Number(place.sequence);
     const last = ranges.at(-1);
     if (last?.[1] === sequence - 1) last[1] = sequence;
     else ranges.push([sequence, sequence]);
@@ -104,8 +117,8 @@ async function put(
   return ranges;
 }
 
-/** Returns false if another writer's marker follows the head already. */
-async function appendMarker(history: History, marker: Marker, head: Head): Promise<boolean> {
+/** Returns its sequence; undefined if another writer's marker follows the head already. */
+async function appendMarker(history: History, marker: Marker, head: Head): Promise<bigint | undefined> {
   const { ledger, contextId } = history;
   // Without the id, the ledger would take the equal marker of another writer for a retry.
   const payload = { ...marker, id: crypto.randomUUID() };
@@ -116,13 +129,13 @@ async function appendMarker(history: History, marker: Marker, head: Head): Promi
         idempotencyKey: `marker-after:${previous}`,
       });
       // An erased marker keeps its idempotency key, and answers any payload as a duplicate.
-      if (!duplicate || entry.erased === undefined) return true;
+      if (!duplicate || entry.erased === undefined) return entry.sequence;
       previous = entry.sequence;
     } catch (error) {
       if (readFailure(error).reason !== "IDEMPOTENCY_KEY_REUSED") throw error;
       // The other marker cannot be read before it is committed.
       await pause(waitMs, undefined);
-      if ((await history.head()).sequence !== head.sequence) return false;
+      if ((await history.head()).sequence !== head.sequence) return undefined;
       waitMs *= 2;
     }
   }

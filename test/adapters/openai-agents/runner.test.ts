@@ -3,13 +3,13 @@ import { copyFile } from "node:fs/promises";
 import * as sdk from "@openai/agents";
 import { assistantMessage, functionCall, modelResponse, ScriptedModel } from "@openai/agents/testing";
 import { projectRoot } from "../../../scripts/steps/project.ts";
-import { LedgerSession, withAtomicCompaction } from "../../../src/adapters/openai-agents/index.ts";
+import { LedgerSession } from "../../../src/adapters/openai-agents/index.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { codeBlocks } from "../../docs/code-blocks.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { linkPackages } from "../../support/linked-packages.ts";
 import { startServerProcess } from "../../support/server-process.ts";
-import { beforeMarker, newSession } from "./sessions.ts";
+import { newSession } from "./sessions.ts";
 
 setDefaultTimeout(60_000);
 sdk.setTracingDisabled(true);
@@ -89,31 +89,10 @@ test("tools, handoffs, approvals, streams, guardrails and inline compaction run 
   expect(hits).toHaveLength(2);
 });
 
-function compacting(underlyingSession: sdk.Session, meanwhile?: () => Promise<unknown>) {
-  const client = { responses: { compact: async () => (await meanwhile?.(), { output: [summary] }) } };
-  return new sdk.OpenAIResponsesCompactionSession({
-    client: client as never,
-    underlyingSession,
-    compactionMode: "input",
-    shouldTriggerCompaction: () => true,
-  });
-}
-
 const answerOnce = (session: sdk.Session) =>
   sdk.run(new sdk.Agent({ name: "Gardener", model: scripted([assistantMessage("Hello")]) }), "Hi", {
     session,
   });
-
-test.each([
-  ["by itself", compacting, ["marker", "item:compaction"]],
-  ["in one step", (own: sdk.Session) => withAtomicCompaction(compacting(own)), ["item:compaction", "marker"]],
-])("the SDK's compaction session erases nothing %s", async (_, wrap, keys) => {
-  const session = newSession(ledger);
-  await answerOnce(wrap(session));
-  expect(await session.getItems()).toEqual([summary]);
-  const entries = await ledger.last(await session.getContextId());
-  expect(entries.map(({ key }) => key)).toEqual(["item:message", "item:message", ...keys]);
-});
 
 test.each([false, true])(
   "a run whose session is erased stores nothing, and the next run begins again; wrapped: %p",
@@ -136,30 +115,6 @@ test.each([false, true])(
     expect(await session.getItems()).toHaveLength(2);
   },
 );
-
-test.each([
-  ["by itself", (own: sdk.Session) => own],
-  ["in one step", withAtomicCompaction<sdk.Session>],
-])("a compaction %s stores no summary of a history that was erased meanwhile", async (_, wrap) => {
-  const session = newSession(ledger);
-  const contextId = await session.getContextId();
-  await answerOnce(wrap(compacting(session, () => ledger.erase(contextId, "all"))));
-  expect((await ledger.last(contextId)).filter(({ key }) => key.startsWith("item:"))).toEqual([]);
-  await answerOnce(wrap(compacting(session)));
-  expect(await session.getItems()).toEqual([summary]);
-});
-
-test("an atomic compaction that stops halfway leaves the old history", async () => {
-  const stopped = Promise.withResolvers<void>();
-  const stopping = beforeMarker(ledger, () => new Promise(() => stopped.resolve()));
-  void answerOnce(withAtomicCompaction(compacting(newSession(stopping, "halfway"))));
-  await stopped.promise;
-  expect(await newSession(ledger, "halfway").getItems()).toMatchObject([
-    { role: "user" },
-    { role: "assistant" },
-  ]);
-  expect(() => withAtomicCompaction(compacting(new sdk.MemorySession()))).toThrow("is a LedgerSession");
-});
 
 const gardener = (...outputs: sdk.ModelResponse["output"][]) =>
   new sdk.Agent({ name: "Gardener", model: scripted(...outputs) });

@@ -1,14 +1,29 @@
 import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
-import { type AgentInputItem, MemorySession, type SessionHistoryTransaction } from "@openai/agents";
+import {
+  type AgentInputItem,
+  MemorySession,
+  type SessionHistoryTransaction,
+  setTracingDisabled,
+} from "@openai/agents";
 import * as fc from "fast-check";
 import { LedgerSession } from "../../../src/adapters/openai-agents/index.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { startServerProcess } from "../../support/server-process.ts";
 import { sizedLimitMs } from "../../support/sized.ts";
 import vectors from "../../vectors/openai-session.json";
-import { beforeMarker, messages, newSession, numbered, recordingReads, type Session } from "./sessions.ts";
+import { answer, compacting } from "./compacting.ts";
+import {
+  beforeMarker,
+  cli,
+  messages,
+  newSession,
+  numbered,
+  recordingReads,
+  type Session,
+} from "./sessions.ts";
 
 setDefaultTimeout(sizedLimitMs(60_000));
+setTracingDisabled(true);
 const server = await startServerProcess();
 afterAll(() => server[Symbol.asyncDispose]());
 const ledger = createLedgerClient({ url: server.url });
@@ -34,7 +49,7 @@ test("random calls have the answers of the SDK's MemorySession", async () => {
     (session) =>
       session.applyHistoryTransaction({ operationId, transaction }).catch(() => "refused");
   const id = fc.constantFrom("1", "2", "3", "4");
-  const steps = fc.oneof(
+  const calls = fc.oneof(
     { weight: 3, arbitrary: step(items, (added) => (session) => session.addItems(added)) },
     { weight: 2, arbitrary: fc.constant<Step>((session) => session.popItem()) },
     step(fc.integer({ min: -1, max: 6 }), (limit) => (session) => session.getItems(limit)),
@@ -63,13 +78,46 @@ test("random calls have the answers of the SDK's MemorySession", async () => {
           }),
     ),
   );
+  const steps = fc.oneof(
+    { weight: 5, arbitrary: calls },
+    { weight: 2, arbitrary: fc.record({ isAutomatic: fc.boolean(), meanwhile: items }) },
+    fc.constantFrom("erase" as const, "copy" as const),
+  );
   await fc.assert(
-    fc.property(fc.array(steps, { minLength: 15, maxLength: 25 }), async (calls) => {
-      const [ours, theirs] = [newSession(ledger), new MemorySession()];
-      for (const next of calls) {
+    fc.property(fc.array(fc.tuple(steps, fc.boolean()), { minLength: 15, maxLength: 25 }), async (drawn) => {
+      const [sessionId, theirs] = [crypto.randomUUID(), new MemorySession()];
+      let prefix = "openai/";
+      const open = (): Session => new LedgerSession({ client: ledger, sessionId, prefix });
+      let writers: [Session, Session] = [open(), open()];
+      for (const [next, swaps] of drawn) {
+        const [ours, other] = (writers = swaps ? [writers[1], writers[0]] : writers);
         const history = await theirs.getItems();
-        expect(await next(ours, history)).toEqual(await next(theirs, history));
-        expect(await ours.getItems()).toEqual(await theirs.getItems());
+        if (next === "erase") {
+          await Promise.all([ours.erase(), theirs.clearSession()]);
+          writers = [open(), open()];
+        } else if (next === "copy") {
+          await cli(
+            server.url,
+            ["import", "--prefix", "c"],
+            await cli(server.url, ["dump", prefix + sessionId]),
+          );
+          prefix = `c${prefix}`;
+          writers = [open(), open()];
+        } else if (typeof next === "function")
+          expect(await next(ours, history)).toEqual(await next(theirs, history));
+        else {
+          // The SDK's own session would lose what is added meanwhile, so there it is added afterwards.
+          const added: AgentInputItem[] = [];
+          for (const [session, meanwhile] of [
+            [ours, () => other.addItems(next.meanwhile)],
+            [theirs, () => added.push(...next.meanwhile)],
+          ] as const) {
+            const wrapper = compacting(session, meanwhile);
+            await (next.isAutomatic ? answer(wrapper, "Hi") : wrapper.runCompaction({ force: true }));
+          }
+          await theirs.addItems(added);
+        }
+        expect(await open().getItems()).toEqual(await theirs.getItems());
       }
     }),
     { numRuns: process.env["CONVERGE_LEDGER_TEST_LONG"] === "1" ? 200 : 8 },
@@ -87,6 +135,48 @@ test.each(vectors.read)("layout: $name", async ({ entries, history }) => {
     expect(await session.getItems(limit)).toEqual(messages(...history.slice(-limit)));
   for (const item of messages(...history).toReversed()) expect(await session.popItem()).toEqual(item);
   expect(await session.getItems()).toEqual([]);
+});
+
+test.each(vectors.reAppended)("after a fork: $name", async ({ entries, history }) => {
+  const session = newSession(ledger);
+  const contextId = await session.getContextId();
+  const stamp = { contextId, time: "2026-12-24T18:30:00.000Z", hash: "0".repeat(64) };
+  const lines = ownEntries(entries).map((entry, at) =>
+    JSON.stringify({ ...entry, ...stamp, sequence: at + 1 }),
+  );
+  await cli(server.url, ["import"], lines.join("\n"));
+  expect(await session.getItems()).toEqual(messages(...history));
+  const shown = (await ledger.conversation(contextId)).messages.filter(({ dropped }) => !dropped);
+  expect(shown.map(({ parts: [part] }) => (part?.kind === "text" ? part.text : "")).toSorted()).toEqual(
+    history.toSorted(),
+  );
+  for (const item of messages(...history).toReversed()) expect(await session.popItem()).toEqual(item);
+  expect(await session.getItems()).toEqual([]);
+});
+
+test.each([
+  ["pop", (session: Session) => session.popItem(), ["a", "new"]],
+  ["clear", (session: Session) => session.clearSession(), []],
+  [
+    "replacement",
+    (session: Session) => session.replaceHistoryWithCompaction(messages("summary")),
+    ["a", "new", "newer"],
+  ],
+])("a %s names no entries that have taken the place of lost ones", async (name, change, history) => {
+  await using promoted = await startServerProcess();
+  const survivor = createLedgerClient({ url: promoted.url });
+  await newSession(ledger, name).addItems(messages("a"));
+  await cli(promoted.url, ["import"], await cli(server.url, ["dump", `openai/${name}`]));
+  await newSession(ledger, name).addItems(messages("lost", "too", "and this"));
+  await newSession(survivor, name).addItems(messages("new", "newer"));
+  let current = ledger;
+  const failing = new Proxy(ledger, {
+    get: (_, member) => Reflect.get(member === "append" ? (current = survivor) : current, member) as unknown,
+  });
+  await change(newSession(failing, name)).catch((error: unknown) =>
+    expect(String(error)).toContain("were removed"),
+  );
+  expect(await newSession(survivor, name).getItems()).toEqual(messages(...history));
 });
 
 test("layout: calls write the entries of the vector, in their order even if they are not awaited", async () => {

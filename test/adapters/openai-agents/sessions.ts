@@ -1,6 +1,9 @@
 import type { AgentInputItem } from "@openai/agents";
 import { LedgerSession } from "../../../src/adapters/openai-agents/index.ts";
+import { runCli } from "../../../src/cli/cli.ts";
 import type { LedgerClient } from "../../../src/client/index.ts";
+import { clientTools } from "../../cli/client-tools.ts";
+import { memoryIo } from "../../support/memory-io.ts";
 
 export type Session = LedgerSession<AgentInputItem>;
 
@@ -33,4 +36,11 @@ export function beforeMarker(ledger: LedgerClient, action: () => Promise<unknown
     return await ledger.append(...args);
   };
   return { ...ledger, append: append as LedgerClient["append"] };
+}
+
+/** Returns the output of a command that succeeds. */
+export async function cli(url: string, args: readonly string[], input = ""): Promise<string> {
+  const io = memoryIo({ env: { CONVERGE_LEDGER_URL: url }, input });
+  if ((await runCli(args, io, clientTools)) !== 0) throw new Error(io.written.err());
+  return io.written.out();
 }

@@ -1,7 +1,7 @@
 // Sessions of the OpenAI Agents SDK for JavaScript, with a handoff, a popped item and both kinds of compaction.
 import * as sdk from "@openai/agents";
 import { assistantMessage, functionCall, modelResponse, ScriptedModel } from "@openai/agents/testing";
-import { LedgerSession, withAtomicCompaction } from "../../../src/adapters/openai-agents/index.ts";
+import { LedgerSession } from "../../../src/adapters/openai-agents/index.ts";
 import { plants, plantSchema, report, url, water } from "./report.ts";
 
 sdk.setTracingDisabled(true);
@@ -61,5 +61,5 @@ async function record(name: string, wrap?: typeof compacting): Promise<void> {
 }
 
 await record("openai-agents");
-await record("openai-agents-compacted", compacting);
-await record("openai-agents-compacted-atomically", (session) => withAtomicCompaction(compacting(session)));
+// The recording "openai-agents-compacted" has the clear and the add of version 0.7.0.
+await record("openai-agents-compacted-atomically", compacting);

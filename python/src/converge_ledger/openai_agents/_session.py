@@ -24,8 +24,9 @@ from converge_ledger._adapters.labels import Labels, given_labels
 from converge_ledger._adapters.names import required_name_of
 from converge_ledger._adapters.user import UserId, given_user, member_of, user_of_run_context
 from converge_ledger._client.options import checked_call
+from converge_ledger.openai_agents._compaction import Reads, calling_step
 from converge_ledger.openai_agents._history import Head, History
-from converge_ledger.openai_agents._layout import encode_items
+from converge_ledger.openai_agents._layout import EncodedItem, encode_items
 from converge_ledger.openai_agents._run_fences import RunFences
 from converge_ledger.openai_agents._writer import Change, Writer
 
@@ -69,6 +70,9 @@ class LedgerSession(SessionABC):
         self._last_trace: object = None
         # Of the last read that found items. A compaction reads once more before it stores its summary.
         self._summary_fence: Fence | None = None
+        self._reads = Reads()
+        # The SDK has cleared the session to replace its history, and the new items have not come yet.
+        self._is_replacing = False
 
     async def get_items(
         self, limit: int | None = None, *, wrapper: RunContextWrapper[Any] | None = None
@@ -83,6 +87,7 @@ class LedgerSession(SessionABC):
         if limit is not None and limit <= 0:
             return []
         tail = await self._history.tail(await self._history.head(), limit)
+        self._reads.note_read(tail)
         fence, trace, span = Fence(self._ledger, self.context, tail.through), get_current_trace(), get_current_span()
         if trace is not self._last_trace or span is None or span.span_data.type not in ("agent", "turn"):
             self._last_fence = fence
@@ -100,12 +105,18 @@ class LedgerSession(SessionABC):
     ) -> None:
         """Adds all of the items or none."""
         user = self._user or user_of_run_context(wrapper and wrapper.context)
-        encoded = encode_items(items)
+        encoded, step = encode_items(items), calling_step()
 
         async def add() -> None:
+            self._reads.note_change()
             await self._writer.add(encoded, user, await self._fence_of(items, wrapper))
 
-        await await_session_mutation(add())
+        if step == "replace" and self._is_replacing:
+            self._is_replacing = False
+            await await_session_mutation(self._compact(encoded))
+        # A replacement that has failed has left the history as it was.
+        elif step != "restore":
+            await await_session_mutation(add())
 
     async def pop_item(self, *, wrapper: RunContextWrapper[Any] | None = None) -> TResponseInputItem | None:
         """Removes the last item from the history and returns it. Its entry stays in the ledger."""
@@ -114,8 +125,9 @@ class LedgerSession(SessionABC):
         async def plan(head: Head) -> Change | None:
             tail = await self._history.tail(head, 1)
             items[:] = await self._history.items(tail.entries)
-            return Change("pop", tail.through, tail.entries) if items else None
+            return Change("pop", tail.through, tail.newest, tail.entries) if items else None
 
+        self._reads.note_change()
         return items[0] if await await_session_mutation(self._writer.change(plan)) else None
 
     async def clear_session(self, *, wrapper: RunContextWrapper[Any] | None = None) -> None:
@@ -123,9 +135,14 @@ class LedgerSession(SessionABC):
 
         async def plan(head: Head) -> Change | None:
             tail = await self._history.tail(head, 1)
-            return Change("clear", tail.through, "all") if tail.entries or head.sequence else None
+            return Change("clear", tail.through, tail.newest, "all") if tail.entries or head.sequence else None
 
-        await await_session_mutation(self._writer.change(plan))
+        step = calling_step()
+        # The items that follow replace the history in one step.
+        self._is_replacing = step == "replace"
+        if step is None:
+            await await_session_mutation(self._writer.change(plan))
+            self._reads.note_change(is_empty=True)
 
     async def erase(self) -> None:
         """Erases every entry of the session, also popped, cleared and compacted items. It can be used again."""
@@ -135,7 +152,7 @@ class LedgerSession(SessionABC):
         """Called by the SDK for a manual compaction. With False it clears and adds instead."""
         if self._overrides_storage():
             return False
-        await self._writer.change_at_end("replace", "all", encode_items(items), self._user, self._take_summary_fence())
+        await self._compact(encode_items(items))
         return True
 
     async def _get_compaction_snapshot(
@@ -151,22 +168,30 @@ class LedgerSession(SessionABC):
         entries = with_previous[max(len(with_previous) - limit, 0) :]
 
         async def replace_suffix(start: int, output: list[TResponseInputItem]) -> bool:
-            expected = [entry.sequence for entry in entries[start:]]
+            expected, adds = [entry.id for entry in entries[start:]], encode_items(output)
 
             async def plan(head: Head) -> Change | None:
                 tail = await self._history.tail(head, len(expected) + 1)
                 suffix = tail.entries[-len(expected) :]
-                if [entry.sequence for entry in suffix] != expected:
+                if [entry.id for entry in suffix] != expected:
                     return None
-                return Change("replace", tail.through, "all" if len(suffix) == len(tail.entries) else suffix)
+                is_whole = len(suffix) == len(tail.entries)
+                return Change("replace", tail.through, tail.newest, "all" if is_whole else suffix, adds)
 
-            return bool(expected) and await self._writer.change(plan, encode_items(output), self._user)
+            self._reads.note_change()
+            return bool(expected) and await self._writer.change(plan, self._user)
 
         return sdk_session._CompactionSnapshot(
             items=await self._history.items(entries),
             complete=len(with_previous) <= limit,
             replace_suffix=replace_suffix,
         )
+
+    async def _compact(self, summary: list[EncodedItem]) -> None:
+        """Drops a summary that is outdated, as the SDK does."""
+        plan = self._reads.plan_compaction(self._history, summary)
+        self._reads.note_change()
+        await self._writer.change(plan, self._user, self._take_summary_fence())
 
     async def _fence_of(self, items: list[TResponseInputItem], wrapper: RunContextWrapper[Any] | None) -> Fence | None:
         """Other items that a program adds outside a run build on nothing."""

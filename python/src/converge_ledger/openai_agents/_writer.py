@@ -1,7 +1,8 @@
 """Changes the history of a session, whole or not at all.
 
 The idempotency key of a marker names the marker before it. So the ledger accepts only one of the markers that follow
-from the same state, and the other writers read again.
+from the same state, and the other writers read again. A writer erases its marker if a failover has given the sequences
+in it to other entries.
 """
 
 import uuid
@@ -9,7 +10,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import asdict, dataclass
 from typing import Literal
 
-from converge_ledger import AsyncLedger, Entry, LedgerError, NewEntry
+from converge_ledger import AsyncLedger, Entry, LedgerError, NewEntry, Receipt
 from converge_ledger._adapters.fence import Fence
 from converge_ledger._adapters.user import user_metadata
 from converge_ledger._runtime import sleep
@@ -27,8 +28,14 @@ _WAIT_SECONDS_MAX = 17.0
 class Change:
     kind: Kind
     through: int
-    """The newest sequence that the change is based on."""
+    """As in `Marker`."""
+    newest: Entry | None
+    """The newest entry that the plan has read."""
     removes: Sequence[Entry] | Literal["all"]
+    adds: Sequence[EncodedItem] = ()
+
+
+type Plan = Callable[[Head], Awaitable[Change | None]]
 
 
 class Writer:
@@ -48,75 +55,61 @@ class Writer:
         self._item_metadata = item_metadata or {}
 
     async def add(self, items: Sequence[EncodedItem], user: str | None, fence: Fence | None = None) -> None:
-        if len(items) <= _PLAIN_ITEMS_MAX and sum(len(item.payload) for item in items) <= _PLAIN_BYTES_MAX:
-            await self._put(items, {"sdk": OWN_SDK, **user_metadata(user)}, fence)
-        else:
-            await self.change_at_end("add", (), items, user, fence)
-
-    async def change_at_end(
-        self,
-        kind: Kind,
-        removes: tuple[()] | Literal["all"],
-        adds: Sequence[EncodedItem],
-        user: str | None,
-        fence: Fence | None = None,
-    ) -> None:
-        """Makes a change that does not depend on the items of the history."""
-
         async def plan(head: Head) -> Change:
-            return Change(kind, (await self._history.tail(head, 0)).through, removes)
+            tail = await self._history.tail(head, 0)
+            return Change("add", tail.through, tail.newest, (), items)
 
-        await self.change(plan, adds, user, fence)
+        if len(items) <= _PLAIN_ITEMS_MAX and sum(len(item.payload) for item in items) <= _PLAIN_BYTES_MAX:
+            await self._put(items, user, {}, fence)
+        else:
+            await self.change(plan, user, fence)
 
-    async def change(
-        self,
-        plan: Callable[[Head], Awaitable[Change | None]],
-        adds: Sequence[EncodedItem] = (),
-        user: str | None = None,
-        fence: Fence | None = None,
-    ) -> bool:
+    async def change(self, plan: Plan, user: str | None = None, fence: Fence | None = None) -> bool:
         """Makes the change that `plan` returns, or returns False if that is None.
 
         Calls `plan` again whenever the history may have changed.
         """
-        runs: list[list[int]] = []
+        staged: list[EncodedItem] = []
+        added: list[Receipt] = []
         while True:
             head = await self._history.head()
             change = await plan(head)
             if change is None:
                 return False
-            if adds and not runs:
-                runs = await self._put(adds, {"sdk": OWN_SDK, "staged": "true", **user_metadata(user)}, fence)
-                if not runs:
+            if list(change.adds) != staged:
+                stored = await self._put(change.adds, user, {"staged": "true"}, fence)
+                if stored is None:
                     return False
+                staged, added = list(change.adds), stored
                 continue
             if change.removes == "all":
-                marker = Marker(change.through, change.through, [], runs)
+                marker = Marker(change.through, change.through, [], _runs_of(added))
             else:
-                marker = Marker(head.start, change.through, [entry.sequence for entry in change.removes], runs)
-            if await self._append_marker(change.kind, marker, head):
+                removes = [entry.sequence for entry in change.removes]
+                marker = Marker(head.start, change.through, removes, _runs_of(added))
+            sequence = await self._append_marker(change.kind, marker, head)
+            if sequence is None:
+                continue
+            named = {place.id: place for place in (change.newest, *added[-1:]) if place}
+            are_there = [place.sequence < sequence and await self._history.has(place) for place in named.values()]
+            if all(are_there):
                 return True
+            await self._ledger.erase(self._context, sequence, reason="named entries that a failover lost")
+            staged, added = [], []
 
     async def _put(
-        self, items: Sequence[EncodedItem], metadata: dict[str, str], fence: Fence | None
-    ) -> list[list[int]]:
-        """Returns no ranges if the history that the items belong to is deleted."""
+        self, items: Sequence[EncodedItem], user: str | None, marks: dict[str, str], fence: Fence | None
+    ) -> list[Receipt] | None:
+        """Returns None if the history that the items belong to is deleted."""
         if fence and not await fence.allows_write():
-            return []
-        entries = [NewEntry(item.key, item.payload, metadata={**metadata, **self._item_metadata}) for item in items]
+            return None
+        own = {"sdk": OWN_SDK, **user_metadata(user), **self._item_metadata}
+        entries = [NewEntry(item.key, item.payload, metadata={**(item.metadata or own), **marks}) for item in items]
         receipts = await self._ledger.put_batch(self._context, entries)
-        if fence and not await fence.keeps(receipts):
-            return []
-        runs: list[list[int]] = []
-        for receipt in receipts:
-            if runs and runs[-1][1] == receipt.sequence - 1:
-                runs[-1][1] = receipt.sequence
-            else:
-                runs.append([receipt.sequence, receipt.sequence])
-        return runs
+        return None if fence and not await fence.keeps(receipts) else receipts
 
-    async def _append_marker(self, kind: Kind, marker: Marker, head: Head) -> bool:
-        """Returns False if another writer's marker follows the head already."""
+    async def _append_marker(self, kind: Kind, marker: Marker, head: Head) -> int | None:
+        """Returns its sequence, or None if another writer's marker follows the head already."""
         # Without the id, the ledger would take the equal marker of another writer for a retry.
         payload = {"kind": kind, **asdict(marker), "id": str(uuid.uuid4())}
         previous, wait = head.sequence, 0.001
@@ -135,12 +128,12 @@ class Writer:
                 # The other marker cannot be read before it is committed.
                 await sleep(wait)
                 if (await self._history.head()).sequence != head.sequence:
-                    return False
+                    return None
                 wait *= 2
                 continue
             # An erased marker keeps its idempotency key, and answers any payload as a duplicate.
             if not receipt.duplicate or not await self._is_erased(receipt.sequence):
-                return True
+                return receipt.sequence
             previous = receipt.sequence
         raise RuntimeError(
             f"an entry of {self._context} has the idempotency key marker-after:{previous}, but is not committed or "
@@ -150,3 +143,13 @@ class Writer:
     async def _is_erased(self, sequence: int) -> bool:
         entries = [entry async for entry in self._ledger.get(self._context, after=sequence - 1, limit=1)]
         return any(entry.erased for entry in entries)
+
+
+def _runs_of(receipts: Sequence[Receipt]) -> list[list[int]]:
+    runs: list[list[int]] = []
+    for receipt in receipts:
+        if runs and runs[-1][1] == receipt.sequence - 1:
+            runs[-1][1] = receipt.sequence
+        else:
+            runs.append([receipt.sequence, receipt.sequence])
+    return runs

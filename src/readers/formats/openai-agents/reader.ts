@@ -5,6 +5,7 @@
  * @module
  */
 
+import { formerSequenceOf, renumbered } from "../../../adapters/openai-agents/re-appended.ts";
 import { firstIndexWhere } from "../../../core/bisect.ts";
 import { asList, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import type { Labels } from "../../../core/labels.ts";
@@ -42,6 +43,9 @@ class OpenAiAgentsReader implements FormatReader {
   /** The items that were removed directly before the unsettled ones were added, the last one first. */
   #removed: Occurrence[] = [];
   readonly #regenerated = new Set<Occurrence>();
+  /** The sequences of the entries that the last fork has re-appended, by their former ones. */
+  readonly #moved = new Map<number, number>();
+  #lastMoved = { former: 0, sequence: 0 };
   #start = 0;
   /** Of the staged and the unsettled items. */
   #openBytes = 0;
@@ -59,10 +63,11 @@ class OpenAiAgentsReader implements FormatReader {
   }
 
   add(value: StoredValue): Outcome {
+    const isMoved = this.#noteMoved(value);
     if (!isItem(value) && value.key !== "marker") return "foreign";
     const json = parseJson(value.payload);
     if (!isJsonObject(json)) return "unreadable";
-    if (value.key === "marker") return this.#addMarker(json);
+    if (value.key === "marker") return this.#addMarker(json, isMoved);
     if ("__enc__" in json) {
       this.#isEncrypted = true;
       return "unreadable";
@@ -89,11 +94,36 @@ class OpenAiAgentsReader implements FormatReader {
     };
   }
 
-  #addMarker({ start, through, removes, adds }: JsonObject): Outcome {
-    if (typeof start !== "number" || typeof through !== "number") return "foreign";
-    this.#remove(asList(removes).filter((sequence) => typeof sequence === "number"));
+  /** Returns false for an entry that is not re-appended. */
+  #noteMoved(value: StoredValue): boolean {
+    const [former, sequence] = [formerSequenceOf(value.metadata), Number(value.sequence)];
+    if (former === undefined) return false;
+    // The parts of a large value come before it, and are not seen here.
+    const first = former - (value.alsoIn?.length ?? 0);
+    if (this.#lastMoved.former >= first || this.#lastMoved.sequence < first) this.#moved.clear();
+    if (this.#moved.size === 0) this.#moved.set(first, sequence - (former - first));
+    this.#moved.set(former, sequence);
+    this.#lastMoved = { former, sequence };
+    return true;
+  }
+
+  #addMarker(json: JsonObject, isMoved: boolean): Outcome {
+    const { through } = json;
+    if (typeof json["start"] !== "number" || typeof through !== "number") return "foreign";
+    const stored = {
+      start: json["start"],
+      through,
+      removes: asList(json["removes"]).filter((sequence) => typeof sequence === "number"),
+      adds: asList(json["adds"])
+        .map(asList)
+        .flatMap(([from, to]) =>
+          typeof from === "number" && typeof to === "number" ? [[from, to] as const] : [],
+        ),
+    };
+    const { start, removes, adds } = isMoved ? renumbered(stored, this.#moved) : stored;
+    this.#remove(removes);
     if (start > this.#start) this.#removeThrough(start);
-    const added = this.#takeStaged(asList(adds));
+    const added = this.#takeStaged(adds);
     for (const item of added) this.#append(item);
     // A marker has all items of its change, so later ones are no copies.
     if (added.length > 0) this.#settle();
@@ -149,12 +179,11 @@ class OpenAiAgentsReader implements FormatReader {
     return isRegenerated ? abandoned.map(firstOf) : [];
   }
 
-  #takeStaged(ranges: readonly unknown[]): Item[] {
+  #takeStaged(ranges: readonly (readonly [number, number])[]): Item[] {
     const staged = this.#staged;
     const sequenceAt = (at: number): number => Number(staged[at]?.message.sequence);
     const taken: Item[][] = [];
-    for (const [from, to] of ranges.map(asList).toReversed()) {
-      if (typeof from !== "number" || typeof to !== "number") continue;
+    for (const [from, to] of ranges.toReversed()) {
       const first = firstIndexWhere(staged.length, (at) => sequenceAt(at) >= from);
       const end = firstIndexWhere(staged.length, (at) => sequenceAt(at) > to);
       if (end > first) taken.push(staged.splice(first, end - first));

@@ -11,7 +11,7 @@ from .._address import Address
 from .._job import DifferenceError, Outcome
 from .._run import Options
 from .marks import canonical
-from .openai_log import SESSION_ID, OpenAiLog
+from .openai_log import SESSION_ID, OpenAiLog, seconds_of
 from .openai_tables import OpenAiTables
 from .session_job import Ids, Result, SessionJob, Sides, add_shared_arguments, behind, diverged, open_sides
 
@@ -106,7 +106,8 @@ class OpenAiJob(SessionJob):
                 base = moved
             outcome = self._outcome(source.items, stored.items, base, writes, has_shrunk=False)
             if outcome is None:
-                await self._tables.replace_end(transaction, session_id, stored, kept, source.items[kept:])
+                added = list(zip(source.items[kept:], map(seconds_of, source.entries[kept:]), strict=True))
+                await self._tables.replace_end(transaction, session_id, stored, kept, added)
                 await self._marks.note(transaction, log.context, source.mark)
         return outcome or "copied"
 

@@ -1,5 +1,6 @@
 """An OpenAI Agents session in the ledger, as a copy reads and writes it."""
 
+import re
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -71,9 +72,10 @@ class OpenAiLog:
         if kept < len(session.entries):
 
             async def plan(head: Head) -> Change:
-                if (await self._history.tail(Head(0, 0), 0)).through != session.latest:
+                tail = await self._history.tail(Head(0, 0), 0)
+                if tail.through != session.latest:
                     raise MoveError("the session was written during its copy: run the move again")
-                return Change("replace", session.latest, session.entries[kept:] if kept else "all")
+                return Change("replace", session.latest, tail.newest, session.entries[kept:] if kept else "all")
 
             await Writer(self._ledger, self.context, self._history, {MOVED: self._marks.origin}).change(plan)
             generation = (await self._history.head()).sequence
@@ -87,6 +89,12 @@ class OpenAiLog:
 
     async def _entries_through(self, sequence: int) -> list[Entry]:
         return (await self._history.tail(Head(0, 0), None, before=sequence + 1)).entries
+
+
+def seconds_of(entry: Entry) -> float:
+    """Returns the time of the row that an item came from, or else that of its entry."""
+    stated = entry.metadata.get("time", "")
+    return float(stated) if re.fullmatch(r"[0-9]{1,11}(\.[0-9]+)?", stated) else entry.time.timestamp()
 
 
 def _with_time(metadata: dict[str, str], seconds: Any) -> dict[str, str]:

@@ -3,6 +3,7 @@
 import json
 import re
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from typing import Any
 
 from agents import SQLiteSession
@@ -67,8 +68,9 @@ class OpenAiTables:
         return (float(rows[0][0] or 0), rows[0][1]) if rows else None
 
     async def replace_end(
-        self, transaction: Transaction, session_id: str, stored: StoredItems, kept: int, added: list[Any]
+        self, transaction: Transaction, session_id: str, stored: StoredItems, kept: int, added: list[tuple[Any, float]]
     ) -> None:
+        """`added` has each item with its time, in seconds since 1970."""
         session = {"session": session_id}
         if kept < len(stored.ids):
             statement = f"DELETE FROM {self._messages} WHERE session_id = :session AND id >= :first"
@@ -76,15 +78,23 @@ class OpenAiTables:
         if not kept and not added:
             await transaction.write(f"DELETE FROM {self.sessions} WHERE session_id = :session", session)
             return
+        first, last, time = map(self._time_from, (":first", ":last", ":time"))
+        times = [seconds for _, seconds in added] or [datetime.now(UTC).timestamp()]
         await transaction.write(
-            f"INSERT INTO {self.sessions} (session_id) VALUES (:session) "
-            "ON CONFLICT (session_id) DO UPDATE SET updated_at = CURRENT_TIMESTAMP",
-            session,
+            f"INSERT INTO {self.sessions} (session_id, created_at, updated_at) VALUES (:session, {first}, {last}) "
+            "ON CONFLICT (session_id) DO UPDATE SET updated_at = excluded.updated_at",
+            {**session, "first": min(times), "last": max(times)},
         )
         await transaction.write(
-            f"INSERT INTO {self._messages} (session_id, message_data) VALUES (:session, :item)",
-            *({**session, "item": json.dumps(item)} for item in added),
+            f"INSERT INTO {self._messages} (session_id, message_data, created_at) VALUES (:session, :item, {time})",
+            *({**session, "item": json.dumps(item), "time": seconds} for item, seconds in added),
         )
+
+    def _time_from(self, seconds: str) -> str:
+        """As CURRENT_TIMESTAMP, the columns' default, would be stored."""
+        if self._database.is_postgres:
+            return f"to_timestamp(CAST({seconds} AS DOUBLE PRECISION))"
+        return f"datetime(CAST({seconds} AS INTEGER), 'unixepoch')"
 
     def _seconds_of(self, column: str) -> str:
         if self._database.is_postgres:
