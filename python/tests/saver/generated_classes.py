@@ -48,6 +48,7 @@ _LEAVES = [
     *(("pathlib.Path", "pathlib.Path('a/b')"), ("SecretStr", "SecretStr('key')"), ("frozenset[int]", "frozenset({1})")),
     *(("Counter[str]", "Counter('aab')"), ("Counter[int]", "Counter([1, 1])"), ("set[str]", "{'a'}")),
     *(("defaultdict[str, list]", "defaultdict(list, a=[1])"), ("defaultdict[str, int]", "defaultdict(lambda: 0, a=1)")),
+    *(("Any", "defaultdict(lambda: defaultdict(lambda: [1.5]))"), ("Any", "defaultdict(Tags)")),
     ("AIMessage", "AIMessage('', id='1', tool_calls=[{'id': '1', 'name': 'f', 'args': {'n': 1.0}}])"),
 ]
 _CONTAINERS = [
@@ -85,7 +86,9 @@ class _Module:
         if "log" in arguments and self._maybe(0.25):
             later = self.random.choice(["42", "[True]", "threading.Event()"])
             made = f"changed({made}, {later})"
-        return "Any" if self._maybe() or "log" not in arguments else name, made
+        # Pydantic refuses some of the classes as annotations.
+        is_any = self._maybe() or "log" not in arguments or any("init=False" in line for line in lines)
+        return "Any" if is_any else name, made
 
     def _maybe(self, chance: float = 0.5) -> bool:
         return self.random.random() < chance
@@ -165,7 +168,8 @@ def description_of(value: Any) -> Any:
         parts = vars(value), value.__pydantic_extra__ or {}, value.__pydantic_private__ or {}
         return [name, {key: description_of(item) for part in parts for key, item in part.items()}]
     if name.startswith("Class"):
-        return [name, {key: description_of(item) for key, item in vars(value).items()}]
+        names = [*getattr(value, "__dataclass_fields__", {}).keys() - {"seed"}, *vars(value)]
+        return [name, {key: description_of(getattr(value, key)) for key in names}]
     is_opaque = isinstance(value, (threading.Event, threading.Lock)) or (
         callable(value) and not isinstance(value, Enum)
     )

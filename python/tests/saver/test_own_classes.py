@@ -11,6 +11,7 @@ from typing import Any
 
 import ormsgpack
 import pytest
+from langchain_core.documents import Document
 from langchain_core.messages import AIMessage, HumanMessage
 from pydantic import BaseModel, PrivateAttr, RootModel, SecretStr, model_serializer, model_validator
 
@@ -106,15 +107,30 @@ def test_a_model_is_stored_as_it_dumps_itself_if_its_fields_cannot_be() -> None:
     assert repr(read_back(value)) == repr(value)
 
 
-def test_messages_in_an_ordered_dict_beside_a_date_are_shown(ledger: Ledger, prefix: str) -> None:
-    value = OrderedDict(messages=[HumanMessage("tea?", id="1")], price=Decimal(1))
-    saver = LedgerSaver(ledger, prefix=prefix)
-    saver.put(on("t", checkpoint_ns=""), checkpoint_with(__start__=value), {"source": "input", "step": -1}, {})
+@pytest.mark.parametrize("price", [1, Decimal(1)], ids=["json", "msgpack"])
+def test_the_messages_in_an_ordered_dict_are_shown(ledger: Ledger, prefix: str, price: Any) -> None:
+    value = OrderedDict(messages=[HumanMessage("tea?", id="1")], price=price)
+    checkpoint = checkpoint_with(__start__=value, counts=Counter("a"))
+    LedgerSaver(ledger, prefix=prefix).put(on("t", checkpoint_ns=""), checkpoint, {"source": "input", "step": -1}, {})
     assert [each.role for each in ledger.conversation(prefix + "t").messages] == ["user"]
 
 
+def test_an_array_is_not_changed_twice() -> None:
+    @dataclasses.dataclass
+    class Scaled:
+        numbers: Any
+
+        def __post_init__(self) -> None:
+            self.numbers *= 2
+
+    assert read_back(Scaled(pytest.importorskip("numpy").array([1, 2]))).numbers.tolist() == [2, 4]
+
+
 def test_a_dict_of_the_standard_library_stays_json() -> None:
-    value = {"counts": Counter("aab"), "lists": defaultdict(list, a=[OrderedDict(b=1)])}
+    document, message = Document("page"), AIMessage("", id="1")
+    document.metadata = OrderedDict(page=1)
+    message.tool_calls = [OrderedDict(name="f", args={}, id="1", type="tool_call")]
+    value = [Counter("aab"), defaultdict(list, a=[OrderedDict(b=1)]), document, message]
     assert (LedgerSerializer().dumps_typed(value)[0], repr(read_back(value))) == ("json", repr(value))
 
 

@@ -127,7 +127,9 @@ def load(code: int, name: str, *content: Any, module: str = __name__) -> Any:
     ],
     ids=lambda value: type(value).__name__,
 )
-def test_a_value_comes_back_with_its_class(value: Any) -> None:
+@pytest.mark.parametrize("is_strict", [True, False])
+def test_a_value_comes_back_with_its_class(value: Any, is_strict: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("langgraph.checkpoint.serde._msgpack.STRICT_MSGPACK_ENABLED", is_strict)
     JsonPlusSerializer().dumps_typed(value)
     for loaded in (read_back(value), read_back(ToolMessage("", tool_call_id="1", artifact=value)).artifact):
         assert (type(loaded), loaded, repr(loaded).partition(" at 0x")[0]) == (

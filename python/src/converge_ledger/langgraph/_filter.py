@@ -1,7 +1,8 @@
 from collections.abc import Mapping
 from typing import Any
 
-from ._plain import is_dict, is_plain
+from ._plain import is_plain
+from ._serde.dict_kinds import is_dict
 
 
 def matches_filter(value: Any, wanted: object) -> bool:

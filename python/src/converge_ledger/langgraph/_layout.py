@@ -12,7 +12,8 @@ from converge_ledger._adapters.names import name_of
 from converge_ledger._random import random_bytes
 
 from ._pieces import PIECES_MAX
-from ._plain import is_dict, is_plain, is_text
+from ._plain import is_plain, is_text
+from ._serde.dict_kinds import is_dict
 
 CHECKPOINT_KEY_PREFIX = "checkpoint:"
 STEP_RECORD_KEY = "pruned-steps"

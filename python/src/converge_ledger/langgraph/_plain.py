@@ -3,10 +3,10 @@ Checks of stored values that the saver uses itself. They go by `type`, since `is
 methods of the object that stored data has put there.
 """
 
-from collections import OrderedDict, defaultdict
-from typing import Any, TypeGuard
+from typing import Any
 
 from ._serde.allowed import PARSING_CLASSES
+from ._serde.dict_kinds import is_dict
 
 _USUAL_SCALARS = str, float, int, bool, type(None)
 
@@ -14,11 +14,6 @@ _USUAL_SCALARS = str, float, int, bool, type(None)
 def is_text(value: Any) -> bool:
     """Nodes and channels can be named by the members of an enum."""
     return issubclass(type(value), str)
-
-
-def is_dict(value: Any) -> TypeGuard[dict[Any, Any]]:
-    """Another serializer, such as pickle, keeps the class of a dict."""
-    return type(value) in (dict, OrderedDict, defaultdict)
 
 
 def is_scalar(value: Any) -> bool:

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from pydantic import BaseModel, RootModel
 
 from .attributes import attributes_of, fields_of, set_attribute
-from .dict_kinds import KINDS_BY_CLASS, kind_of
+from .dict_kinds import is_dict, kind_of
 
 _UNSET = object()
 
@@ -117,12 +117,13 @@ def _copied(value: Any) -> Any:
         return cls(map(_copied, value))
     if cls is deque:
         return deque(map(_copied, value), value.maxlen)
-    if cls is dict or cls in KINDS_BY_CLASS:
+    if is_dict(value):
         copy = value.copy()
         for key, item in value.items():
             copy[key] = _copied(item)
         return copy
-    return value.copy() if cls is set or cls is bytearray else value
+    is_array = (cls.__module__, cls.__name__) == ("numpy", "ndarray")
+    return value.copy() if cls is set or cls is bytearray or is_array else value
 
 
 def _is_same(built: Any, stored: Any, is_exact: bool) -> bool:

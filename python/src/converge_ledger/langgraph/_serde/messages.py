@@ -5,6 +5,8 @@ from typing import Any
 from langchain_core import messages
 from langchain_core.messages import BaseMessage
 
+from .dict_kinds import is_dict
+
 MESSAGE_CLASSES: tuple[type[BaseMessage], ...] = (
     *(messages.AIMessage, messages.AIMessageChunk, messages.ChatMessage, messages.ChatMessageChunk),
     *(messages.FunctionMessage, messages.FunctionMessageChunk, messages.HumanMessage, messages.HumanMessageChunk),
@@ -55,7 +57,7 @@ def message_of(cls: type[BaseMessage], arguments: dict[str, Any]) -> BaseMessage
     for name, part_type in _PART_TYPES.items():
         if (parts := fields.get(name)) is None:
             continue
-        if type(parts) not in (list, tuple) or any(type(part) is not dict for part in parts):
+        if type(parts) not in (list, tuple) or not all(map(is_dict, parts)):
             raise ValueError(f"a stored {cls.__name__} has something else in place of a list of dicts as its {name}")
         for part in parts:
             part.setdefault("type", part_type)

@@ -101,7 +101,7 @@ class _Packer:
     def _packable_dict(self, value: dict[Any, Any]) -> Any:
         kind = kind_of(value)
         if kind is None and type(value) is defaultdict:
-            self._note_gap(f"{self._place}, a defaultdict whose factory is no built-in class,")
+            self._note_gap(f"{self._place}, a defaultdict with a factory of its own,")
         if kind is None and all(type(key) in SCALARS for key in value):
             return {key: self._packable(item) for key, item in value.items()}
         pairs = [[self._packable(key), self._packable(item)] for key, item in value.items()]

@@ -11,7 +11,7 @@ from langgraph.checkpoint.serde.types import _DeltaSnapshot
 
 from .allowed import AllowedTypes
 from .bare_objects import holds_data
-from .dict_kinds import KINDS_BY_CLASS, dict_of_kind, kind_of
+from .dict_kinds import KINDS_BY_CLASS, dict_of_kind, is_dict, kind_of
 from .messages import DEFAULTS, MESSAGE_CLASSES, arguments_of, message_of
 from .packed import object_with, plain, unpack
 from .packing import pack
@@ -153,8 +153,11 @@ def _object_of(path: tuple[str, ...], arguments: dict[str, Any], allowed: Allowe
         return message_of(_MESSAGE_IDS[path], arguments)
     if path == _DOCUMENT_ID:
         # Validation converts each argument, and shows a wrong one by its `repr`.
-        plain([item for name, item in arguments.items() if name != "metadata" or type(item) is not dict], allowed)
-        return Document(**arguments)
+        plain([item for name, item in arguments.items() if name != "metadata" or not is_dict(item)], allowed)
+        document = Document(**arguments)
+        if type(arguments.get("metadata")) in KINDS_BY_CLASS:
+            document.metadata = arguments["metadata"]
+        return document
     if path == _STATE_ID:
         return object_with(
             arguments["module"], arguments["name"], arguments["fields"], arguments["fields_set"], allowed
