@@ -1,6 +1,6 @@
 /**
- * Settings of the garbage collector and the allocator for a server. Bun reads them only from the environment, when it starts. They
- * are no stable interface: docs/internals/releasing.md says how to check them after an upgrade of Bun.
+ * Settings of the garbage collector, the compiler and the allocator for a server. Bun reads them only from the environment, when it
+ * starts. They are no stable interface: docs/internals/releasing.md says how to check them after an upgrade of Bun.
  *
  * @module
  */
@@ -18,6 +18,8 @@ export const runtimeSettings = {
   BUN_JSC_heapGrowthMaxIncrease: "0.5",
   // With that growth, the default of a third would make every collection a full one.
   BUN_JSC_minEdenToOldGenerationRatio: "0.27",
+  // By default the last tier compiles a function after 64,000 steps. Under a moderate load that takes more CPU than it saves.
+  BUN_JSC_thresholdForFTLOptimizeAfterWarmUp: "1000000",
   // By default the free parts of pages go back every 100 ms, and the next turn needs them again.
   MIMALLOC_PURGE_HOLES_MIN_INTERVAL: "2000",
 } as const;
