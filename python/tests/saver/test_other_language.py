@@ -5,6 +5,7 @@ import json
 import os
 import shutil
 import subprocess
+from collections import Counter
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -116,6 +117,12 @@ def test_an_interrupt_is_answered_but_not_shown(order: Order) -> None:
     assert begin("asking", {"log": []})["interrupts"] == ["sure?"]
     assert resume("asking") == {"log": [f"first by {first}"], "next": ["ask"], "interrupts": []}
     assert resume("asking", {"resume": "yes"})["log"] == [f"first by {first}", "answer yes"]
+
+
+def test_a_long_integer_and_a_counter_pass_through_javascript(py: Run, js: Run) -> None:
+    log = [2**53 + 1, {"id": -(2**70) - 1}, Counter("aab"), "long " * 300]
+    py("asking", {"log": log})
+    assert js("asking", {"resume": "yes"})["log"][:4] == py("asking")["log"][:4] == log
 
 
 def test_packets_of_send_are_delivered(order: Order) -> None:
