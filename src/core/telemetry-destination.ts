@@ -13,8 +13,8 @@ export interface Item {
   readonly place?: Place | undefined;
   /** By the sender's clock. Missing if the record has no time. */
   readonly startMs?: number | undefined;
-  /** True for the result of an evaluation that has no trace. */
-  readonly isLoneEvaluation?: boolean;
+  /** Set for a log record that is the result of an evaluation. */
+  readonly evaluations?: readonly { readonly responseId?: string | undefined }[] | undefined;
   /** True if a coding agent has sent it. */
   readonly isOfAgent?: boolean;
   /** For such a record with secrets: the payload with them if they are replaced, and without them if they are kept. */

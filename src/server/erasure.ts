@@ -1,10 +1,16 @@
 import type { RecordCharges } from "../record/access/record-charges.ts";
 import { withAttachments } from "../answers/erasure/attachments/eraser.ts";
 import { ConversationErasures } from "../answers/erasure/conversation-erasures.ts";
+import { evaluationsOf } from "../answers/erasure/copies/outside-evaluations.ts";
 import { linkingEraser } from "../answers/erasure/links/linking-eraser.ts";
 import { startMarkerExpiry } from "../answers/erasure/late/marker-expiry.ts";
-import type { ServerPortParts } from "../answers/erasure/server-port.ts";
+import { ServerErasurePort, type ServerPortParts } from "../answers/erasure/server-port.ts";
+import { patiently } from "../answers/export/patience.ts";
 import { parseIdleRetention, parseRetention, type RetentionRules } from "../core/retention.ts";
+import { anonymous } from "../record/access/caller.ts";
+import { Pass } from "../record/access/pass.ts";
+import { ReservedContexts } from "../record/access/reserved-contexts.ts";
+import type { LateRecordParts } from "../record/erasure/late-record-parts.ts";
 import type { RetentionPeers } from "../record/erasure/retention.ts";
 import { RuleWarnings } from "../answers/retention/rule-warnings.ts";
 import { startRelisting, startUpkeep } from "../record/erasure/upkeep.ts";
@@ -20,6 +26,7 @@ import { savedSchedules } from "./saved-schedules.ts";
 
 export interface ErasureFeature extends Feature {
   readonly conversations: ConversationErasures;
+  readonly evaluationsOf: NonNullable<LateRecordParts["evaluationsOf"]>;
 }
 
 const stopTimeoutMs = 10_000;
@@ -58,6 +65,12 @@ export function erasureFeature(
   const startKeeping = postgres && keepErasures(server, postgres);
   return {
     conversations,
+    async evaluationsOf(traces, signal) {
+      const pass = new Pass(anonymous, { ledger, reserved: new ReservedContexts(ledger) }).readingAll();
+      return await patiently(signal, () =>
+        evaluationsOf(new ServerErasurePort(portParts, pass, signal), traces),
+      );
+    },
     services: [
       erasureService(
         withAttachments(linkingEraser(eraseEntries, notes, log), { ...readers, notes }),

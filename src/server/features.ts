@@ -39,6 +39,7 @@ export interface Features {
   readonly searcher: Searcher;
   readonly scans: ScanPool;
   readonly conversationErasures: ErasureFeature["conversations"];
+  readonly evaluationsOf: ErasureFeature["evaluationsOf"];
   readonly prices: Prices;
   readonly attributes: Attributes;
   readonly walker: Walker;
@@ -117,6 +118,7 @@ export async function createFeatures(server: Foundation): Promise<Features> {
       clock: server.clock,
     }),
     conversationErasures: erasure.conversations,
+    evaluationsOf: erasure.evaluationsOf,
     catalog: conversations.catalog,
     walker: new Walker({
       index,

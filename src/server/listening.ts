@@ -54,7 +54,8 @@ export function listenerParts(
   const { compressAnswers } = config;
   const services = features.flatMap((feature) => feature.services ?? []);
   const { attributeNames } = server;
-  const unguarded = { ledger, attributeNames, erasures: server.extension?.erasures ?? server.local.erasures };
+  const erasures = server.extension?.erasures ?? server.local.erasures;
+  const unguarded = { ledger, attributeNames, erasures, evaluationsOf: engines.evaluationsOf };
   const handlers = createRpcHandlers({
     ...parts,
     ...engines,

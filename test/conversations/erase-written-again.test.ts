@@ -3,7 +3,7 @@
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { digestOf } from "../../src/answers/erasure/model/chat-link.ts";
-import { LateTraces } from "../../src/answers/erasure/late/late-traces.ts";
+import { LateEraser } from "../../src/answers/erasure/late/late-eraser.ts";
 import { halvesContextId, lateContextId, secretContextId } from "../../src/core/own-contexts.ts";
 import { Seal } from "../../src/record/own-contexts/seal.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
@@ -51,7 +51,9 @@ test("a late trace that a server has stored without a check is named", async () 
   const late = spanOf("mine", { chat: "c" });
   await shop.forget("u1");
   {
-    using _ = spyOn(LateTraces.prototype, "settle").mockResolvedValue(new Set());
+    using _ = spyOn(LateEraser.prototype, "settle").mockImplementation(async (_, { items = [] } = {}) => [
+      ...items,
+    ]);
     await shop.export(late);
   }
   expect(staysOf(await shop.forget("u1"))).toEqual([`otel/${shop.name}/c`]);

@@ -3,7 +3,7 @@
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { digestOf } from "../../src/answers/erasure/model/chat-link.ts";
 import { MarkerFollower } from "../../src/answers/erasure/late/marker-follower.ts";
-import { type MarkerParts, MarkerStore } from "../../src/answers/erasure/late/marker-store.ts";
+import { MarkerStore } from "../../src/answers/erasure/late/marker-store.ts";
 import { lateContextId, secretContextId } from "../../src/core/own-contexts.ts";
 import { entryDamaged } from "../../src/record/ledger/data-loss.ts";
 import { Seal } from "../../src/record/own-contexts/seal.ts";
@@ -49,7 +49,7 @@ test("a doubt outlasts the marks, unless the trace has turned out to be another 
 test("a damaged secret does not make each export read the marks again", async () => {
   await new Shop(server.url).forget("u5");
   const reads: string[] = [];
-  const get: MarkerParts["ledger"]["get"] = (request) => {
+  const get: typeof parts.ledger.get = (request) => {
     reads.push(request.contextId);
     return request.contextId === secretContextId
       ? Promise.reject(entryDamaged(1))

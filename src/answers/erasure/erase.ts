@@ -9,7 +9,7 @@ import { ErasureOutcomeSchema, ErasurePlanSchema } from "../../gen/converge/ledg
 import { carryOutChats, carryOutParts, type Erased } from "./removal/carry-out.ts";
 import { type Chat, partsOf, plansOf } from "./model/chat.ts";
 import { cleanedUp } from "./removal/clean-up.ts";
-import { linkChats, releaseLinks, reportHiddenConversations } from "./links/keep-links.ts";
+import { linkChats, releaseLinks } from "./links/keep-links.ts";
 import { groupChatNotices, limitsOf, plannedPart } from "./report.ts";
 import { findSubject, leftChats, type Subject } from "./subject/subject.ts";
 import { isAboutRecords } from "./subject/only-traces.ts";
@@ -102,8 +102,9 @@ async function* record(erasure: Erasure, { chats, related, chosen }: Subject): E
 async function* eraseChats(erasure: Erasure, chats: readonly Chat[]): Erased {
   // A chat that is gone already needs no scope, but a change of its links does.
   const erasable = chats.filter(({ plans }) => plans.some(({ id }) => mayErase(erasure.port, id)));
+  const endMarkers = await erasure.port.links.markers.begin(erasure, erasable);
   const links = await linkChats(erasure, erasable);
   yield* carryOutChats(erasure, chats);
-  await reportHiddenConversations(erasure, erasable, links);
+  await endMarkers();
   await releaseLinks(erasure, erasable, links);
 }

@@ -4,14 +4,12 @@
  * @module
  */
 
-import { decodeUtf8 } from "../../core/utf8.ts";
 import type { ConversationPort } from "../../readers/conversation.ts";
 import { sequencesOf } from "../../readers/formats/otel/trace-reader.ts";
 import type { Span } from "../../readers/formats/otel/trace.ts";
-import type { Part } from "../erasure/model/parts.ts";
-import { type Finding, PersonsWords } from "../erasure/shared-ids/persons-words.ts";
-import { type Texts, textsOfTurns, visitTurns } from "../erasure/shared-ids/turn-texts.ts";
-import type { Turn } from "../erasure/shared-ids/turns.ts";
+import { PersonsWords } from "../erasure/shared-ids/persons-words.ts";
+import { type Texts, textsOfTurns } from "../erasure/shared-ids/turn-texts.ts";
+import type { Turn, TurnsByPart } from "../erasure/shared-ids/turns.ts";
 
 const none: ReadonlySet<string> = new Set();
 
@@ -28,7 +26,7 @@ export async function spansQuoting(
   if (others.length === 0) return [];
   const spans = new Map(own.map((span) => [turnOf(span), span]));
   async function* ownTexts(): AsyncGenerator<[Turn, Texts], void> {
-    for await (const [turn, texts] of textsOf(port, spans.keys())) {
+    for await (const [turn, texts] of textsOfTurns(port, byPart(spans.keys()))) {
       const span = spans.get(turn) as Span;
       const questions = certain.has(span) ? texts.questions : none;
       // The output of another step may be a list of tickets that it has loaded.
@@ -40,44 +38,25 @@ export async function spansQuoting(
   for await (const [, { questions, answers }] of ownTexts())
     for (const wording of questions.union(answers)) said.add(wording);
   const words = new PersonsWords(false);
-  for await (const [turn, texts] of textsOf(port, others.map(turnOf))) {
+  for await (const [turn, texts] of textsOfTurns(port, byPart(others.map(turnOf)))) {
     const [questions, answers] = [texts.questions.difference(said), texts.answers.difference(said)];
     words.add({ ...texts, questions, answers, all: none }, turn);
   }
   if (words.isEmpty) return [];
-  const findings = new Map<Turn, Finding>();
-  for await (const [turn, texts] of ownTexts()) findings.set(turn, words.compare(turn, texts));
-  for (const [part, turns] of byPart(spans.keys()))
-    await visitTurns(port, part, turns, (turn, { payload }) => {
-      const finding = findings.get(turn);
-      if (finding !== undefined) findings.set(turn, words.withRecord(finding, turn, decodeUtf8(payload)));
-    });
+  const findings = await words.compare(port, byPart(spans.keys()), ownTexts());
   return [...findings].flatMap(([turn, finding]) =>
     words.verdictOf(finding) === "spared" ? [] : (spans.get(turn) ?? []),
   );
 }
 
-async function* textsOf(port: ConversationPort, turns: Iterable<Turn>): AsyncGenerator<[Turn, Texts], void> {
-  for (const [part, ofPart] of byPart(turns)) yield* await textsOfTurns(port, part, ofPart);
-}
-
-function byPart(turns: Iterable<Turn>): [Part, Turn[]][] {
+function byPart(turns: Iterable<Turn>): TurnsByPart {
   const byContext = Map.groupBy(turns, ({ contextId }) => contextId);
-  return Array.from(byContext, ([contextId, own]) => [{ contextId, role: "trace" }, own]);
+  return new Map(Array.from(byContext, ([contextId, own]) => [{ contextId, role: "trace" }, own]));
 }
 
 /** A file discloses spans one by one, so each is compared as a turn of its own. Its owner is known, whether it names one or not. */
 function turnOf(span: Span): Turn {
   const { contextId, user = "", startNs, endNs } = span;
   const sequences = [span, ...span.logs].flatMap(sequencesOf);
-  return {
-    contextId,
-    user,
-    hasRequestUser: false,
-    isCommon: false,
-    sequences,
-    startNs,
-    endNs,
-    responseIds: [],
-  };
+  return { contextId, user, sequences, startNs, endNs, responseIds: [] };
 }

@@ -22,7 +22,12 @@ export class BatchLinks extends ServerChatLinks {
     this.forgetAll();
     const namesakes = await this.#namesakesOfAll(ids);
     if (namesakes === undefined) return;
-    const haveNotes = await inLanes(ids, contextsPerSet, (id) => this.mayHaveLinks(id));
+    const haveNotes = await inLanes(ids, contextsPerSet, (id) =>
+      this.recorder.store.named(id).then(
+        ({ length }) => length > 0,
+        () => true,
+      ),
+    );
     this.#namesakes = namesakes;
     this.#namesWithoutNotes = new Set(ids.filter((_, at) => haveNotes[at] === false).map(chatNameOf));
   }
@@ -64,7 +69,12 @@ export class BatchLinks extends ServerChatLinks {
 
   /** The question about one conversation meets a failure again, if it is that one's. */
   async #namesakesOfAll(ids: readonly string[]): Promise<Map<string, readonly Row[]> | undefined> {
-    return ids.length === 0 ? undefined : await this.storedNamesakesOf(ids).catch(() => undefined);
+    if (ids.length === 0) return undefined;
+    const rows = await this.withCatalog(
+      async (call, catalog) => await catalog?.namesakesOfAll(call, ids),
+    ).catch(() => undefined);
+    const byName = rows && Map.groupBy(rows, ({ id }) => chatNameOf(id));
+    return byName && new Map(ids.map(chatNameOf).map((name) => [name, byName.get(name) ?? []]));
   }
 }
 

@@ -85,7 +85,7 @@ export async function deliver(
     const { contextId } = target;
     const records = runs.flatMap(({ key, items }) => (key === "trace" ? [] : items));
     try {
-      const unsent = records.values();
+      const unsent = records.toReversed();
       for await (const inputs of entriesOf(runs, variant)) await append(target, inputs, unsent);
       reached.add(contextId);
     } catch (error) {
@@ -114,11 +114,11 @@ export async function deliver(
     }
   }
 
-  /** `records` has the next span or log record for each input with such a key. */
+  /** `unsent` ends with the record of the first input. The parts of a split record come before the input with its key. */
   async function append(
     { contextId, written }: Target,
     inputs: readonly AppendInput[],
-    records: Iterator<Item, undefined>,
+    unsent: Item[],
   ): Promise<void> {
     const send = async (): Promise<void> => {
       // Duplicates and refusals are answered without a turn of the event loop.
@@ -126,10 +126,10 @@ export async function deliver(
       if (overdue.aborted) throw abortError(overdue);
       const receipts = await ledger.appendBatch(contextId, inputs, { minCopies: 0, salt: true });
       for (const [index, { sequence, duplicate }] of receipts.entries()) {
-        const { key, idempotencyKey = "" } = inputs[index] ?? {};
-        const record = key === "span" || key === "log" ? records.next().value : undefined;
+        const [{ key } = {}, item] = [inputs[index], unsent.at(-1)];
+        const record = key === "span" || key === "log" ? unsent.pop() : undefined;
         if (duplicate) continue;
-        written.push({ sequence, idempotencyKey });
+        written.push({ sequence, item });
         if (record === undefined) continue;
         outcome.added += 1;
         outcome.replaced += record.secretCount ?? 0;

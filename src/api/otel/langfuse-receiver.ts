@@ -140,7 +140,7 @@ class ScoreStore {
   async #erasureOfTrace(contextId: string): Promise<SubjectErasure | undefined> {
     const { records } = await this.#writer.erasuresOf(contextId);
     const record = records.find((each) => each.isWhole || isRequested(each));
-    const mark = record === undefined ? (await this.#marks()).trace(contextId) : undefined;
+    const mark = record === undefined ? (await this.#markers()).trace(contextId) : undefined;
     return mark !== undefined && mark.gone.length > 0 ? { ...mark, isWhole: false } : record;
   }
 
@@ -156,14 +156,12 @@ class ScoreStore {
       erasure = records.find(({ isWhole, sequence }) => isWhole && sequence === size);
       if (erasure === undefined) return undefined;
     }
-    const mark = erasure === undefined ? (await this.#marks()).keptOutOf(feedback) : undefined;
+    const mark = erasure === undefined ? (await this.#markers()).trace(feedback) : undefined;
     return mark === undefined ? erasure : { ...mark, isWhole: false };
   }
 
-  async #marks(): Promise<RecentMarkers> {
-    const follower = MarkerFollower.of(this.#call.unguarded);
-    await follower.refresh();
-    return follower.markers;
+  #markers(): Promise<RecentMarkers> {
+    return MarkerFollower.of(this.#call.unguarded).refresh();
   }
 }
 

@@ -88,14 +88,13 @@ export function* layOut(
     // A log record without a trace may name a conversation in which it is not stored.
     const named = segmentOf(conversationNameOf(read));
     const place = { service, conversation: named && `${service}/${named}`, user, parentId };
-    const isLoneEvaluation = traceId === "" && evaluationsIn({ ...record }, false) !== undefined;
     destination.items.push({
       key: signal.key,
       payload,
       stamp: stampOf(record, signal),
       place,
       startMs: startMsOf(record),
-      isLoneEvaluation,
+      evaluations: signal.key === "log" ? evaluationsIn({ ...record }, false) : undefined,
       isOfAgent: source.isAgent || isAgentRecord(record, record.attributes),
     });
 

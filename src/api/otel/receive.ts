@@ -31,7 +31,6 @@ import type { Destination } from "../../core/telemetry-destination.ts";
 import type { Steps } from "./message.ts";
 import { Outcome } from "./outcome.ts";
 import { RedactionThreads } from "./redaction-threads.ts";
-import { keysOf } from "./runs.ts";
 import { logs, type Signal, traces } from "./schema.ts";
 
 export function createReceiver(
@@ -48,7 +47,7 @@ export function createReceiver(
     "OpenTelemetry requests",
   );
   const losses = new LossLog(log);
-  const late = new LateRecords(parts, keysOf);
+  const late = new LateRecords(parts);
   const threads = new RedactionThreads();
   return async (request, path, pass) => {
     if (path.endsWith("/metrics"))

@@ -11,7 +11,6 @@ import { limits } from "../../core/limits.ts";
 import { typeName } from "../../core/readable-payload.ts";
 import type { AppendInput } from "../../core/validate.ts";
 import type { Item } from "../../core/telemetry-destination.ts";
-import { nextTurn } from "../../system/tasks/next-turn.ts";
 
 /** Records that are recognised together: one span, or consecutive log records with the same stamp. */
 export interface Run {
@@ -92,15 +91,6 @@ export async function* entriesOf(runs: readonly Run[], variant: number): AsyncGe
       });
     }
   yield parts;
-}
-
-/** Yields the idempotency keys with which the records are sent first. */
-export async function* keysOf(items: readonly Item[]): AsyncGenerator<string> {
-  for (const runs of batchesOf(runsOf(items))) {
-    await nextTurn();
-    for await (const inputs of entriesOf(runs, 0))
-      for (const { idempotencyKey } of inputs) yield idempotencyKey;
-  }
 }
 
 /** Where a retry cannot be recognised there is no key: a record twice is better than a record lost. */

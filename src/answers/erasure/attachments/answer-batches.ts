@@ -7,8 +7,7 @@
 import { isTreeEntry } from "../../../readers/formats/ai-sdk/chat-tree.ts";
 import { partListIn } from "../../../readers/formats/split-value.ts";
 import type { LedgerPort } from "../../../readers/ledger-port.ts";
-import { rangesOf } from "../model/ranges.ts";
-import type { Attachment, Subject } from "./attachment.ts";
+import { type Attachment, attachmentsAt, type Subject } from "./attachment.ts";
 
 export async function answerBatchesOf(port: LedgerPort, subject: Subject): Promise<Attachment[]> {
   const { contextId } = subject;
@@ -23,7 +22,7 @@ export async function answerBatchesOf(port: LedgerPort, subject: Subject): Promi
       for await (const part of port.entriesWithKey(contextId, partsKey, start)) sequences.push(part.sequence);
     sequences.push(batch.sequence);
   }
-  return rangesOf(sequences).map((range) => ({ ...range, kind: "answer-batches", contextId }));
+  return attachmentsAt(contextId, sequences);
 }
 
 /** Returns the start of the run that the subject ends: as its answer, or as an erased entry of a run that has no answer. */

@@ -5,37 +5,33 @@
  * @module
  */
 
-import { create } from "@bufbuild/protobuf";
-import type { Pass } from "../../../record/access/pass.ts";
-import { onContext } from "../../../record/access/scopes.ts";
-import type { ErasureSeries } from "../../../record/erasure/series.ts";
-import type { EntryReference } from "../../../core/causes.ts";
-import { commandLine } from "../../../core/command-line.ts";
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { LedgerError } from "../../../core/errors.ts";
 import { refused } from "../../../core/reasons.ts";
-import { feedbackOwnerOf } from "../../../readers/feedback/contexts.ts";
 import {
-  type ErasedAttachment,
   ErasedAttachmentSchema,
   type EraseResponse,
-  type PendingNode,
   PendingNodeSchema,
 } from "../../../gen/converge/ledger/v1/erasure_pb.ts";
+import { feedbackOwnerOf } from "../../../readers/feedback/contexts.ts";
 import { noPrices } from "../../../readers/prices/pricer.ts";
+import type { Pass } from "../../../record/access/pass.ts";
+import { onAll, onContext } from "../../../record/access/scopes.ts";
+import { conversationCall } from "../../conversation-call.ts";
 import { patiently } from "../../export/patience.ts";
 import { ScanReader } from "../../scan-reader.ts";
-import type { KnownCopy } from "../model/parts.ts";
-import type { ErasurePort } from "../model/port.ts";
-import { type EraseEntries, ServerErasurePort, type ServerPortParts } from "../server-port.ts";
+import { MarkerFollower } from "../late/marker-follower.ts";
+import { newMarker } from "../late/marker.ts";
 import { ServerUnconfirmedErasures } from "../removal/unconfirmed.ts";
+import { type EraseEntries, ServerErasurePort, type ServerPortParts } from "../server-port.ts";
 import { answerBatchesOf } from "./answer-batches.ts";
-import type { Attachment, Subject } from "./attachment.ts";
+import { type Attachment, nameOf, type Search } from "./attachment.ts";
 import { longOutputsOf } from "./long-outputs.ts";
 import { messageCopiesOf } from "./message-copies.ts";
 import { feedbackOf } from "./message-feedback.ts";
 
 type Input = Parameters<EraseEntries>[1];
-type Readers = Pick<ServerPortParts, "scans" | "searcher" | "catalog" | "notes">;
+type Told = MessageInitShape<typeof ErasedAttachmentSchema>;
 
 /** Like `EraseEntries`. `attachmentsOf` is a sequence of the same context. */
 export type EraseWithAttachments = (
@@ -46,69 +42,88 @@ export type EraseWithAttachments = (
 
 /** On a busy server. They take 2 s, so that the erasure itself still comes before the caller's deadline. */
 const searchAttempts = 7;
+const denied = "the token may not erase its conversation";
 const finders = [
   ["tool-output", longOutputsOf],
   ["feedback", feedbackOf],
   ["answer-batches", answerBatchesOf],
-  ["copy", copiesOf],
+  ["copy", messageCopiesOf],
 ] as const;
 
-export function withAttachments(eraseEntries: EraseEntries, readers: Readers): EraseWithAttachments {
+export function withAttachments(
+  eraseEntries: EraseEntries,
+  readers: Omit<ServerPortParts, "eraseEntries">,
+): EraseWithAttachments {
   return async (pass, { attachmentsOf: sequence, ...input }, signal) => {
     if (sequence === undefined) return await eraseEntries(pass, input, signal);
     checkRange(input, sequence);
+    const [subject, { reason }] = [{ contextId: input.contextId, sequence }, input];
     const gaps = new Set<string>();
     const unconfirmed = new ServerUnconfirmedErasures(readers.notes, pass, signal, gaps);
-    const subject = { contextId: input.contextId, sequence };
-    const name = nameOf(subject);
-    const notePending: SweepParts["notePending"] = (record) =>
-      unconfirmed.add(name, { ...record, prefix: "" });
-    const sweep = new Sweep({ eraseEntries, readers, pass, signal, notePending, reason: input.reason });
-    await sweep.run(subject);
+    const pending: { node: string; why: string }[] = [];
+    const told = new Map<string, Told>();
+    const tell = (each: Told): unknown =>
+      told.set(`${each.kind} ${each.fromSequence} ${each.contextId}`, each);
+    const addMarker: Search["addMarker"] = (marker) =>
+      MarkerFollower.of(readers.notes).store.add([
+        { ...newMarker(pass.caller, reason, Date.now()), ...marker },
+      ]);
+
+    /** A caller that may erase need not be allowed to read. A failure is told, and stands in the way of no erasure. */
+    async function search([kind, find]: (typeof finders)[number]): Promise<Attachment[]> {
+      const all = pass.readingAll();
+      const call = conversationCall({ ...readers, prices: noPrices }, all, signal);
+      const attempt = async (): Promise<Attachment[]> => {
+        using reader = new ScanReader({ ...call, catalog: readers.catalog?.of(all), readers: undefined });
+        const port = new ServerErasurePort({ ...readers, eraseEntries }, all, signal);
+        return await find(reader, subject, { port, addMarker });
+      };
+      return await patiently(signal, attempt, searchAttempts).catch((error: unknown) => {
+        signal.throwIfAborted();
+        const cause = error instanceof LedgerError ? error.message : "the entries cannot be decoded";
+        tell({ kind, whyStays: `it could not be looked for${pass.may(onAll("read")) ? `: ${cause}` : ""}` });
+        return [];
+      });
+    }
+
+    async function sweep(): Promise<void> {
+      using series = readers.notes.erasures.series();
+      for (const finder of finders)
+        for (const { contextId, from, to, whyStays } of await search(finder)) {
+          const [kind] = finder;
+          const place = { kind, contextId, fromSequence: from, toSequence: to };
+          // As for a whole context, the scope to erase a conversation is enough for its feedback.
+          const mayErase = [contextId, feedbackOwnerOf(contextId) ?? contextId].some((id) =>
+            pass.may(onContext("erase", id)),
+          );
+          if (!mayErase && !pass.may(onContext("read", contextId))) tell({ kind, whyStays: denied });
+          else if (!mayErase || whyStays !== undefined) tell({ ...place, whyStays: whyStays ?? denied });
+          else {
+            const range = { contextId, from, to, reason, idempotencyKey: crypto.randomUUID() };
+            const result = await eraseEntries(pass, range, signal, { series });
+            pending.push(...result.pending);
+            tell({ ...place, recordSequence: result.recordSequence });
+          }
+        }
+      for (const [contextId, record] of series.owesCleanUp ? (await series.cleanUp(signal)).unfinished : []) {
+        await unconfirmed.add(nameOf(subject), { contextId, sequence: record.sequence, prefix: "" });
+        pending.push(...record.pending);
+      }
+    }
+
+    await sweep();
     const result = await eraseEntries(pass, input, signal);
     // Feedback and outputs may have arrived meanwhile.
-    await sweep.run(subject);
-    for (const pending of sweep.pending)
-      if (!result.pending.some(({ node }) => node === pending.node)) result.pending.push(pending);
+    await sweep();
+    for (const each of pending)
+      if (!result.pending.some(({ node }) => node === each.node))
+        result.pending.push(create(PendingNodeSchema, each));
     // No search finds the attachments that an earlier attempt has erased, and a node that has missed it still has them.
-    if (result.pending.length === 0) await unconfirmed.confirm(name, "");
+    if (result.pending.length === 0) await unconfirmed.confirm(nameOf(subject), "");
     for (const why of gaps) result.pending.push(create(PendingNodeSchema, { why }));
-    return { ...result, attachments: sweep.attachments };
+    const attachments = Array.from(told.values(), (each) => create(ErasedAttachmentSchema, each));
+    return { ...result, attachments };
   };
-}
-
-function nameOf({ contextId, sequence }: Subject): string {
-  return `entry:${contextId}@${sequence}`;
-}
-
-/** Once the subject is erased, its words no longer lead to the copies. So these are remembered. */
-async function copiesOf(reader: ScanReader, subject: Subject, port: ErasurePort): Promise<Attachment[]> {
-  const found = await messageCopiesOf(reader, subject, port);
-  reader.release();
-  const copies = await port.copies.remember(
-    nameOf(subject),
-    found.map((copy) => ({ ...copy, prefix: "" })),
-  );
-  const unknown = { kind: "copy", contextId: "", from: 0n, to: 0n } as const;
-  return [...copies.map(attachmentOf), ...Array.from(port.gaps, (whyStays) => ({ ...unknown, whyStays }))];
-}
-
-function attachmentOf({ contextId, kind, from, to }: KnownCopy): Attachment {
-  const command = commandLine([
-    "converge-ledger",
-    "erase",
-    "--from",
-    `${from}`,
-    "--to",
-    `${to}`,
-    ...(contextId.startsWith("-") ? ["--"] : []),
-    contextId,
-  ]);
-  const whyStays =
-    kind === "shared"
-      ? `other messages or a thread's state may be lost with it; erase the whole conversation, or only this: ${command}`
-      : undefined;
-  return { kind: "copy", contextId, from, to, whyStays };
 }
 
 /** A range that would be refused must not cost the attachments. */
@@ -119,92 +134,4 @@ function checkRange({ from = 0n, to = 0n }: Input, sequence: bigint): void {
     value: String(sequence),
     remedy: "set from_sequence and to_sequence to that entry, or to parts before it",
   });
-}
-
-interface SweepParts {
-  readonly eraseEntries: EraseEntries;
-  readonly readers: Readers;
-  readonly pass: Pass;
-  readonly signal: AbortSignal;
-  readonly reason: string;
-  readonly notePending: (record: EntryReference) => Promise<void>;
-}
-
-class Sweep {
-  readonly pending: PendingNode[] = [];
-  readonly #parts: SweepParts;
-  /** By their kind and place. */
-  readonly #attachments = new Map<string, ErasedAttachment>();
-
-  constructor(parts: SweepParts) {
-    this.#parts = parts;
-  }
-
-  get attachments(): ErasedAttachment[] {
-    return [...this.#attachments.values()];
-  }
-
-  /** A failure of the search is told, and stands in the way of no erasure. */
-  async run(subject: Subject): Promise<void> {
-    const { readers, eraseEntries, pass, signal } = this.#parts;
-    using series = readers.notes.erasures.series();
-    for (const [kind, find] of finders) {
-      let found: readonly Attachment[] = [];
-      try {
-        const search = async (): Promise<Attachment[]> => {
-          using reader = this.#openReader();
-          const port = new ServerErasurePort({ ...readers, eraseEntries }, pass.readingAll(), signal);
-          return await find(reader, subject, port);
-        };
-        found = await patiently(signal, search, searchAttempts);
-      } catch (error) {
-        signal.throwIfAborted();
-        const cause = error instanceof LedgerError ? error.message : "the entries cannot be decoded";
-        const mayRead = pass.may({ verb: "read", id: "", isPrefix: true });
-        this.#note({ kind, whyStays: `it could not be looked for${mayRead ? `: ${cause}` : ""}` });
-      }
-      for (const attachment of found) await this.#erase(attachment, series);
-    }
-    if (!series.owesCleanUp) return;
-    for (const [contextId, { sequence, pending }] of (await series.cleanUp(signal)).unfinished) {
-      await this.#parts.notePending({ contextId, sequence });
-      this.pending.push(...pending.map((node) => create(PendingNodeSchema, node)));
-    }
-  }
-
-  /** Who may erase need not be allowed to read. */
-  #openReader(): ScanReader {
-    const { readers, pass, signal } = this.#parts;
-    const all = pass.readingAll();
-    return new ScanReader({
-      pool: readers.scans,
-      ledger: all.ledger,
-      index: readers.searcher.indexOf(all),
-      catalog: readers.catalog?.of(all),
-      prices: noPrices,
-      holder: pass.caller,
-      signal,
-    });
-  }
-
-  /** As for a whole context, the scope to erase a conversation is enough for its feedback. */
-  async #erase({ kind, contextId, from, to, whyStays }: Attachment, series: ErasureSeries): Promise<void> {
-    const { eraseEntries, pass, signal, reason } = this.#parts;
-    const place = { kind, contextId, fromSequence: from, toSequence: to };
-    const mayErase = [contextId, feedbackOwnerOf(contextId) ?? contextId].some((id) =>
-      pass.may(onContext("erase", id)),
-    );
-    const denied = "the token may not erase its conversation";
-    if (!mayErase && !pass.may(onContext("read", contextId))) return this.#note({ kind, whyStays: denied });
-    if (!mayErase || whyStays !== undefined) return this.#note({ ...place, whyStays: whyStays ?? denied });
-    const input = { contextId, from, to, reason, idempotencyKey: crypto.randomUUID() };
-    const { recordSequence, pending } = await eraseEntries(pass, input, signal, { series });
-    this.pending.push(...pending);
-    this.#note({ ...place, recordSequence });
-  }
-
-  #note(fields: Partial<Omit<ErasedAttachment, "$typeName" | "$unknown">>): void {
-    const noted = create(ErasedAttachmentSchema, fields);
-    this.#attachments.set(`${noted.kind} ${noted.fromSequence} ${noted.contextId}`, noted);
-  }
 }

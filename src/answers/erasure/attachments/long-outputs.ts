@@ -14,22 +14,12 @@ import { outlineBytes, partListIn, SplitValue } from "../../../readers/formats/s
 import { parseJson } from "../../../readers/formats/values.ts";
 import { objectsIn } from "../../../readers/formats/words.ts";
 import type { LedgerPort } from "../../../readers/ledger-port.ts";
-import { rangesOf } from "../model/ranges.ts";
-import type { Attachment, Subject } from "./attachment.ts";
+import { sha256Hasher } from "../../../system/sha256.ts";
+import { type Attachment, attachmentsAt, type Subject } from "./attachment.ts";
 
-interface Piece {
-  readonly sequence: bigint;
-  readonly id: string;
-  readonly callId: string;
-}
-
-const hasher = { sha256: (bytes: Uint8Array): Uint8Array => Bun.CryptoHasher.hash("sha256", bytes) };
-
-export async function longOutputsOf(
-  port: LedgerPort,
-  { contextId, sequence }: Subject,
-): Promise<Attachment[]> {
-  const pieces: Piece[] = [];
+export async function longOutputsOf(port: LedgerPort, subject: Subject): Promise<Attachment[]> {
+  const { contextId, sequence } = subject;
+  const pieces: { sequence: bigint; id: string; callId: string }[] = [];
   for await (const entry of port.entriesWithKey(contextId, toolOutputKey)) {
     const json = parseJson(entry.payload);
     // A part of a string would keep its whole piece in memory.
@@ -39,7 +29,7 @@ export async function longOutputsOf(
   if (pieces.length === 0) return [];
   const ownIds = new Set(
     Array.from({ length: pieces.length + limits.batchEntriesMax }, (_, at) =>
-      idempotentId(contextId, outputKey(sequence, at + 1), hasher),
+      idempotentId(contextId, outputKey(sequence, at + 1), sha256Hasher),
     ),
   );
   const ownCalls = new Set(pieces.filter(({ id }) => ownIds.has(id)).map(({ callId }) => callId));
@@ -49,14 +39,11 @@ export async function longOutputsOf(
       if (line.sequence === sequence) ownCalls.add(callId);
       else otherLines.set(callId, line.sequence);
   const own = pieces.filter(({ callId }) => ownCalls.has(callId));
-  return [...Map.groupBy(own, ({ callId }) => otherLines.get(callId))].flatMap(([otherLine, some]) =>
-    rangesOf(some.map((piece) => piece.sequence)).map((range) => ({
-      ...range,
-      kind: "tool-output",
-      contextId,
-      whyStays: otherLine === undefined ? undefined : `entry ${otherLine} has the same result`,
-    })),
-  );
+  return [...Map.groupBy(own, ({ callId }) => otherLines.get(callId))].flatMap(([otherLine, some]) => {
+    const whyStays = otherLine === undefined ? undefined : `entry ${otherLine} has the same result`;
+    const sequences = some.map((piece) => piece.sequence);
+    return attachmentsAt(contextId, sequences).map((each) => ({ ...each, whyStays }));
+  });
 }
 
 async function callsAnsweredIn(port: LedgerPort, contextId: string, line: Entry): Promise<string[]> {

@@ -5,6 +5,8 @@
  * @module
  */
 
+import { commandLine } from "../../../core/command-line.ts";
+import { asError } from "../../../core/errors.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import type { Conversation, PlacedMessage } from "../../../readers/conversation.ts";
 import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
@@ -16,73 +18,104 @@ import { readConversation } from "../../../readers/read-conversation.ts";
 import { joinedChat, readHalves } from "../../../readers/twins/chat.ts";
 import type { ScanReader } from "../../scan-reader.ts";
 import { findForks } from "../copies/forks.ts";
+import { digestOf, isTraced } from "../model/chat-link.ts";
+import { folderOf } from "../model/names.ts";
 import type { KnownCopy } from "../model/parts.ts";
-import type { ErasurePort } from "../model/port.ts";
-import { rangesOf } from "../model/ranges.ts";
 import type { Wording } from "../shared-ids/phrases.ts";
-import { type Subject, withoutEntry } from "./attachment.ts";
+import {
+  type Attachment,
+  attachmentsAt,
+  nameOf,
+  type Search,
+  type Subject,
+  withoutEntry,
+} from "./attachment.ts";
 import { MessageWords } from "./message-words.ts";
 
-/** An entry with distinctive words of the erased messages. */
-interface Holder {
-  readonly sequences: readonly bigint[];
-  readonly found: readonly Wording[];
-}
-
-interface Search {
+interface ReadChat {
   readonly reader: ScanReader;
   readonly subject: Subject;
+  readonly conversations: readonly Conversation[];
+  /** The stored one, if there is one. Its users are the people whom the erased messages may belong to. */
+  readonly main: Conversation;
   readonly words: MessageWords;
-  readonly erased: readonly PlacedMessage[];
-  /** The other messages of the chat. */
-  readonly others: readonly PlacedMessage[];
-  /** The people whom the erased messages may belong to. */
-  readonly users: readonly string[];
 }
 
-/** `port` may read every context. Those of the kind `logs` can be erased. Rejects with LedgerError. */
+/** Once the subject is erased, its words no longer lead to the copies. So these are remembered. Rejects with LedgerError. */
 export async function messageCopiesOf(
   reader: ScanReader,
   subject: Subject,
-  port: ErasurePort,
+  search: Search,
+): Promise<Attachment[]> {
+  const { port } = search;
+  const found = (await findCopies(reader, subject, search)).map((copy) => ({ ...copy, prefix: "" }));
+  reader.release();
+  const copies = (await port.copies.remember(nameOf(subject), found)).map(({ kind, contextId, from, to }) => {
+    const range = ["--from", `${from}`, "--to", `${to}`, ...(contextId.startsWith("-") ? ["--"] : [])];
+    const command = commandLine(["converge-ledger", "erase", ...range, contextId]);
+    const why = `other messages or a thread's state may be lost with it; erase the whole conversation, or only this: ${command}`;
+    return { contextId, from, to, whyStays: kind === "shared" ? why : undefined };
+  });
+  return [...copies, ...Array.from(port.gaps, (whyStays) => ({ contextId: "", from: 0n, to: 0n, whyStays }))];
+}
+
+/** Those of the kind `logs` can be erased. */
+async function findCopies(
+  reader: ScanReader,
+  subject: Subject,
+  { port, addMarker }: Search,
 ): Promise<KnownCopy[]> {
-  if ((await conversationIdOf(reader.outlines(), subject.contextId)) === undefined) return [];
-  const { id, halves } = await reader.chatOf(subject.contextId);
-  const ids = halves.length === 0 ? [id] : halves.map((each) => each.id);
-  const conversations = await readHalves(reader, ids, reader.options);
-  const messages = joinedChat(conversations)?.messages ?? [];
-  const isErased = (message: PlacedMessage): boolean =>
-    [message, ...(message.tracedCopies ?? [])].some((form) => isAt(form, subject));
-  const erased = messages.filter(isErased);
-  if (erased.length === 0) return [];
-  const search: Search = {
-    reader,
-    subject,
-    erased,
-    words: new MessageWords(messages, erased),
-    others: messages.filter((message) => !isErased(message)),
-    users: conversations.find((each) => each.id === id)?.users ?? [],
-  };
-  const copies: KnownCopy[] = [];
-  for (const conversation of conversations)
-    copies.push(
-      ...(await (conversation.source === "otel" ? tracedCopies : storedCopies)(search, conversation)),
+  let chat = await readChat(reader, subject);
+  if (chat === undefined) return [];
+  const {
+    main: { id, source, users },
+    conversations,
+    words,
+  } = chat;
+  const texts = words.textKeys();
+  if (texts.texts.length > 0) {
+    const members = conversations.filter(isTraced).flatMap((each) => each.members);
+    const folders = members
+      .filter(({ role }) => role !== "trace")
+      .map(({ contextId }) => folderOf(contextId));
+    await addMarker({
+      folders,
+      message: { ...texts, chat: { id, source }, users: users.map(digestOf) },
+    }).catch((error: unknown) =>
+      port.gaps.add(`later calls may repeat it (${asError(error).message}); repeat the erasure`),
     );
+    // A call that has arrived meanwhile was not judged by the marker.
+    reader.release();
+    chat = (await readChat(reader, subject)) ?? chat;
+  }
+  const copies: KnownCopy[] = [];
+  for (const each of chat.conversations)
+    copies.push(...(await (isTraced(each) ? tracedCopies : storedCopies)(chat, each)));
   // The port's reads need the turn.
   reader.release();
   // The traces may be all that names the chat's user, and their words all that joins them to the stored chat.
   if (copies.some(({ kind }) => kind === "logs")) await port.links.linkChat(id);
-  for (const fork of await findForks(port, conversations)) {
-    const holders = await holdersIn(search, fork);
-    copies.push(
-      ...copiesAt(
-        "shared",
-        fork,
-        holders.flatMap(({ sequences }) => sequences),
-      ),
-    );
-  }
+  for (const fork of await findForks(port, chat.conversations))
+    copies.push(...copiesAt("shared", fork, (await wordsIn(chat, fork)).keys()));
   return copies;
+}
+
+/** Returns undefined unless the subject has messages. */
+async function readChat(reader: ScanReader, subject: Subject): Promise<ReadChat | undefined> {
+  if ((await conversationIdOf(reader.outlines(), subject.contextId)) === undefined) return undefined;
+  const { id, halves: linked } = await reader.chatOf(subject.contextId);
+  const conversations = await readHalves(
+    reader,
+    linked.length === 0 ? [id] : linked.map((each) => each.id),
+    reader.options,
+  );
+  const messages = joinedChat(conversations)?.messages ?? [];
+  const erased = messages.filter((message) =>
+    [message, ...(message.tracedCopies ?? [])].some((form) => isAt(form, subject)),
+  );
+  const main = conversations.find((each) => each.id === id) ?? conversations[0];
+  if (main === undefined || erased.length === 0) return undefined;
+  return { reader, subject, conversations, main, words: new MessageWords(messages, erased) };
 }
 
 function isAt(message: PlacedMessage, { contextId, sequence }: Subject): boolean {
@@ -93,97 +126,84 @@ function entriesOf({ sequence, alsoIn = [] }: Pick<PlacedMessage, "sequence" | "
   return [...alsoIn, sequence];
 }
 
-function copiesAt(kind: KnownCopy["kind"], contextId: string, sequences: readonly bigint[]): KnownCopy[] {
-  const ascending = [...new Set(sequences)].sort((a, b) => Number(a - b));
-  return rangesOf(ascending).map((range) => ({ ...range, kind, contextId }));
+function copiesAt(kind: KnownCopy["kind"], contextId: string, sequences: Iterable<bigint>): KnownCopy[] {
+  return attachmentsAt(contextId, sequences).map((range) => ({ ...range, kind }));
 }
 
-async function holdersIn({ reader, subject, words }: Search, contextId: string): Promise<Holder[]> {
-  const holders: Holder[] = [];
+/** Returns the distinctive words of the erased messages that other entries have, by sequence. */
+async function wordsIn(
+  { reader, subject, words }: ReadChat,
+  contextId: string,
+): Promise<Map<bigint, Wording[]>> {
+  const bySequence = new Map<bigint, Wording[]>();
   const values = valueReader((value) => {
     const isSubject = contextId === subject.contextId && value.sequence === subject.sequence;
     const found = isSubject ? [] : words.distinctiveIn(value.payload);
-    if (found.length > 0) holders.push({ sequences: entriesOf(value), found });
+    if (found.length > 0) for (const sequence of entriesOf(value)) bySequence.set(sequence, found);
   });
   for await (const entry of reader.entries(contextId, 0n)) values.add(entry);
-  return holders;
+  return bySequence;
 }
 
 /** Later lists and checkpoints repeat a message. The entry of another message with these words is no copy. */
-async function storedCopies(search: Search, { id, members }: Conversation): Promise<KnownCopy[]> {
-  const { reader, subject, words, erased, others } = search;
+async function storedCopies(chat: ReadChat, { id, members }: Conversation): Promise<KnownCopy[]> {
+  const { reader, subject, words } = chat;
   const rest = (await readConversation(withoutEntry(reader, subject), id, reader.options))?.messages ?? [];
+  const repeats = [
+    ...rest.filter((each) => words.isIn(each)),
+    ...words.erased.filter((each) => !isAt(each, subject)),
+  ];
+  const equal = words.others.filter((other) => words.isInOrQuotedBy(other));
   const copies: KnownCopy[] = [];
   for (const { contextId } of members) {
-    const isHere = (message: PlacedMessage): boolean => message.contextId === contextId;
-    const equal = others.filter((other) => isHere(other) && words.isInOrQuotedBy(other));
-    const explained = new Set(equal.flatMap(entriesOf));
-    const shown = rest.filter((message) => isHere(message) && words.isIn(message));
-    const sequences = [
-      ...(await holdersIn(search, contextId)).flatMap((holder) => holder.sequences),
-      ...[...shown, ...erased.filter((each) => isHere(each) && !isAt(each, subject))].flatMap(entriesOf),
-    ];
-    copies.push(
-      ...copiesAt(
-        "shared",
-        contextId,
-        sequences.filter((sequence) => !explained.has(sequence)),
-      ),
-    );
+    const entriesHere = (messages: readonly PlacedMessage[]): Set<bigint> =>
+      new Set(messages.filter((message) => message.contextId === contextId).flatMap(entriesOf));
+    const sequences = entriesHere(repeats).union(await wordsIn(chat, contextId));
+    copies.push(...copiesAt("shared", contextId, sequences.difference(entriesHere(equal))));
   }
   return copies;
 }
 
 /** The newest come first, so that the turn of the message joins the traces to the stored chat until the end. */
-async function tracedCopies(search: Search, { id, members, spans = [] }: Conversation): Promise<KnownCopy[]> {
-  const { subject, words, erased, others, users } = search;
+async function tracedCopies(chat: ReadChat, { id, members, spans = [] }: Conversation): Promise<KnownCopy[]> {
+  const { subject, words } = chat;
+  const { users } = chat.main;
   const byContext = Map.groupBy(spans, ({ contextId }) => contextId);
-  const paired = Map.groupBy(
-    erased.flatMap((each) => each.tracedCopies ?? []),
-    ({ contextId }) => contextId,
-  );
-  const talk = Map.groupBy(others.filter(isTalk), ({ contextId }) => contextId);
-  const isChats = ({ conversation }: Span): boolean =>
-    tracePrefixOf(id) !== undefined || conversation === conversationSegmentOf(id);
+  const hasAnyOf = (messages: readonly PlacedMessage[]): ((span: Span) => boolean) => {
+    const places = new Set(
+      messages.flatMap((each) => entriesOf(each).map((at) => `${at} ${each.contextId}`)),
+    );
+    return (span) => recordsOf(span).some((at) => places.has(`${at} ${span.contextId}`));
+  };
+  const isPaired = hasAnyOf(words.erased.flatMap((each) => each.tracedCopies ?? []));
+  const isOnlyRecord = hasAnyOf(words.others.filter(isTalk));
   const isOwn = (span: Span): boolean =>
-    isChats(span) &&
+    (tracePrefixOf(id) !== undefined || span.conversation === conversationSegmentOf(id)) &&
     (span.hasOnlyRequestUsers || users.length === 0 || users.includes(span.user ?? users[0] ?? ""));
   const copies: KnownCopy[] = [];
   for (const { contextId, sharedWith } of members.toReversed()) {
     const all = byContext.get(contextId) ?? [];
-    const holders = await holdersIn(search, contextId);
-    const foundAt = new Map(holders.flatMap(({ sequences, found }) => sequences.map((at) => [at, found])));
-    const hasAny = (span: Span, messages: readonly PlacedMessage[] = []): boolean =>
-      recordsOf(span).some((sequence) => messages.some((message) => isAt(message, { contextId, sequence })));
-    const hasWords = (span: Span): boolean =>
-      hasAny(span, paired.get(contextId)) ||
-      words.isInSpan(
-        span,
-        recordsOf(span).flatMap((at) => foundAt.get(at) ?? []),
-      );
+    const found = await wordsIn(chat, contextId);
+    const wordsOf = (span: Span): Wording[] => recordsOf(span).flatMap((at) => found.get(at) ?? []);
+    const holding = all.filter((span) => isPaired(span) || words.isInSpan(span, wordsOf(span)));
     const own = all.filter(isOwn);
-    const holding = own.filter(hasWords);
-    const going = erasableSpans(own, holding, (span) => hasAny(span, talk.get(contextId)));
-    const common = all.filter((span) => span.conversation === undefined && !isOwn(span) && hasWords(span));
-    const inSpans = new Set(all.flatMap(recordsOf));
-    const logs = [...foundAt.keys()].filter((sequence) => !inSpans.has(sequence));
+    const going = erasableSpans(own, holding.filter(isOwn), isOnlyRecord);
+    // The spans that are common to several chats stay too.
+    const staying = holding.filter((span) => (isOwn(span) ? !going.includes(span) : !span.conversation));
+    const logs = new Set(found.keys()).difference(new Set(all.flatMap(recordsOf)));
     const areLogsOwn =
       tracePrefixOf(contextId) !== undefined && sharedWith.length === 0 && own.length === all.length;
-    const staying = [...holding.filter((span) => !going.includes(span)), ...common];
-    const isOther = (sequence: bigint): boolean =>
-      contextId !== subject.contextId || sequence !== subject.sequence;
-    copies.push(
-      ...copiesAt(
-        "logs",
-        contextId,
-        [...going.flatMap(recordsOf), ...(areLogsOwn ? logs : [])].filter(isOther),
-      ),
-      ...copiesAt(
-        "shared",
-        contextId,
-        [...staying.flatMap(recordsOf), ...(areLogsOwn ? [] : logs)].filter(isOther),
-      ),
-    );
+    for (const [kind, some] of [
+      ["logs", going],
+      ["shared", staying],
+    ] as const) {
+      const sequences = new Set([
+        ...some.flatMap(recordsOf),
+        ...(areLogsOwn === (kind === "logs") ? logs : []),
+      ]);
+      if (contextId === subject.contextId) sequences.delete(subject.sequence);
+      copies.push(...copiesAt(kind, contextId, sequences));
+    }
   }
   return copies;
 }

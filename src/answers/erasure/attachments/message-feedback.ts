@@ -15,8 +15,7 @@ import { conversationIdOf, possibleOwnersOf } from "../../../readers/members.ts"
 import { readTrace, type ReadTrace } from "../../../readers/read-context.ts";
 import { readConversation } from "../../../readers/read-conversation.ts";
 import type { ScanReader } from "../../scan-reader.ts";
-import { rangesOf } from "../model/ranges.ts";
-import { type Attachment, type Subject, withoutEntry } from "./attachment.ts";
+import { type Attachment, attachmentsAt, type Subject, withoutEntry } from "./attachment.ts";
 
 /** The messages of a conversation with and without the subject. */
 interface Change {
@@ -35,18 +34,15 @@ export async function feedbackOf(reader: ScanReader, subject: Subject): Promise<
   const found: Attachment[] = [];
   for (const ownerId of new Set([contextId, ...ownerIds])) {
     const feedbackId = feedbackContextOf(ownerId);
+    const memberId = trace?.conversations.includes(ownerId) ? ownerId : contextId;
     const taken: bigint[] = [];
     let change: Change | undefined;
     for (const item of await readAllFeedback(reader, feedbackId))
       if (item.anchor?.context === contextId) {
-        change ??= await readChange(
-          reader,
-          trace?.conversations.includes(ownerId) ? ownerId : contextId,
-          subject,
-        );
+        change ??= await readChange(reader, memberId, subject);
         if (isLost(item.anchor, sequence, change) || losesNamed(item, change)) taken.push(item.sequence);
       } else if (ownerId === contextId && isOfSpan(item, spanId)) taken.push(item.sequence);
-    for (const range of rangesOf(taken)) found.push({ ...range, kind: "feedback", contextId: feedbackId });
+    found.push(...attachmentsAt(feedbackId, taken));
   }
   return found;
 }
@@ -57,11 +53,11 @@ async function ownersOfStored(port: ConversationPort, contextId: string): Promis
   return [];
 }
 
-/** The feedback on a chat that is stored and traced is with either half. */
+/** The feedback on a chat that is stored and traced is with any of its conversations. */
 async function ownersOfTrace(reader: ScanReader, { contextId, conversations }: ReadTrace): Promise<string[]> {
   if ((await conversationIdOf(reader.outlines(), contextId)) === undefined) return [];
-  const { id, halves } = await reader.chatOf(contextId);
-  return [id, ...conversations, ...halves.map((half) => half.id)];
+  const { id, halves: linked } = await reader.chatOf(contextId);
+  return [id, ...conversations, ...linked.map((each) => each.id)];
 }
 
 function isOfSpan({ anchor, spanId }: StoredFeedback, id: string | undefined): boolean {

@@ -5,47 +5,65 @@
  * @module
  */
 
+import { firstText } from "../../../core/json-values.ts";
 import { decodeUtf8 } from "../../../core/utf8.ts";
 import type { PlacedMessage } from "../../../readers/conversation.ts";
 import type { Span } from "../../../readers/formats/otel/trace.ts";
+import { parseJson } from "../../../readers/formats/values.ts";
 import type { Message, Part } from "../../../readers/message.ts";
+import { textKeyOf } from "../late/erased-texts.ts";
+import type { ErasedMessage } from "../late/marker.ts";
 import { isDistinctive, type Wording, wordingOf } from "../shared-ids/phrases.ts";
 
 /** A code or a number of this length is as rare as a phrase. */
 const codeLengthMin = 6;
 
 export class MessageWords {
+  readonly erased: readonly PlacedMessage[];
+  /** The other messages of the chat. */
+  readonly others: readonly PlacedMessage[];
   /** Each has the times of the other messages that equal it, and of the earlier ones that contain it. */
   readonly #rivals = new Map<Wording, { readonly equal: bigint[]; readonly containing: bigint[] }>();
+  readonly #position: number;
 
   /** `chat` has all messages in their order, and `erased` some of them. */
   constructor(chat: readonly PlacedMessage[], erased: readonly PlacedMessage[]) {
-    const forms = erased.flatMap((message) => [message, ...(message.tracedCopies ?? [])]);
-    for (const wording of forms.flatMap(wordingsOf)) this.#rivals.set(wording, { equal: [], containing: [] });
     const own = new Set(erased);
-    let isEarlier = true;
-    for (const message of chat) {
-      isEarlier &&= !own.has(message);
-      if (own.has(message)) continue;
+    this.erased = erased;
+    this.others = chat.filter((message) => !own.has(message));
+    this.#position = chat.findIndex((message) => own.has(message));
+    for (const wording of formsOf(erased).flatMap(wordingsOf))
+      this.#rivals.set(wording, { equal: [], containing: [] });
+    for (const [at, message] of this.others.entries()) {
       const { timeNs = 0n } = message.tracedCopies?.[0] ?? message;
       for (const other of wordingsOf(message)) {
         this.#rivals.get(other)?.equal.push(timeNs);
-        for (const [wording, { containing }] of isEarlier ? this.#rivals : [])
+        for (const [wording, { containing }] of at < this.#position ? this.#rivals : [])
           if (other.includes(wording)) containing.push(timeNs);
       }
     }
   }
 
+  /** Returns the hashes by which a marker recognises the messages in a later call. */
+  textKeys(): Pick<ErasedMessage, "texts" | "beside"> {
+    const keysOf = (messages: readonly PlacedMessage[]): string[] =>
+      formsOf(messages)
+        .flatMap(({ parts }) => parts.map(textOf))
+        .filter((text) => isRare(wordingOf(text)))
+        .map(textKeyOf);
+    const texts = new Set(keysOf(this.erased)).difference(new Set(keysOf(this.others)));
+    return {
+      texts: [...texts],
+      beside: keysOf(this.others.slice(Math.max(0, this.#position - 1), this.#position + 1)),
+    };
+  }
+
   /** Returns the wordings that cannot be in the bytes by chance. */
   distinctiveIn(payload: Uint8Array): Wording[] {
-    const text = wordingOf(decodeUtf8(payload));
-    const isCode = (wording: Wording): boolean => wording.length >= codeLengthMin && /\d/.test(wording);
+    const text = ` ${wordingOf(decodeUtf8(payload))} `;
     // In a binary format, a byte of the length may stand before the first word.
-    return [...this.#rivals.keys()].filter((wording) =>
-      isDistinctive(wording)
-        ? text.includes(wording)
-        : isCode(wording) && ` ${text} `.includes(` ${wording} `),
-    );
+    const rare = [...this.#rivals.keys()].filter(isRare);
+    return rare.filter((wording) => text.includes(isDistinctive(wording) ? wording : ` ${wording} `));
   }
 
   isIn(message: Message): boolean {
@@ -70,6 +88,14 @@ export class MessageWords {
   }
 }
 
+function isRare(wording: Wording): boolean {
+  return isDistinctive(wording) || (wording.length >= codeLengthMin && /\d/.test(wording));
+}
+
+function formsOf(messages: readonly PlacedMessage[]): Message[] {
+  return messages.flatMap((message) => [message, ...(message.tracedCopies ?? [])]);
+}
+
 function wordingsOf({ parts }: Message): Wording[] {
   return parts.map((part) => wordingOf(textOf(part))).filter((wording) => wording !== "");
 }
@@ -78,5 +104,5 @@ function textOf(part: Part): string {
   if (part.kind === "text" || part.kind === "reasoning") return part.text;
   if (part.kind === "file") return part.base64 ?? part.url ?? "";
   if (part.kind === "call") return decodeUtf8(part.arguments);
-  return part.kind === "result" ? decodeUtf8(part.value) : "";
+  return part.kind === "result" ? (firstText(parseJson(part.value)) ?? decodeUtf8(part.value)) : "";
 }

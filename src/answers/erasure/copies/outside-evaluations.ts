@@ -25,7 +25,7 @@ interface Evaluation {
 
 const responseAttribute = "gen_ai.response.id";
 /** Shorter ids repeat, such as Ollama's `chatcmpl-417`. */
-const uniqueIdLengthMin = 20;
+export const uniqueIdLengthMin = 20;
 
 /** Takes all other parts. Evaluations that are in doubt are named in `stays`. */
 export async function planOutsideEvaluations(
@@ -44,7 +44,10 @@ export async function planOutsideEvaluations(
   return Array.from(found, ([contextId, own]) => ({ contextId, role: "logs", ranges: rangesOf(own) }));
 }
 
-async function evaluationsOf(port: ErasurePort, parts: readonly Part[]): Promise<Evaluation[]> {
+export async function evaluationsOf(
+  port: ErasurePort,
+  parts: readonly Pick<Part, "contextId" | "responseIds">[],
+): Promise<Evaluation[]> {
   const found: Evaluation[][] = [];
   for (const [prefix, traces] of Map.groupBy(parts, ({ contextId }) => tracePrefixOf(contextId))) {
     const ids = new Set(traces.flatMap(({ responseIds = [] }) => responseIds));

@@ -13,7 +13,7 @@ import { unlessDenied } from "../../../readers/members.ts";
 import { hasEntry, type Part } from "../model/parts.ts";
 import { rangesOf } from "../model/ranges.ts";
 import { mayErase, traceIn } from "../model/reads.ts";
-import { leavesUsersWords } from "../shared-ids/leftovers.ts";
+import { leavesUsersWords } from "../shared-ids/sparing.ts";
 import { nameConversationsBeside, reportUnlistedConversations } from "../subject/traces-without-pointers.ts";
 import { hasRoom, listedTraces, recordNaming, type UserSearch } from "../subject/user-search.ts";
 import { folderOf } from "../model/names.ts";

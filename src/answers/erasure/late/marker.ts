@@ -1,40 +1,48 @@
 /**
- * A mark is what the server remembers of an erasure on request, to recognise the records that were still in an exporter. Marks have
- * ids, times and hashes of ids, and nothing that is derived from a message's text. Users and the names of chats are as `digestOf`
- * returns them.
+ * An erasure marker is what the server remembers of an erasure on request, to recognise the records that were still in an exporter.
+ * Markers have ids, times and hashes, and no text of a message. Users and the names of chats are as `digestOf` returns them.
  *
  * @module
  */
 
-import type { Scopes } from "../../../record/access/scopes.ts";
 import { dayMs } from "../../../core/time-text.ts";
 import type { ConversationSource } from "../../../readers/conversation.ts";
+import type { Place } from "../../../readers/twins/prefixes.ts";
+import type { Caller } from "../../../record/access/caller.ts";
+import { covers, onContext, type Scopes } from "../../../record/access/scopes.ts";
+import { digestOf } from "../model/chat-link.ts";
 
 /** It outlasts a collector's queue on disk over a long weekend. */
 export const markerLifetimeMs = 7 * dayMs;
-
-export interface Place {
-  readonly id: string;
-  readonly source: ConversationSource | undefined;
-}
 
 /** The time, author and reason of an erasure. */
 export interface Cause {
   readonly atMs: number;
   readonly by: string;
   readonly reason: string;
+  /** The caller's scopes to erase. Nothing outside them is kept out. Servers up to version 0.7.0 stored none for a trace. */
+  readonly scopes?: Scopes | undefined;
 }
 
 /** It is written before the erasure, and again with the time of its end: a turn that begins in between may have read the history. */
 export interface ErasureMarker extends Cause {
   readonly kind: "erasure";
   readonly id: string;
-  /** The caller's scopes to erase. Nothing outside them is kept out. */
-  readonly scopes: Scopes;
   readonly user?: string | undefined;
   readonly prefix: string;
-  /** The folders of the services that have halves of the user's chats, and belong to the prefix's application. */
+  /** The folders of the services that have traces of the subject's chats, and belong to the prefix's application. */
   readonly folders: readonly string[];
+  /** Set if the subject is a single message. */
+  readonly message?: ErasedMessage;
+}
+
+/** Its texts are as `textKeyOf` returns them. */
+export interface ErasedMessage {
+  readonly chat: Place;
+  readonly users: readonly string[];
+  readonly texts: readonly string[];
+  /** Those of the messages before and after it. */
+  readonly beside: readonly string[];
 }
 
 export interface ChatMarker {
@@ -44,10 +52,10 @@ export interface ChatMarker {
   readonly name: string;
   /** Those whose turns were erased. Empty if the chat named none. */
   readonly users: readonly string[];
-  /** The contexts of its traced halves. */
+  /** The contexts of its traced conversations. */
   readonly traced: readonly string[];
-  /** Missing if it had none, or had been idle for the lifetime of a mark. */
-  readonly stored?: StoredHalf | undefined;
+  /** Missing if it was not stored, or had been idle for the lifetime of a marker. */
+  readonly stored?: StoredChat | undefined;
   /** True if other people's traces have its id, and stay. */
   readonly isShared: boolean;
   /** True if its traces name their user, or if traces of its id that name none have been left in doubt. */
@@ -58,14 +66,16 @@ export interface ChatMarker {
   /** The contexts of its latest traces, which may get further spans: those erased whole, and those erased in part. */
   readonly wholeTraces: readonly string[];
   readonly partTraces: readonly string[];
+  /** Its traced answers, as `responseKeyOf` returns them. */
+  readonly responses?: readonly string[];
 }
 
-export interface StoredHalf extends Place {
+export interface StoredChat extends Place {
   readonly firstMs: number;
   readonly lastMs: number;
   /** As in `ChatLink`. */
   readonly marks: readonly number[];
-  /** The other stored conversations of its name. */
+  /** The other stored chats of its name. */
   readonly rivals: readonly Place[];
   /** The traced conversations of its name that the erasure has left. */
   readonly unrelated: readonly string[];
@@ -83,11 +93,13 @@ export interface RecordLinks {
   readonly service: string;
   readonly list?: string | undefined;
   readonly user?: string | undefined;
-  /** The mark of its response or tool call, as in `ChatLink`. */
+  /** Its response or tool call, as in the `marks` of `ChatLink`. */
   readonly mark?: number | undefined;
+  /** As `responseKeyOf` returns it. */
+  readonly response?: string | undefined;
 }
 
-/** Adds to the earlier marks of its trace. */
+/** Adds to the earlier markers of its trace. */
 export interface TraceMarker extends Cause {
   readonly kind: "trace";
   readonly contextId: string;
@@ -102,22 +114,33 @@ export type Marker = ErasureMarker | ChatMarker | TraceMarker;
 
 /** Leads a later erasure of a user to a place that may have got the user's words since. Only the newest for a context counts. */
 export interface Lead {
+  readonly user: string;
   readonly atMs: number;
   readonly contextId: string;
   /**
-   * `member`: of a stored half, such as a run. `settled`: a trace that has turned out to be somebody else's, or has been erased.
+   * `member`: of a stored chat, such as a run. `settled`: a trace that has turned out to be somebody else's, or has been erased.
    * `kept-out`: the traced conversation that a late trace has named. It counts beside the other leads to that context.
    */
   readonly role: "stored" | "member" | "traced" | "trace" | "settled" | "kept-out";
   /** Of a trace: the context of the service whose records are in doubt. */
   readonly service?: string | undefined;
-  /** The users of a stored half, unless it had very many. */
+  /** The users of a stored chat, unless it had very many. */
   readonly users?: readonly string[] | undefined;
-  /** Of a stored half, as in `StoredHalf`. */
+  /** As in `StoredChat`. */
   readonly source?: ConversationSource | undefined;
   readonly unrelated?: readonly string[] | undefined;
 }
 
-export interface UsersLead extends Lead {
-  readonly user: string;
+export function newMarker(caller: Caller, reason: string, atMs: number): ErasureMarker {
+  const [by, scopes] = [caller.author || "anonymous", caller.scopes.filter(({ verb }) => verb === "erase")];
+  return { kind: "erasure", id: crypto.randomUUID(), atMs, by, reason, scopes, prefix: "", folders: [] };
+}
+
+export function mayErase({ scopes = [] }: Cause, contextId: string): boolean {
+  return covers(scopes, onContext("erase", contextId));
+}
+
+/** Takes the prefix of the traces that have the response. */
+export function responseKeyOf(prefix: string, responseId: string): string {
+  return digestOf(`response\n${prefix}\n${responseId}`);
 }

@@ -5,7 +5,9 @@
  */
 
 import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
+import { digestOf } from "../model/chat-link.ts";
 import type { RecordLinks } from "./marker.ts";
+import type { TraceRecord } from "./trace-records.ts";
 
 export interface Node {
   readonly record: RecordLinks;
@@ -51,7 +53,22 @@ export function treeOf(records: readonly RecordLinks[]): Node[] {
   return [...nodes.values()];
 }
 
-export function namedBy({ list }: RecordLinks): string | undefined {
+/** Mastra runs a subagent for the user `USER-AGENT`, in the thread `THREAD-UUID`. Its parent may be known only by hashes. */
+export function dropDerivedUsers(records: readonly TraceRecord[], gone: readonly RecordLinks[]): void {
+  const all = [...gone, ...records.map(({ links }) => links)];
+  const tools = new Map(all.filter(({ kind }) => kind === "tool").map((tool) => [tool.id, tool]));
+  const pairOf = ({ links }: TraceRecord): string => `${links.user} ${namedBy(links)}`;
+  const isDerived = ({ links, userId = "" }: TraceRecord): boolean => {
+    const tool = tools.get(links.parentId);
+    if (tool === undefined || namedBy(links)?.startsWith(`${namedBy(tool)}-`) !== true) return false;
+    return userId.matchAll(/-/g).some(({ index }) => digestOf(userId.slice(0, index)) === tool.user);
+  };
+  const derived = new Set(records.filter(isDerived).map(pairOf));
+  for (const record of records)
+    if (derived.has(pairOf(record))) record.links = { ...record.links, user: undefined };
+}
+
+export function namedBy({ list }: Pick<RecordLinks, "list">): string | undefined {
   return list && conversationSegmentOf(list);
 }
 

@@ -4,153 +4,96 @@
  * @module
  */
 
-import { type NameTable, noNames } from "../../../core/attribute-names.ts";
-import { entryOf } from "../../../core/erasure.ts";
-import { LedgerError } from "../../../core/errors.ts";
-import { limits } from "../../../core/limits.ts";
-import { hashMark, segmentStartOf, serviceSegmentOf, tracePrefixOf } from "../../../core/trace-contexts.ts";
-import type { Entry } from "../../../gen/converge/context/v1/context_pb.ts";
+import { noNames } from "../../../core/attribute-names.ts";
+import type { Item } from "../../../core/telemetry-destination.ts";
+import { serviceSegmentOf, tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { ownDialectOf } from "../../../readers/formats/otel/own-dialect.ts";
-import { getDefaults, type GetRequest, type LedgerApi } from "../../../record/ledger/ledger-api.ts";
-import { sha256Hex } from "../../../system/sha256.ts";
-import type { SpanFacts } from "../../../readers/formats/otel/span-facts.ts";
 import { type ParsedRecord, sequencesOf, TraceReader } from "../../../readers/formats/otel/trace-reader.ts";
-import { entryMessageOf } from "../../../readers/ledger-port.ts";
-import { outlinePort, readTrace } from "../../../readers/read-context.ts";
+import { outlinePort, readTrace, segmentOf } from "../../../readers/read-context.ts";
 import { idMarkOf } from "../../../readers/twins/step-marks.ts";
-import { digestOf } from "../model/chat-link.ts";
-import type { MarkerParts } from "./marker-store.ts";
-import type { RecordLinks } from "./marker.ts";
-import { namedBy } from "./record-tree.ts";
+import type { LateRecordParts } from "../../../record/erasure/late-record-parts.ts";
 import { nextTurn } from "../../../system/tasks/next-turn.ts";
+import { uniqueIdLengthMin } from "../copies/outside-evaluations.ts";
+import { digestOf } from "../model/chat-link.ts";
+import { type RecordLinks, responseKeyOf } from "./marker.ts";
+import { entriesOf } from "./pages.ts";
 
 export interface TraceRecord {
   links: RecordLinks;
-  /** As the record names it. */
+  /** As the record names them. */
   readonly userId: string | undefined;
+  readonly responseId: string | undefined;
   /** Those of its entries, or the positions among the arriving records from 0. */
   readonly sequences: readonly bigint[];
-}
-
-export interface StoredTrace {
-  readonly records: readonly TraceRecord[];
-  readonly size: number;
-  /** True if it also has entries that are no spans or log records. */
-  readonly hasOtherEntries: boolean;
-  /** The earliest start or arrival. */
+  /** The earlier of its start and its arrival. */
   readonly beganMs: number;
 }
 
-export interface ArrivingRecord {
-  readonly key: string;
-  readonly payload: Uint8Array;
-}
+export type Records = readonly TraceRecord[];
 
-type Reading = Pick<LedgerApi, "get">;
+export interface StoredTrace {
+  readonly contextId: string;
+  readonly records: Records;
+  readonly beganMs: number;
+  readonly size: number;
+  /** True if it may also have entries that are not among the records. */
+  readonly hasOtherEntries: boolean;
+}
 
 const recordsPerTurn = 64;
 
-export async function readStored(parts: MarkerParts, contextId: string): Promise<StoredTrace> {
+/** Takes a trace, or a context with log records. It leaves out the first `skipped` entries. */
+export async function readStored(
+  parts: LateRecordParts,
+  contextId: string,
+  skipped = 0n,
+): Promise<StoredTrace> {
   const port = {
-    entries: (id: string, after: bigint) => entriesOf(parts.ledger, id, after),
+    entries: (id: string, after: bigint) => entriesOf(parts.ledger, id, after > skipped ? after : skipped),
     async *contexts() {},
-    attributeNames: () => namesOf(parts),
+    attributeNames: async () => (await parts.attributeNames?.load()) ?? noNames,
   };
   const { spans, logs, size, foreign, unreadable } = await readTrace(outlinePort(port), contextId);
-  const timesNs = [
-    ...spans.map(({ startNs }) => startNs),
-    ...[...spans, ...logs].map(({ timeNs }) => timeNs),
-  ];
-  return {
-    records: [
-      ...spans.map((span) => recordOf(contextId, span, span)),
-      ...logs.map((log) => recordOf(contextId, log, undefined)),
-    ],
-    size: Number(size),
-    hasOtherEntries: foreign.length + unreadable.length > 0,
-    beganMs: timesNs.reduce(
-      (least, ns) => (ns > 0n ? Math.min(least, Number(ns / 1000n) / 1e3) : least),
-      Infinity,
-    ),
-  };
+  const read = [...spans.map((span) => ({ ...span, facts: span })), ...logs];
+  const records = await Array.fromAsync(read, (record) => recordOf(contextId, record));
+  const beganMs = records.reduce((least, record) => Math.min(least, record.beganMs), Infinity);
+  const hasOtherEntries = foreign.length + unreadable.length > 0;
+  return { contextId, records, beganMs, size: Number(size), hasOtherEntries };
 }
 
 export async function readArriving(
-  parts: MarkerParts,
+  parts: LateRecordParts,
   contextId: string,
-  records: readonly ArrivingRecord[],
-): Promise<TraceRecord[]> {
-  const arriving = ownDialectOf(await namesOf(parts), contextId);
+  items: readonly Item[],
+): Promise<Records> {
+  const arriving = ownDialectOf((await parts.attributeNames?.load()) ?? noNames, contextId);
   const reader = new TraceReader(undefined, { isOutline: true, dialect: (record) => arriving(record) });
-  for (const [at, { key, payload }] of records.entries()) {
+  for (const [at, { key, payload }] of items.entries()) {
     if (at % recordsPerTurn === recordsPerTurn - 1) await nextTurn();
     reader.add({ key, payload, metadata: {}, sequence: BigInt(at), timeNs: 0n });
   }
-  return reader.records.map((record) => recordOf(contextId, record, record.facts));
+  return await Array.fromAsync(reader.records, (record) => recordOf(contextId, record));
 }
 
-/** Mastra runs a subagent for the user `USER-AGENT`, in the thread `THREAD-UUID`. Its parent may be known only by hashes. */
-export function dropDerivedUsers(records: readonly TraceRecord[], gone: readonly RecordLinks[]): void {
-  const all = [...gone, ...records.map(({ links }) => links)];
-  const tools = new Map(all.filter(({ kind }) => kind === "tool").map((tool) => [tool.id, tool]));
-  const pairOf = ({ links }: TraceRecord): string => `${links.user} ${namedBy(links)}`;
-  const isDerived = ({ links, userId = "" }: TraceRecord): boolean => {
-    const tool = tools.get(links.parentId);
-    if (tool === undefined || namedBy(links)?.startsWith(`${namedBy(tool)}-`) !== true) return false;
-    return userId.matchAll(/-/g).some(({ index }) => digestOf(userId.slice(0, index)) === tool.user);
-  };
-  const derived = new Set(records.filter(isDerived).map(pairOf));
-  for (const record of records)
-    if (derived.has(pairOf(record))) record.links = { ...record.links, user: undefined };
-}
-
-/** It leaves out damaged entries, which must not cost a trace its new records. */
-export async function* entriesOf(
-  ledger: Reading,
-  contextId: string,
-  after: bigint,
-): AsyncGenerator<Entry, void> {
-  let request: GetRequest = { ...getDefaults, contextId, maxBytes: limits.readPageBytes, isCheck: true };
-  for (let afterSequence = after; ; await nextTurn()) {
-    request = { ...request, afterSequence };
-    try {
-      const { entries, more } = await ledger.get(request);
-      for (const row of entries) {
-        const entry = entryOf(row);
-        if (entry !== undefined) yield entryMessageOf(entry, row.contentHash);
-        afterSequence = BigInt(row.sequence);
-      }
-      if (!more || entries.length === 0) return;
-    } catch (error) {
-      if (!(error instanceof LedgerError) || error.code !== "DATA_LOSS") throw error;
-      const damaged = BigInt(error.facts.sequence ?? 0);
-      if (damaged <= afterSequence) return;
-      afterSequence = damaged;
-    }
-  }
-}
-
-async function namesOf({ attributeNames }: MarkerParts): Promise<NameTable> {
-  return (await attributeNames?.load()) ?? noNames;
-}
-
-function recordOf(contextId: string, record: ParsedRecord, facts: SpanFacts | undefined): TraceRecord {
-  const { user, spanId } = record;
-  const service = `${tracePrefixOf(contextId)}${serviceSegmentOf(segmentOf(record.serviceName))}`;
-  const named = segmentOf(record.conversationName);
+async function recordOf(contextId: string, record: ParsedRecord): Promise<TraceRecord> {
+  const { user, spanId, timeNs, facts } = record;
+  const { kind, callId = "", startNs = 0n } = facts ?? {};
+  const segment = serviceSegmentOf(await segmentOf(record.serviceName));
+  const named = await segmentOf(record.conversationName);
+  // A log record without a trace lies in the context of its service or its conversation.
+  const ending = contextId.endsWith(`${segment}/${named}`) ? `${segment}/${named}` : segment;
+  const prefix = tracePrefixOf(contextId) ?? contextId.slice(0, -ending.length);
+  const responseId = kind === "llm" && callId.length >= uniqueIdLengthMin ? callId : undefined;
   const links = {
     id: facts?.id,
     parentId: facts?.parentId ?? spanId,
-    kind: facts?.kind,
-    service,
-    list: named && `${service}/${named}`,
+    kind,
+    service: prefix + segment,
+    list: named && `${prefix}${segment}/${named}`,
     user: user && digestOf(user),
-    mark: facts && idMarkOf(facts.kind === "tool" ? "tool" : "model", facts.callId),
+    mark: idMarkOf(kind === "tool" ? "tool" : "model", callId),
+    response: responseId && responseKeyOf(prefix, responseId),
   };
-  return { links, userId: user, sequences: sequencesOf(record) };
-}
-
-function segmentOf(name: unknown): string | undefined {
-  const start = segmentStartOf(name);
-  return start?.endsWith(hashMark) ? start + sha256Hex(String(name)) : start;
+  const timesMs = [startNs, timeNs].filter((ns) => ns > 0n).map((ns) => Number(ns / 1000n) / 1e3);
+  return { links, userId: user, responseId, sequences: sequencesOf(record), beganMs: Math.min(...timesMs) };
 }

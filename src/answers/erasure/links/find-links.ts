@@ -44,9 +44,8 @@ export async function sameNameOf(
     if (link !== undefined) known.push(link);
   }
   // An amended link has the time of its original.
-  for (const link of new Map(
-    known.map((each) => [`${each.atMs} ${each.conversations[0]?.id}`, each]),
-  ).values()) {
+  const newest = new Map(known.map((link) => [`${link.atMs} ${link.conversations[0]?.id}`, link]));
+  for (const link of newest.values()) {
     const amended = await withLateJoins(port, link, namesakes, known);
     if (amended !== undefined) links.push(amended);
   }
@@ -75,13 +74,13 @@ export async function* linkedChatsOf(
     if (conversation !== undefined && !met.has(conversation.id))
       yield* newChatsIn(await sameNameOf(port, conversation.id));
   }
-  for await (const { id, note: link, stays } of writtenAgain(erasure, user)) {
-    const isNew = link !== undefined && !met.has(id);
-    const { namesakes, links } = isNew ? await sameNameOf(port, id) : { namesakes: [], links: [] };
+  for await (const { id, link, stays } of writtenAgain(erasure, user)) {
     const unplanned = stays.filter(({ contextId }) => !met.has(contextId));
-    if (isNew) met.add(id);
-    if (isNew || unplanned.length > 0)
-      yield { id, sameName: { namesakes, links: isNew ? [...links, link] : links, stays: unplanned } };
+    if (link !== undefined && !met.has(id)) {
+      met.add(id);
+      const { namesakes, links } = await sameNameOf(port, id);
+      yield { id, sameName: { namesakes, links: [...links, link], stays: unplanned } };
+    } else if (unplanned.length > 0) yield { id, sameName: { namesakes: [], links: [], stays: unplanned } };
   }
   if (prefix === "") return;
 

@@ -7,6 +7,7 @@
  */
 
 import type { Row } from "../../../readers/rows/row.ts";
+import type { ConversationPort } from "../../../readers/conversation.ts";
 import { sampleOf } from "../../../readers/members.ts";
 import { idMarkOf } from "../../../readers/twins/step-marks.ts";
 import type { TraceFacts } from "../model/chat.ts";
@@ -22,7 +23,9 @@ import {
   storedChatOf,
   usersOfLink,
 } from "../model/chat-link.ts";
-import { isResumedThread } from "./resumed-thread.ts";
+import { usersIn } from "../model/conversation-users.ts";
+import { hasContents } from "../model/parts.ts";
+import { turnMsMax } from "./late-joins.ts";
 
 export interface IdUse {
   readonly link: ChatLink;
@@ -36,8 +39,10 @@ export interface IdUse {
   readonly marks: readonly number[];
 }
 
-/** A turn that runs while its thread is deleted goes on for a while. */
-const afterwardsMsMax = 5 * 60_000;
+/** Entries of values and subgraphs may come before the first checkpoint. */
+const entriesMax = 5000;
+/** From 1582, where the time of a UUID begins, to 1970. */
+const uuidEpochMs = 12_219_292_800_000;
 
 export async function storedStateOf(port: ErasurePort, link: ChatLink): Promise<IdUse["stored"]> {
   const stored = storedChatOf(link);
@@ -79,7 +84,7 @@ function isBeforeEnd(trace: TraceFacts, use: IdUse): boolean {
   const { arrivalMs, startMs, users } = trace;
   if (areOtherUsers(usersOfLink(link), users.map(digestOf))) return false;
   if (arrivalMs <= link.atMs) return true;
-  if (stored !== "reused") return startMs <= link.atMs + afterwardsMsMax;
+  if (stored !== "reused") return startMs <= link.atMs + turnMsMax;
   // Neither sign is enough alone: the sender's clock may be behind, and a user may return.
   return startMs <= link.atMs && sharesUserOrResponse(trace, use);
 }
@@ -87,4 +92,40 @@ function isBeforeEnd(trace: TraceFacts, use: IdUse): boolean {
 function sharesUserOrResponse({ users, responseIds }: TraceFacts, { link, marks }: IdUse): boolean {
   const ofTrace = responseIds.flatMap((id) => idMarkOf("model", id) ?? []);
   return users.some((user) => namesUser(link, user)) || ofTrace.some((mark) => marks.includes(mark));
+}
+
+/**
+ * A LangGraph run that is under way while its thread is erased may store its state again, without the entry that named the user.
+ * Unlike a new use of the id, it builds on a checkpoint from before the erasure, and names no other user.
+ */
+export async function isResumedThread(port: ErasurePort, link: ChatLink): Promise<boolean> {
+  const id = storedChatOf(link)?.id;
+  if (id === undefined || !(await port.read((outlines) => buildsOnErased(outlines, id, link.atMs))))
+    return false;
+  const users = await usersIn(port, { id, source: "langgraph" });
+  return new Set(users.map(digestOf)).isSubsetOf(usersOfLink(link));
+}
+
+async function buildsOnErased(outlines: ConversationPort, id: string, linkedMs: number): Promise<boolean> {
+  let [erasedMs, count] = [0, 0];
+  /** The checkpoint that the root graph's first new entry builds on. A write may be stored before its checkpoint. */
+  let baseId: string | undefined;
+  for await (const entry of outlines.entries(id, 0n, true)) {
+    const { key, metadata, erased } = entry;
+    if (erased !== undefined) {
+      if (count === 0) erasedMs = Number(erased.erasedAtNs) / 1e6;
+    } else if (key === "checkpoint:") {
+      baseId = metadata["parent"] ?? "";
+      break;
+    } else if (key.startsWith("write::")) baseId ??= key.slice("write::".length);
+    if (hasContents(entry) && (count += 1) > entriesMax) break;
+  }
+  // A later thread of this id that was pruned or deleted has lost its beginning too.
+  return timeMsOf(baseId ?? "") <= Math.min(erasedMs, linkedMs + turnMsMax);
+}
+
+/** LangGraph's ids are UUIDs of version 6. Returns NaN for another id. */
+function timeMsOf(checkpointId: string): number {
+  const [, ...digits] = /^([\da-f]{8})-([\da-f]{4})-6([\da-f]{3})-/.exec(checkpointId) ?? [];
+  return digits.length === 0 ? Number.NaN : Number(BigInt(`0x${digits.join("")}`) / 10_000n) - uuidEpochMs;
 }

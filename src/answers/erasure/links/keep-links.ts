@@ -9,10 +9,11 @@ import type { Chat } from "../model/chat.ts";
 import type { Erasure } from "../model/port.ts";
 import { hasConversation, isStored, type ChatLink, type StoredLink } from "../model/chat-link.ts";
 
+const hiddenText =
+  "a chat is both stored and traced, and the part that this token may not read stays; repeat the erasure with the scopes for both";
+
 /** Returns the added links. A link that fails, as on a full disk, does not stop the erasure. */
-export async function linkChats(erasure: Erasure, chats: readonly Chat[]): Promise<StoredLink[]> {
-  const { port, notices } = erasure;
-  await unlessMarkFails(erasure, port.links.markers.begin(erasure, chats));
+export async function linkChats({ port, notices }: Erasure, chats: readonly Chat[]): Promise<StoredLink[]> {
   const links: (StoredLink | undefined)[] = [];
   try {
     for (const chat of chats) {
@@ -29,40 +30,10 @@ export async function linkChats(erasure: Erasure, chats: readonly Chat[]): Promi
   return links.filter((link) => link !== undefined);
 }
 
-/** A mark that fails does not stop the erasure either. */
-async function unlessMarkFails(
-  { port, notices }: Erasure,
-  marking: Promise<void> | undefined,
-): Promise<void> {
-  try {
-    await marking;
-  } catch (error) {
-    port.signal.throwIfAborted();
-    notices.add(`traces that are still on their way may be stored: ${asError(error).message}`);
-  }
-}
-
 /** They lead an earlier user of the id to the traces that stay, and must outlast the stored chat. */
 function linksOnKeptTraces({ plans, otherLinks }: Chat): ChatLink[] {
   const keeping = plans.filter(({ keepsTraces }) => keepsTraces === true);
   return otherLinks.filter((link) => keeping.some(({ id }) => hasConversation(link, id)));
-}
-
-function storedLinksOf(chats: readonly Chat[], added: readonly StoredLink[]): StoredLink[] {
-  return [...chats.flatMap((chat) => chat.links.filter(isStored)), ...added];
-}
-
-/** Tells, without an id, if a chat has a conversation that the caller may not read. */
-export async function reportHiddenConversations(
-  erasure: Erasure,
-  chats: readonly Chat[],
-  added: readonly StoredLink[],
-): Promise<void> {
-  for (const link of storedLinksOf(chats, added))
-    if (await erasure.port.links.hasHiddenConversation(link))
-      erasure.port.gaps.add(
-        "a chat is both stored and traced, and the part that this token may not read stays; repeat the erasure with the scopes for both",
-      );
 }
 
 /** The traces before a link's `sinceMs` may be the same user's, so the link stays and names them in each repetition. */
@@ -73,26 +44,21 @@ function settledIdsOf({ plans, links }: Chat): string[] {
 
 /** After a gap, only the links go whose conversations are all erased. */
 export async function releaseLinks(
-  erasure: Erasure,
+  { port }: Erasure,
   chats: readonly Chat[],
   added: readonly StoredLink[],
 ): Promise<void> {
-  const { port } = erasure;
-  await unlessMarkFails(erasure, port.links.markers.end());
-  const settled = port.gaps.size > 0 ? [] : chats.flatMap(settledIdsOf);
-  const shared = chats.flatMap(({ plans }) => plans).filter(({ sparedTurns }) => sparedTurns !== undefined);
+  const links = [...chats.flatMap((chat) => chat.links.filter(isStored)), ...added];
+  for (const link of links) if (await port.links.hasHiddenConversation(link)) port.gaps.add(hiddenText);
+  const settled = new Set(port.gaps.size > 0 ? [] : chats.flatMap(settledIdsOf));
+  const plans = chats.flatMap((chat) => chat.plans);
+  const shared = plans.filter(({ sparedTurns }) => sparedTurns !== undefined).map(({ id }) => id);
+  const ofOthers = chats.flatMap(({ otherLinks }) => otherLinks.filter(isStored));
   try {
-    await port.links.release(
-      storedLinksOf(chats, added),
-      new Set(settled),
-      shared.map(({ id }) => id),
-    );
-    await port.links.release(
-      chats.flatMap(({ otherLinks }) => otherLinks.filter(isStored)),
-      new Set(),
-    );
+    await port.links.release(links, settled, shared);
+    await port.links.release(ofOthers, new Set());
   } catch (error) {
     port.signal.throwIfAborted();
-    port.gaps.add(`the notes that link the erased chats to their traces stay: ${asError(error).message}`);
+    port.gaps.add(`the links from the erased chats to their traces stay: ${asError(error).message}`);
   }
 }

@@ -34,7 +34,7 @@ interface Lifetime {
   readonly earlierUseEndMs: number | undefined;
 }
 
-/** Some frameworks store a turn only at its end. */
+/** Some frameworks store a turn only at its end, and a turn that runs while its thread is deleted goes on for a while. */
 export const turnMsMax = 5 * 60_000;
 
 /** Returns what the tombstones tell in the place of a link. Returns undefined unless all entries are erased. */
@@ -43,12 +43,8 @@ export async function linkOfTombstones(port: ErasurePort, id: string): Promise<C
   if (lifetime === undefined) return undefined;
   const user = frameworkFormatOf("adk")?.userOf?.(id);
   const owner = user === undefined ? { users: [] } : { source: "adk" as const, users: [digestOf(user)] };
-  return {
-    atMs: lifetime.erasedMs,
-    conversations: [{ id, size: lifetime.size, ...owner }],
-    doubtful: [],
-    marks: [],
-  };
+  const { erasedMs: atMs, size } = lifetime;
+  return { atMs, conversations: [{ id, size, ...owner }], doubtful: [], marks: [] };
 }
 
 /** Returns undefined if the namesakes add nothing to the link. `all` are the links of the chats of its name. */
@@ -71,11 +67,8 @@ export async function withLateJoins(
   const fitting = near.filter((row) => fits(link, stored, lifetime, row) && !isContested(row, rivals));
   const late = [certain, fitting].find(({ length }) => length === 1) ?? [];
   if (late.length + near.length === 0) return undefined;
-  const linkedOf = ({ id, source, users }: Row): LinkedConversation => ({
-    id,
-    source,
-    size: 0,
-    users: users.length === 1 ? users.map(digestOf) : [],
+  const joined = late.map(({ id, source, users }) => {
+    return { id, source, size: 0, users: users.length === 1 ? users.map(digestOf) : [] };
   });
   const doubtful = [...link.doubtful, ...near.map(({ id }) => id)].filter((id) => id !== late[0]?.id);
   // The tombstones stand for all uses of the id, a stored link only for the last.
@@ -83,7 +76,7 @@ export async function withLateJoins(
   return {
     atMs,
     sinceMs,
-    conversations: [...conversations, ...late.map(linkedOf)],
+    conversations: [...conversations, ...joined],
     doubtful,
     unrelated,
     marks,
@@ -106,9 +99,7 @@ function isReused({ twins, steps }: Row, link: ChatLink): boolean {
 
 /** True if it may as well belong to another stored conversation. */
 function isContested(row: Row, rivals: readonly ChatLink[]): boolean {
-  const lone = rivals
-    .filter(({ conversations }) => !conversations.some(isTraced))
-    .flatMap(({ conversations }) => conversations);
+  const lone = rivals.flatMap(({ conversations }) => (conversations.some(isTraced) ? [] : conversations));
   return row.doubtful.length > 0 || lone.some((each) => haveOneTenant(each, row));
 }
 
@@ -120,9 +111,9 @@ function fits(
 ): boolean {
   const timesMs = row.steps.map(({ timeMs }) => timeMs);
   const startMs = timesMs.reduce((least, timeMs) => Math.min(least, timeMs), Infinity);
-  const beginsMeanwhile = firstMs - turnMsMax <= startMs && startMs <= Math.min(erasedMs, lastMs + turnMsMax);
+  const beganMeanwhile = firstMs - turnMsMax <= startMs && startMs <= Math.min(erasedMs, lastMs + turnMsMax);
   const place = withFolderUser(stored, new Set(row.users.map(digestOf)));
-  if (!beginsMeanwhile || link.conversations.some(isTraced) || !haveOneTenant(place, row)) return false;
+  if (!beganMeanwhile || link.conversations.some(isTraced) || !haveOneTenant(place, row)) return false;
   // It had begun at the erasure, but was not among the namesakes.
   const wasUnderWay = link.unrelated !== undefined;
   const sharesUser = row.users.some((user) => stored.users.includes(digestOf(user)));

@@ -1,5 +1,5 @@
 /**
- * Takes the link of a chat with the server's rights, because the caller that erases one conversation may not see the other.
+ * Records the link of a chat with the server's rights, because the caller that erases one conversation may not see the other.
  *
  * @module
  */
@@ -15,10 +15,11 @@ import { refused } from "../../../core/reasons.ts";
 import type { Holder } from "../../../core/shared-pool.ts";
 import type { Erasures } from "../../../record/erasure/erasures.ts";
 import type { LedgerApi } from "../../../record/ledger/ledger-api.ts";
-import type { NameSource } from "../../../record/own-contexts/name-source.ts";
+import type { LateRecordParts } from "../../../record/erasure/late-record-parts.ts";
 import type { ScanPool } from "../../scan/scan-pool.ts";
 import { LedgerPort, type ReadingCall } from "../../../readers/ledger-port.ts";
 import { conversationIdOf } from "../../../readers/members.ts";
+import { isDamage } from "../late/pages.ts";
 import { doubtfulOf, oppositesOf } from "./namesakes.ts";
 import { LinkStore } from "./link-store.ts";
 import {
@@ -27,24 +28,23 @@ import {
   isTraced,
   namesUser,
   type ChatLink,
-  type LinkedConversation,
   randomIdMarksOf,
   type StoredLink,
   usersOfLink,
 } from "../model/chat-link.ts";
 
-export interface LinkParts {
-  /** Unguarded. */
+export interface LinkParts extends LateRecordParts {
   readonly ledger: LedgerApi;
   readonly erasures: Erasures;
-  readonly attributeNames?: NameSource | undefined;
   readonly scans: ScanPool;
   readonly catalog: Catalog | undefined;
   readonly clock: Pick<Clock, "nowNs" | "after">;
 }
 
+type Rows = readonly Row[];
+
 /** An exporter that cannot reach the server gives up sooner. */
-const lateSpansMs = 3_600_000;
+const lateSpansNs = 3_600_000_000_000n;
 const marksMax = 16;
 /** Without the catalog, namesakes are found in the list of all contexts. One erasure reads no more pages of it. */
 const listPagesMax = 12;
@@ -63,45 +63,35 @@ export class LinkRecorder {
     this.#signal = signal;
   }
 
-  /** For the erasure of one context. It also records a lone stored chat whose user may be the only way to spans that are yet to come. */
-  async linkContext(id: string): Promise<void> {
+  /**
+   * For the erasure of one context. It also records a lone stored chat whose user may be the only way to spans that are yet to come.
+   * Unless it `compares`, a later erasure compares the namesakes with the link.
+   */
+  async linkContext(id: string, compares: boolean): Promise<void> {
     using call = this.#openCall();
     if (!(await isMainContext(call, id))) return;
-    const namesakes = await this.#namesakesOf(call, id);
-    const row = namesakes?.find((each) => each.id === id);
-    if (row !== undefined && row.twins.length + oppositesOf(row, namesakes ?? []).length > 0) {
-      await this.#add(row, namesakes);
-      return;
+    const namesakes = compares ? await this.#namesakesOf(call, id) : undefined;
+    if (namesakes !== undefined) {
+      if ((await this.linkIfRelated(id, namesakes)) !== undefined) return;
+      const { head } = await this.#parts.ledger.describe(id);
+      if (this.#parts.clock.nowNs() - head.appendedAtNs > lateSpansNs) return;
     }
-    const idleMs = this.#nowMs() - Number((await this.#parts.ledger.describe(id)).head.appendedAtNs) / 1e6;
-    if (namesakes !== undefined && idleMs > lateSpansMs) return;
-    await this.#addLone(call, id, namesakes);
+    const { row } = await readRow(call, id);
+    if (!isTraced(row) && row.users.length > 0) await this.#add(row, namesakes);
   }
 
-  /** Records a stored chat's users without a look at its namesakes, which a later erasure then compares with the link. */
-  async linkContextAlone(id: string): Promise<void> {
-    using call = this.#openCall();
-    if (await isMainContext(call, id)) await this.#addLone(call, id, undefined);
+  async linkIfRelated(id: string, namesakes: Rows): Promise<StoredLink | undefined> {
+    const row = namesakes.find((each) => each.id === id);
+    if (row === undefined || row.twins.length + oppositesOf(row, namesakes).length === 0) return undefined;
+    return await this.#add(row, namesakes);
   }
 
   /** Returns the namesakes of `id`. `visible` gives the caller's, in case that the server's cost too much. */
-  async rowsNamed(
-    id: string,
-    withOwn: boolean,
-    visible: () => Promise<readonly Row[]>,
-  ): Promise<readonly Row[]> {
+  async rowsNamed(id: string, withOwn: boolean, visible: () => Promise<Rows>): Promise<Rows> {
     using call = this.#openCall();
     const namesakes = (await this.#namesakesOf(call, id)) ?? (await visible());
     if (!withOwn || namesakes.some((row) => row.id === id)) return namesakes;
     return [...namesakes, (await readRow(call, id)).row];
-  }
-
-  /** For the erasure of a conversation. */
-  async linkChat(id: string, visible: () => Promise<readonly Row[]>): Promise<StoredLink | undefined> {
-    const namesakes = await this.rowsNamed(id, false, visible);
-    const row = namesakes.find((each) => each.id === id);
-    if (row === undefined || row.twins.length + oppositesOf(row, namesakes).length === 0) return undefined;
-    return await this.#add(row, namesakes);
   }
 
   /** The call holds a place among the scans until it is disposed of. */
@@ -111,12 +101,7 @@ export class LinkRecorder {
     return { ...slot.reading, ledger, [Symbol.dispose]: () => slot[Symbol.dispose]() };
   }
 
-  async #addLone(call: ReadingCall, id: string, namesakes: readonly Row[] | undefined): Promise<void> {
-    const { row } = await readRow(call, id);
-    if (!isTraced(row) && row.users.length > 0) await this.#add(row, namesakes);
-  }
-
-  async #add(row: Row, namesakes: readonly Row[] | undefined): Promise<StoredLink> {
+  async #add(row: Row, namesakes: Rows | undefined): Promise<StoredLink> {
     const all = namesakes ?? [];
     const rows = [row, ...all.filter(({ id }) => row.twins.includes(id))];
     const doubtful = new Set(rows.flatMap((each) => doubtfulOf(each, all)));
@@ -124,23 +109,26 @@ export class LinkRecorder {
     const unrelated = oppositesOf(stored ?? row, all).filter(
       (other) => !rows.includes(other) && !doubtful.has(other),
     );
-    const atMs = this.#nowMs();
-    const conversations = await Promise.all(rows.map((each) => this.#linkedOf(each)));
+    const atMs = Number(this.#parts.clock.nowNs()) / 1e6;
+    const conversations = await Array.fromAsync(rows, async ({ id, source, users }) => {
+      const { head } = await this.#parts.ledger.describe(id);
+      return { id, source, size: head.latest, users: users.map(digestOf) };
+    });
     const earlier = (await this.store.named(row.id)).filter((link) =>
       conversations.some((each) => hasConversation(link, each.id)),
     );
+    // If an id has passed to another user, its traced conversation still names the earlier one.
+    const former = new Set(earlier.flatMap((link) => [...usersOfLink(link)]));
+    const current = conversations.map((each) =>
+      isTraced(each) ? { ...each, users: each.users.filter((user) => !former.has(user)) } : each,
+    );
     return await this.store.add({
       atMs,
-      conversations: withoutFormerUsers(conversations, earlier),
+      conversations: current.some(({ users }) => users.length > 0) ? current : conversations,
       doubtful: Array.from(doubtful, ({ id }) => id),
       unrelated: namesakes && unrelated.map(({ id }) => id),
       ...(stored === undefined ? { marks: [] } : marksOf(stored, earlier)),
     });
-  }
-
-  async #linkedOf({ id, source, users }: Row): Promise<LinkedConversation> {
-    const { head } = await this.#parts.ledger.describe(id);
-    return { id, source, size: head.latest, users: users.map(digestOf) };
   }
 
   /** Returns undefined if there is no catalog, and the ledger is large. */
@@ -153,24 +141,6 @@ export class LinkRecorder {
       throw error;
     }
   }
-
-  #nowMs(): number {
-    return Number(this.#parts.clock.nowNs()) / 1e6;
-  }
-}
-
-/** If an id has passed to another user, its traced conversation still names the earlier one. */
-function withoutFormerUsers(
-  conversations: readonly LinkedConversation[],
-  earlier: readonly ChatLink[],
-): readonly LinkedConversation[] {
-  const former = new Set(earlier.flatMap((link) => [...usersOfLink(link)]));
-  const current = conversations.map((conversation) =>
-    isTraced(conversation)
-      ? { ...conversation, users: conversation.users.filter((user) => !former.has(user)) }
-      : conversation,
-  );
-  return current.some(({ users }) => users.length > 0) ? current : conversations;
 }
 
 function marksOf(stored: Row, earlier: readonly ChatLink[]): Pick<ChatLink, "marks" | "cachedMarks"> {
@@ -190,7 +160,7 @@ async function isMainContext(call: ReadingCall, id: string): Promise<boolean> {
     return (await conversationIdOf(port.outlines(), id)) === id;
   } catch (error) {
     // Its row tells what can still be read.
-    if (error instanceof LedgerError && error.code === "DATA_LOSS") return true;
+    if (isDamage(error)) return true;
     throw error;
   }
 }

@@ -5,7 +5,6 @@
  * @module
  */
 
-import type { Pass } from "../../../record/access/pass.ts";
 import { asError } from "../../../core/errors.ts";
 import type { Log } from "../../../core/log.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
@@ -13,49 +12,33 @@ import { checkErase, type EraseInput } from "../../../record/erasure/erasures.ts
 import type { LedgerApi } from "../../../record/ledger/ledger-api.ts";
 import { FairQueue } from "../../../system/tasks/fair-queue.ts";
 import type { EraseEntries } from "../server-port.ts";
-import type { LinkParts, LinkRecorder } from "./link-recorder.ts";
+import { type LinkParts, LinkRecorder } from "./link-recorder.ts";
 
 /** The limit of each of the two attempts at a link. */
 const linkingMsMax = 8000;
-const queueOptions = { runningMax: 4, waitingMax: 4096, calls: "notes of chats" };
+const queueOptions = { runningMax: 4, waitingMax: 4096, calls: "links of chats" };
 
 /** A link that fails, as on a full disk, does not fail the erasure. */
 export function linkingEraser(eraseEntries: EraseEntries, parts: LinkParts, log: Log): EraseEntries {
-  // Comparisons can fill their queue while they wait for the catalog.
-  const [comparisons, loneLinks] = [new FairQueue(queueOptions), new FairQueue(queueOptions)];
-
-  async function link({ caller }: Pass, contextId: string, signal: AbortSignal): Promise<void> {
-    const links = await import("./link-recorder.ts");
-    const attempt = (queue: FairQueue, work: (recorder: LinkRecorder) => Promise<void>): Promise<void> => {
-      const ended = AbortSignal.any([signal, AbortSignal.timeout(linkingMsMax)]);
-      return queue.run(caller, ended, () => work(new links.LinkRecorder(parts, caller, ended)));
-    };
-    try {
-      await attempt(comparisons, (recorder) => recorder.linkContext(contextId));
-    } catch (error) {
-      signal.throwIfAborted();
-      log.warn("a context is erased without a search for its traces or its stored chat", {
-        contextId,
-        why: asError(error).message,
-      });
-      // The thread may be the only place that names its user.
-      await attempt(loneLinks, (recorder) => recorder.linkContextAlone(contextId));
-    }
-  }
-
+  // Comparisons can fill their queue while they wait for the catalog. Without one, the thread's user is still worth a link.
+  const attempts = [
+    { compares: true, queue: new FairQueue(queueOptions), lack: "a search for" },
+    { compares: false, queue: new FairQueue(queueOptions), lack: "a link to" },
+  ];
   return async (pass, input, signal, how) => {
     const { contextId } = input;
     checkErase({ ...input, by: "" });
-    if (await mayEndConversation(parts.ledger, input))
+    for (const { compares, queue, lack } of (await mayEndConversation(parts.ledger, input)) ? attempts : [])
       try {
-        await link(pass, contextId, signal);
+        const ended = AbortSignal.any([signal, AbortSignal.timeout(linkingMsMax)]);
+        const recorder = new LinkRecorder(parts, pass.caller, ended);
+        await queue.run(pass.caller, ended, () => recorder.linkContext(contextId, compares));
+        break;
       } catch (error) {
         // A caller that has given up may be writing to the context again.
         signal.throwIfAborted();
-        log.warn("a context is erased without a note of its traces or its stored chat", {
-          contextId,
-          why: asError(error).message,
-        });
+        const why = asError(error).message;
+        log.warn(`a context is erased without ${lack} its traces or its stored chat`, { contextId, why });
       }
     return await eraseEntries(pass, input, signal, how);
   };

@@ -7,11 +7,12 @@
 import type { Pass } from "../../../record/access/pass.ts";
 import { onContext } from "../../../record/access/scopes.ts";
 import type { ErasureSeries } from "../../../record/erasure/series.ts";
+import type { CallerCatalog } from "../../../indexes/catalog/catalog-port.ts";
 import { RelatedRows } from "../../../indexes/catalog/related-rows.ts";
-import { openRows, type RowSource } from "../../../indexes/catalog/row-source.ts";
+import { openRows } from "../../../indexes/catalog/row-source.ts";
 import type { Row } from "../../../readers/rows/row.ts";
 import { asError } from "../../../core/errors.ts";
-import { chatNameOf } from "../../../readers/twins/chat-name.ts";
+import type { ReadingCall } from "../../../readers/ledger-port.ts";
 import { MarkerWriter } from "../late/marker-writer.ts";
 import { type LinkParts, LinkRecorder } from "./link-recorder.ts";
 import type { ChatLinks } from "../model/port.ts";
@@ -24,19 +25,22 @@ import {
   usersOfLink,
 } from "../model/chat-link.ts";
 
-const catalogWaitMs = 5000;
+type CatalogWork<Result> = (call: ReadingCall, catalog: CallerCatalog | undefined) => Promise<Result>;
+
+const catalogRequest = { prefix: "", by: "main", waitMs: 5000, onBacklog: "read-entries" } as const;
 const pageRows = 200;
 
 export class ServerChatLinks implements ChatLinks {
   readonly markers: MarkerWriter;
+  protected readonly recorder: LinkRecorder;
   readonly #parts: LinkParts;
   readonly #pass: Pass;
   readonly #signal: AbortSignal;
   readonly #gaps: Set<string>;
-  readonly #recorder: LinkRecorder;
   readonly #series: ErasureSeries | undefined;
   /** The links that the caller has got, with all their conversations, by sequence. */
   readonly #whole = new Map<number, StoredLink>();
+  readonly #mayRead = (id: string): boolean => this.#pass.may(onContext("read", id));
 
   constructor(parts: LinkParts, pass: Pass, signal: AbortSignal, gaps: Set<string>, series?: ErasureSeries) {
     this.#series = series;
@@ -44,92 +48,64 @@ export class ServerChatLinks implements ChatLinks {
     this.#pass = pass;
     this.#signal = signal;
     this.#gaps = gaps;
-    this.#recorder = new LinkRecorder(parts, pass.caller, signal);
-    this.markers = new MarkerWriter(parts, pass.caller, signal, (id, withOwn) =>
-      this.#recorder.rowsNamed(id, withOwn, () => this.namesakesOf(id)),
-    );
+    this.recorder = new LinkRecorder(parts, pass.caller, signal);
+    this.markers = new MarkerWriter(parts, pass.caller, (...asked) => this.#allNamesakesOf(...asked));
   }
 
   async namesakesOf(id: string): Promise<readonly Row[]> {
-    const pass = this.#pass;
-    using slot = this.#parts.scans.open(pass.caller, this.#signal);
-    const call = { ...slot.reading, ledger: pass.ledger };
-    return await new RelatedRows(call, this.#parts.catalog?.of(pass)).namesakesOf(id);
+    return await this.withCatalog((call, catalog) => new RelatedRows(call, catalog).namesakesOf(id));
   }
 
-  /** Returns the namesakes of many conversations by their names; undefined if the catalog cannot tell them at once. */
-  protected async storedNamesakesOf(
-    ids: readonly string[],
-  ): Promise<Map<string, readonly Row[]> | undefined> {
+  /** The work has a place among the scans. */
+  protected async withCatalog<Result>(work: CatalogWork<Result>): Promise<Result> {
     const pass = this.#pass;
     using slot = this.#parts.scans.open(pass.caller, this.#signal);
-    const call = { ...slot.reading, ledger: pass.ledger };
-    const rows = await this.#parts.catalog?.of(pass).namesakesOfAll(call, ids);
-    const byName = rows && Map.groupBy(rows, ({ id }) => chatNameOf(id));
-    return byName && new Map(ids.map(chatNameOf).map((name) => [name, byName.get(name) ?? []]));
-  }
-
-  /** Unlike `linksNamed`, it adds no gap after a failure. */
-  protected mayHaveLinks(id: string): Promise<boolean> {
-    return this.#recorder.store.named(id).then(
-      (links) => links.length > 0,
-      () => true,
-    );
+    return await work({ ...slot.reading, ledger: pass.ledger }, this.#parts.catalog?.of(pass));
   }
 
   linksNamed(id: string): Promise<StoredLink[]> {
-    return this.#readable(this.#recorder.store.named(id));
+    return this.#readable(this.recorder.store.named(id));
   }
 
   async linksOfUser(user: string): Promise<StoredLink[]> {
-    const links = await this.#readable(this.#recorder.store.ofUser(user));
+    const links = await this.#readable(this.recorder.store.ofUser(user));
     return links.filter((link) => namesUser(link, user));
   }
 
   /** The catalog has no view for a token that reads other services' traces, as one for `otel/traces/*` does. It then gets the readable ones of all rows. */
   async tracedAloneOf(user: string): Promise<string[] | undefined> {
-    const pass = this.#pass;
-    const mayRead = (id: string): boolean => pass.may(onContext("read", id));
-    using slot = this.#parts.scans.open(pass.caller, this.#signal);
     const users = [user];
-    const request = {
-      prefix: "",
-      by: "main",
-      users,
-      waitMs: catalogWaitMs,
-      onBacklog: "read-entries",
-    } as const;
-    const openAs = (reader: Pass): Promise<RowSource> =>
-      openRows({ ...slot.reading, ledger: reader.ledger }, this.#parts.catalog?.of(reader), request);
-    let source = await openAs(pass);
-    if (source.view === undefined && !source.isBehind) source = await openAs(pass.readingAll());
-    if (source.view === undefined) return undefined;
-    const ids: string[] = [];
-    for await (const page of source.view.pages({ users, order: "id", limit: pageRows }))
-      for (const row of page)
-        if (
-          isTraced(row) &&
-          row.users.includes(user) &&
-          row.members.every(mayRead) &&
-          !row.twins.some(mayRead)
-        )
-          ids.push(row.id);
-    return ids;
+    const request = { ...catalogRequest, users };
+    const isAlone = ({ source, users: named, members, twins }: Row): boolean =>
+      isTraced({ source }) &&
+      named.includes(user) &&
+      members.every(this.#mayRead) &&
+      !twins.some(this.#mayRead);
+    return await this.withCatalog(async (call, catalog) => {
+      let source = await openRows(call, catalog, request);
+      if (source.view === undefined && !source.isBehind) {
+        const all = this.#pass.readingAll();
+        source = await openRows({ ...call, ledger: all.ledger }, this.#parts.catalog?.of(all), request);
+      }
+      if (source.view === undefined) return undefined;
+      const pages = source.view.pages({ users, order: "id", limit: pageRows });
+      return (await Array.fromAsync(pages, (page) => page.filter(isAlone).map(({ id }) => id))).flat();
+    });
   }
 
   async linkChat(id: string): Promise<StoredLink | undefined> {
-    const link = await this.#recorder.linkChat(id, () => this.namesakesOf(id));
+    const link = await this.recorder.linkIfRelated(id, await this.#allNamesakesOf(id, false));
     return link && this.#restricted(link);
   }
 
   async hasHiddenConversation({ sequence }: StoredLink): Promise<boolean> {
     const ids = this.#whole.get(sequence)?.conversations.map(({ id }) => id) ?? [];
-    const hidden = ids.filter((id) => !this.#pass.may(onContext("read", id)));
+    const hidden = ids.filter((id) => !this.#mayRead(id));
     return !(await this.#areGone(hidden, new Set()));
   }
 
   async add(link: ChatLink): Promise<StoredLink> {
-    return this.#restricted(await this.#recorder.store.add(link));
+    return this.#restricted(await this.recorder.store.add(link));
   }
 
   async release(
@@ -137,35 +113,27 @@ export class ServerChatLinks implements ChatLinks {
     settled: ReadonlySet<string>,
     shared: readonly string[] = [],
   ): Promise<void> {
-    const { store } = this.#recorder;
     const spent: StoredLink[] = [];
     for (const link of new Set(links.flatMap(({ sequence }) => this.#whole.get(sequence) ?? []))) {
-      const { conversations, doubtful } = link;
-      const spared = shared.filter((id) => hasConversation(link, id));
-      const unrelated = spared.length === 0 ? link.unrelated : [...(link.unrelated ?? []), ...spared];
+      const { atMs, sinceMs, conversations, doubtful } = link;
       if (!(await this.#areGone([...conversations.map(({ id }) => id), ...doubtful], settled))) continue;
+      const spared = shared.filter((id) => hasConversation(link, id));
+      const unrelated = [...(link.unrelated ?? []), ...spared];
+      const stored = conversations.flatMap((each) => (isTraced(each) ? [] : { ...each, users: [] }));
       // Without any link, a repeated erasure would judge the other chats of this name by their times alone.
-      if (
-        (spared.length > 0 || !(await this.#areGone(unrelated ?? [], settled))) &&
-        !conversations.every(isTraced)
-      ) {
+      if (stored.length > 0 && (spared.length > 0 || !(await this.#areGone(unrelated, settled)))) {
         if (conversations.length === 1 && usersOfLink(link).size === 0) continue;
-        const stored = conversations
-          .filter((each) => !isTraced(each))
-          .map((each) => ({ ...each, users: [] }));
-        await store.add({
-          ...link,
-          conversations: stored,
-          doubtful: [],
-          unrelated,
-          marks: [],
-          cachedMarks: undefined,
-        });
+        const rest = { atMs, sinceMs, conversations: stored, doubtful: [], unrelated, marks: [] };
+        await this.recorder.store.add(rest);
       }
       spent.push(link);
       this.#whole.delete(link.sequence);
     }
-    await store.erase(spent, this.#signal, this.#series);
+    await this.recorder.store.erase(spent, this.#signal, this.#series);
+  }
+
+  #allNamesakesOf(id: string, withOwn: boolean): Promise<readonly Row[]> {
+    return this.recorder.rowsNamed(id, withOwn, () => this.namesakesOf(id));
   }
 
   async #areGone(ids: readonly string[], settled: ReadonlySet<string>): Promise<boolean> {
@@ -178,9 +146,8 @@ export class ServerChatLinks implements ChatLinks {
 
   async #readable(read: Promise<StoredLink[]>): Promise<StoredLink[]> {
     try {
-      return (await read)
-        .map((link) => this.#restricted(link))
-        .filter(({ conversations }) => conversations.length > 0);
+      const links = (await read).map((link) => this.#restricted(link));
+      return links.filter(({ conversations }) => conversations.length > 0);
     } catch (error) {
       this.#signal.throwIfAborted();
       this.#gaps.add(
@@ -191,12 +158,8 @@ export class ServerChatLinks implements ChatLinks {
   }
 
   #restricted(link: StoredLink): StoredLink {
-    const mayRead = (id: string): boolean => this.#pass.may(onContext("read", id));
     this.#whole.set(link.sequence, link);
-    return {
-      ...link,
-      conversations: link.conversations.filter(({ id }) => mayRead(id)),
-      doubtful: link.doubtful.filter(mayRead),
-    };
+    const conversations = link.conversations.filter(({ id }) => this.#mayRead(id));
+    return { ...link, conversations, doubtful: link.doubtful.filter(this.#mayRead) };
   }
 }

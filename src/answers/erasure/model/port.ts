@@ -87,12 +87,10 @@ export interface StayingCopies {
   remember(subject: string, copies: readonly RememberedCopy[]): Promise<RememberedCopy[]>;
 }
 
-/** The marks by which one erasure keeps out what is still on its way. Methods reject with LedgerError. */
+/** The markers by which one erasure keeps out what is still on its way. */
 export interface ErasureMarkers {
-  /** Before the erasure of the chats. */
-  begin(erasure: Erasure, chats: readonly Chat[]): Promise<void>;
-  /** After their erasure. */
-  end(): Promise<void>;
+  /** Before the erasure of the chats. Returns what to call after it. A failure becomes a notice. */
+  begin(erasure: Erasure, chats: readonly Chat[]): Promise<() => Promise<void>>;
   /** Takes the hash of a user. A failure becomes a gap. */
   leadsOf(user: string, gaps: Set<string>): Promise<Lead[]>;
   /** Takes the hash of a user. Returns the user's recent erasures. */

@@ -14,7 +14,7 @@ import { Person } from "./person.ts";
 import { withRefusedQuotes } from "./refused-traces.ts";
 import { withoutOthersTurns } from "./sparing.ts";
 
-export interface WithoutOthers {
+interface WithoutOthers {
   readonly conversations: readonly ChatConversation[];
   readonly stays: readonly Stay[];
   /** True if a stored chat is left out. */
@@ -34,19 +34,15 @@ export async function withoutOtherPeople(
 ): Promise<WithoutOthers> {
   const { port, request } = erasure;
   const unchanged = { conversations: planned, stays: [], keepsStored: false, links };
-  const { traced = [], stored = [] } = Object.groupBy(planned, ({ plan }) =>
-    isTraced(plan) ? "traced" : "stored",
-  );
-  const hasPerson =
-    request.user !== undefined || stored.some(({ standsForUsers }) => standsForUsers === true);
+  const traced = planned.filter(({ plan }) => isTraced(plan));
+  const stored = planned.filter(({ plan }) => !isTraced(plan));
+  const hasPerson = request.user !== undefined || stored.some(({ standsForUsers }) => standsForUsers);
   if (!hasPerson || traced.length === 0) return unchanged;
   const users = new Map<ChatConversation, string[]>();
   for (const conversation of stored)
     users.set(conversation, conversation.users ?? (await usersIn(port, conversation.plan)));
-  const own = stored.filter((conversation) =>
-    request.user === undefined
-      ? conversation.standsForUsers
-      : users.get(conversation)?.includes(request.user),
+  const own = stored.filter((each) =>
+    request.user === undefined ? each.standsForUsers : users.get(each)?.includes(request.user),
   );
   const ownUsers = [request.user ?? [], ...own.map((each) => users.get(each) ?? [])].flat();
   // A deleted chat has its users only in its links, and as hashes.
@@ -56,11 +52,8 @@ export async function withoutOtherPeople(
   if (request.user === undefined)
     ownUsers.push(...tracedUsers.values().filter((user) => linked.has(digestOf(user))));
 
-  const person = new Person(
-    ownUsers,
-    own.map(({ plan }) => plan),
-    { isStrict: erasure.discloses === true },
-  );
+  const ownPlans = own.map(({ plan }) => plan);
+  const person = new Person(ownUsers, ownPlans, { isStrict: erasure.discloses === true });
   const withQuotes = (conversations: readonly ChatConversation[]): Promise<ChatConversation[]> =>
     Array.fromAsync(conversations, async (each) => ({
       ...each,
@@ -98,12 +91,8 @@ export async function withoutOtherPeople(
       stays.push({ contextId: conversation.plan.id, why: doubtfulStored });
   }
   const isOwn = (link: ChatLink): boolean => !isShared || !areOtherUsers(storedUsersOf(link), ownDigests);
-  return {
-    conversations: await withQuotes(conversations),
-    stays,
-    keepsStored: conversations.length < planned.length,
-    links: links.filter(isOwn),
-  };
+  const keepsStored = conversations.length < planned.length;
+  return { conversations: await withQuotes(conversations), stays, keepsStored, links: links.filter(isOwn) };
 }
 
 function linksOn({ id }: Plan, links: readonly ChatLink[]): ChatLink[] {

@@ -5,17 +5,13 @@
  */
 
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
-import { decodeUtf8 } from "../../../core/utf8.ts";
 import type { ConversationPort } from "../../../readers/conversation.ts";
 import type { Part } from "../model/parts.ts";
-import { type Finding, PersonsWords, type Verdict } from "./persons-words.ts";
-import { type StoredChat, type Texts, textsOfStoredChat, textsOfTurns, visitTurns } from "./turn-texts.ts";
-import { dividedAsBefore, type Turn, turnsOf } from "./turns.ts";
+import { PersonsWords, type Verdict } from "./persons-words.ts";
+import { type StoredChat, textsOfStoredChat, textsOfTurns } from "./turn-texts.ts";
+import { type Turn, type TurnsByPart, turnsOf } from "./turns.ts";
 
-/** The turns of each part of a conversation. */
-export type TurnsByPart = ReadonlyMap<Part, readonly Turn[]>;
-
-export interface Judgement {
+export interface JudgedTurn extends Turn {
   readonly verdict: Verdict;
   /** True for a turn of the person. The others' verdicts depend on it, so it is erased after them. */
   readonly isPersons: boolean;
@@ -28,31 +24,23 @@ export interface Judgement {
 export class Person {
   /** The request's user, and the users of a stored chat that is erased whole. */
   readonly users: ReadonlySet<string>;
+  /** True once the words have been read. */
+  isCompared = false;
   readonly #storedChats: readonly StoredChat[];
-  readonly #isStrict: boolean;
-  readonly #unreadChats: StoredChat[];
   readonly #words: PersonsWords;
   /** By trace and sequence: the turns of traces that have several, as last read. */
   readonly #batchTurns = new Map<string, Map<bigint, Turn>>();
-  #isCompared = false;
 
   /** With `isStrict`, only a shared history ties another turn to the person. */
   constructor(users: Iterable<string>, storedChats: readonly StoredChat[], { isStrict = false } = {}) {
-    this.#words = new PersonsWords(isStrict);
     this.users = new Set(users);
     this.#storedChats = storedChats;
-    this.#isStrict = isStrict;
-    this.#unreadChats = [...storedChats];
+    this.#words = new PersonsWords(isStrict);
   }
 
   /** Returns the same person before any comparison, for turns that must not change the verdicts on others. */
   afresh(): Person {
-    return new Person(this.users, this.#storedChats, { isStrict: this.#isStrict });
-  }
-
-  /** True once the words have been read. */
-  get isCompared(): boolean {
-    return this.#isCompared;
+    return new Person(this.users, this.#storedChats, this.#words);
   }
 
   get hasWords(): boolean {
@@ -63,37 +51,57 @@ export class Person {
     return user !== undefined && !this.users.has(user);
   }
 
-  /** A batch that has lost a user's turn looks as if its spans without a user were a remaining user's. They stay apart. */
-  async readTurns(outlines: ConversationPort, part: Part): Promise<Turn[]> {
-    const read = await turnsOf(outlines, part, this.users);
-    if (tracePrefixOf(part.contextId) === undefined) return read;
-    const earlier = this.#batchTurns.getOrInsert(part.contextId, new Map());
-    const turns = read.flatMap((turn) => (this.isOther(turn.user) ? dividedAsBefore(turn, earlier) : [turn]));
-    if (turns.length > 1)
-      for (const turn of turns) for (const sequence of turn.sequences) earlier.set(sequence, turn);
-    return turns;
+  hasOthersIn(turns: TurnsByPart): boolean {
+    return turns.values().some((ofPart) => ofPart.some(({ user }) => this.isOther(user)));
   }
 
   /** Divides the records of the parts among their users. */
   async turnsIn(outlines: ConversationPort, parts: Iterable<Part>): Promise<TurnsByPart> {
     const read = new Map<Part, Turn[]>();
-    for (const part of parts) read.set(part, await this.readTurns(outlines, part));
-    return withoutRequestUsers(read, this);
+    for (const part of parts)
+      read.set(part, this.#dividedAsBefore(part, await turnsOf(outlines, part, this.users)));
+    // The user of a request may be a hash of the person. It is another person only where requests alone name users.
+    const named = new Set(
+      [...read.values()].flat().flatMap((turn) => (turn.hasRequestUser ? [] : (turn.user ?? []))),
+    );
+    const cleared = (turn: Turn): Turn =>
+      named.size > 0 && this.isOther(turn.user) && !named.has(turn.user)
+        ? { ...turn, user: undefined }
+        : turn;
+    return new Map(Array.from(read, ([part, ofPart]) => [part, ofPart.map(cleared)]));
   }
 
-  async judgeTurns(outlines: ConversationPort, turns: TurnsByPart): Promise<Map<Turn, Judgement>> {
-    const judgements = await this.#readWords(outlines, turns);
-    const findings = await this.#compare(outlines, turns, (turn) => !judgements.has(turn));
-    for (const [turn, finding] of findings) {
-      const verdict = this.#words.verdictOf(finding);
-      judgements.set(turn, {
-        verdict: verdict === "spared" && turn.user === undefined ? "doubtful" : verdict,
-        isPersons: false,
-        hasTexts: finding.hasTexts,
-        mayQuote: verdict !== "spared",
-      });
-    }
-    return judgements;
+  async judgeTurns(outlines: ConversationPort, turns: TurnsByPart): Promise<Map<Part, JudgedTurn[]>> {
+    const words = this.#words;
+    for (const chat of this.isCompared ? [] : this.#storedChats)
+      words.add(await textsOfStoredChat(outlines, chat, { withWelcome: false }));
+    // The person's turns include those without a user that the others repeat.
+    const hasTexts = new Map<Turn, boolean>();
+    const isPersons = ({ user }: Turn): boolean => user !== undefined && this.users.has(user);
+    for (const isWanted of [isPersons, ({ user }: Turn) => user === undefined])
+      for await (const [turn, texts] of textsOfTurns(outlines, turns, isWanted))
+        if (isPersons(turn) || (!turn.isCommon && words.repeats(texts))) {
+          words.add(texts, turn);
+          hasTexts.set(turn, texts.all.size > 0);
+        }
+    this.isCompared = true;
+    const findings = await words.compare(
+      outlines,
+      turns,
+      textsOfTurns(outlines, turns, (turn) => !hasTexts.has(turn)),
+    );
+    const judged = (turn: Turn): JudgedTurn => {
+      const finding = findings.get(turn);
+      const found = finding === undefined ? "erased" : words.verdictOf(finding);
+      return {
+        ...turn,
+        verdict: found === "spared" && turn.user === undefined ? "doubtful" : found,
+        isPersons: finding === undefined,
+        hasTexts: finding?.hasTexts ?? hasTexts.get(turn) === true,
+        mayQuote: found !== "spared",
+      };
+    };
+    return new Map(Array.from(turns, ([part, ofPart]) => [part, ofPart.map(judged)]));
   }
 
   /** Takes a stored chat that does not name the person, after the turns of the traced conversations. */
@@ -104,69 +112,18 @@ export class Person {
     return this.#words.repeats(texts) ? "erased" : "doubtful";
   }
 
-  /** Returns the judgements of the person's turns, which include those without a user that the others repeat. */
-  async #readWords(outlines: ConversationPort, turns: TurnsByPart): Promise<Map<Turn, Judgement>> {
-    const words = this.#words;
-    const judgements = new Map<Turn, Judgement>();
-    const take = (turn: Turn, texts: Texts): void => {
-      words.add(texts, turn);
-      judgements.set(turn, {
-        verdict: "erased",
-        isPersons: true,
-        hasTexts: texts.all.size > 0,
-        mayQuote: true,
-      });
-    };
-    for (const plan of this.#unreadChats.splice(0))
-      words.add(await textsOfStoredChat(outlines, plan, { withWelcome: false }));
-    const namesPerson = ({ user }: Turn): boolean => user !== undefined && this.users.has(user);
-    for await (const [turn, texts] of textsOf(outlines, turns, namesPerson)) take(turn, texts);
-    for await (const [turn, texts] of textsOf(outlines, turns, ({ user }) => user === undefined))
-      if (!turn.isCommon && words.repeats(texts)) take(turn, texts);
-    this.#isCompared = true;
-    return judgements;
+  /** A batch that has lost a user's turn looks as if its spans without a user were a remaining user's. They stay apart. */
+  #dividedAsBefore({ contextId }: Part, read: Turn[]): Turn[] {
+    if (tracePrefixOf(contextId) === undefined) return read;
+    const earlier = this.#batchTurns.getOrInsert(contextId, new Map());
+    const turns = read.flatMap((turn) => {
+      const groups = Map.groupBy(turn.sequences, (sequence) => earlier.get(sequence));
+      if (!this.isOther(turn.user) || groups.size - Number(groups.has(undefined)) < 2) return [turn];
+      // New records form a turn of their own.
+      return Array.from(groups, ([source = turn, sequences]) => ({ ...source, sequences }));
+    });
+    if (turns.length > 1)
+      for (const turn of turns) for (const sequence of turn.sequences) earlier.set(sequence, turn);
+    return turns;
   }
-
-  async #compare(
-    outlines: ConversationPort,
-    turns: TurnsByPart,
-    isWanted: (turn: Turn) => boolean,
-  ): Promise<Map<Turn, Finding>> {
-    const words = this.#words;
-    const findings = new Map<Turn, Finding>();
-    for await (const [turn, texts] of textsOf(outlines, turns, isWanted))
-      findings.set(turn, words.compare(turn, texts));
-    // Whole records cost the most, and the messages have decided most turns of a group chat.
-    const isOpen = (turn: Turn): boolean => {
-      const finding = findings.get(turn);
-      return finding !== undefined && words.verdictOf(finding) !== "erased";
-    };
-    const open = new Set(words.isEmpty ? [] : findings.keys().filter(isOpen));
-    for (const [part, ofPart] of turns) {
-      const wanted = ofPart.filter((turn) => open.has(turn));
-      await visitTurns(outlines, part, wanted, (turn, { payload }) => {
-        const finding = findings.get(turn);
-        if (finding !== undefined) findings.set(turn, words.withRecord(finding, turn, decodeUtf8(payload)));
-      });
-    }
-    return findings;
-  }
-}
-
-async function* textsOf(
-  outlines: ConversationPort,
-  turns: TurnsByPart,
-  isWanted: (turn: Turn) => boolean,
-): AsyncGenerator<[Turn, Texts], void> {
-  for (const [part, ofPart] of turns) yield* await textsOfTurns(outlines, part, ofPart.filter(isWanted));
-}
-
-/** The user of a request may be a hash of the person. It is another person only where requests alone name users. */
-export function withoutRequestUsers(turns: TurnsByPart, person: Person): TurnsByPart {
-  const all = [...turns.values()].flat();
-  const named = new Set(all.flatMap(({ user, hasRequestUser }) => (hasRequestUser ? [] : (user ?? []))));
-  if (named.size === 0) return turns;
-  const cleared = (turn: Turn): Turn =>
-    person.isOther(turn.user) && !named.has(turn.user) ? { ...turn, user: undefined } : turn;
-  return new Map(Array.from(turns, ([part, ofPart]) => [part, ofPart.map(cleared)]));
 }

@@ -5,10 +5,12 @@
  * @module
  */
 
+import { decodeUtf8 } from "../../../core/utf8.ts";
+import type { ConversationPort } from "../../../readers/conversation.ts";
 import { sha256Hex } from "../../../system/sha256.ts";
 import { isDistinctive, PhraseFinder, type Wording, wordingOf } from "./phrases.ts";
-import type { Texts } from "./turn-texts.ts";
-import type { Turn } from "./turns.ts";
+import { type Texts, visitTurns } from "./turn-texts.ts";
+import type { Turn, TurnsByPart } from "./turns.ts";
 
 export type Verdict = "erased" | "doubtful" | "spared";
 
@@ -16,15 +18,15 @@ interface Phrase {
   readonly wording: Wording;
   readonly isQuestion: boolean;
   /** The person's first turn with it. Missing if only a stored chat has it. */
-  first: Pick<Turn, "contextId" | "startNs"> | undefined;
+  first?: Pick<Turn, "contextId" | "startNs">;
   /** Another user has typed it, or has got it as an answer. */
-  isCommon: boolean;
+  isCommon?: boolean;
   /** Another user has typed it within a longer question. */
-  isEchoed: boolean;
+  isEchoed?: boolean;
   /** The instructions or a tool's result of that first turn have it. */
-  isSupplied: boolean;
+  isSupplied?: boolean;
   /** Another user's trace had it before. */
-  isOlder: boolean;
+  isOlder?: boolean;
 }
 
 /** A message with a phrase of the person. */
@@ -36,8 +38,8 @@ interface Match {
 }
 
 /** The matches of one turn. Only all turns together give its verdict. */
-export interface Finding {
-  readonly matches: readonly Match[];
+interface Finding {
+  readonly matches: Match[];
   readonly isCopy: boolean;
   readonly hasUser: boolean;
   readonly hasTexts: boolean;
@@ -47,6 +49,8 @@ export interface Finding {
 const longQuestionWords = 8;
 
 export class PersonsWords {
+  /** True if a turn that quotes a phrase, but is not certain to share a history with the person, is only doubtful. */
+  readonly isStrict: boolean;
   readonly #phrases = new Map<Wording, Phrase>();
   readonly #finder = new PhraseFinder();
   /** The hashes of all messages in the person's turns. */
@@ -54,12 +58,9 @@ export class PersonsWords {
   readonly #responseIds = new Set<string>();
   /** The hashes of the answers to other users that have a phrase. */
   readonly #othersAnswers = new Set<string>();
-  /** The verdict on a turn that quotes a phrase, but is not certain to share a history with the person. */
-  readonly #ofQuote: Verdict;
 
-  /** With `isStrict`, a quote is only doubtful. */
   constructor(isStrict: boolean) {
-    this.#ofQuote = isStrict ? "doubtful" : "erased";
+    this.isStrict = isStrict;
   }
 
   get isEmpty(): boolean {
@@ -69,15 +70,7 @@ export class PersonsWords {
   /** Takes a turn of the person, or without one the person's stored chat. */
   add({ questions, answers, supplied, all }: Texts, turn?: Turn): void {
     for (const wording of questions.union(answers)) {
-      const phrase = this.#phrases.getOrInsert(wording, {
-        wording,
-        isQuestion: questions.has(wording),
-        first: undefined,
-        isCommon: false,
-        isEchoed: false,
-        isSupplied: false,
-        isOlder: false,
-      });
+      const phrase = this.#phrases.getOrInsert(wording, { wording, isQuestion: questions.has(wording) });
       this.#finder.add(wording);
       if (turn === undefined || (phrase.first !== undefined && phrase.first.startNs <= turn.startNs))
         continue;
@@ -94,8 +87,58 @@ export class PersonsWords {
     return own.size > 0 && own.values().every((wording) => this.#history.has(sha256Hex(wording)));
   }
 
-  /** Takes another turn, after all of the person's. */
-  compare(turn: Turn, texts: Texts): Finding {
+  /** Takes the texts of other turns, after all of the person's. */
+  async compare(
+    outlines: ConversationPort,
+    turns: TurnsByPart,
+    texts: AsyncIterable<[Turn, Texts]>,
+  ): Promise<Map<Turn, Finding>> {
+    const findings = new Map<Turn, Finding>();
+    for await (const [turn, own] of texts) findings.set(turn, this.#findingIn(turn, own));
+    // Whole records cost the most, and the messages have decided most turns of a group chat.
+    const open = new Map(
+      findings.entries().filter(([, each]) => !this.isEmpty && this.verdictOf(each) !== "erased"),
+    );
+    for (const [part, ofPart] of turns)
+      // A record may have a phrase outside its messages, as in metadata or an unknown dialect.
+      await visitTurns(
+        outlines,
+        part,
+        ofPart.filter((turn) => open.has(turn)),
+        (turn, { payload }) => {
+          const { matches = [] } = open.get(turn) ?? {};
+          const known = new Set(matches.map(({ phrase }) => phrase));
+          for (const phrase of new Set(this.#phrasesIn(wordingOf(decodeUtf8(payload)))).difference(known)) {
+            this.#noteAge(phrase, turn);
+            matches.push({ phrase, isWhole: false, messageKey: "" });
+          }
+        },
+      );
+    return findings;
+  }
+
+  /** Takes a finding, after all turns have been compared. */
+  verdictOf({ matches, isCopy, hasUser }: Finding): Verdict {
+    const telling = matches.filter(({ messageKey }) => !this.#othersAnswers.has(messageKey));
+    const own = telling.map(({ phrase }) => phrase).filter(isPersonsOwn);
+    const hasExchange = own.some(({ isQuestion }) => isQuestion) && own.some(({ isQuestion }) => !isQuestion);
+    const verdict = hasExchange ? "erased" : gravestOf(telling.map((match) => this.#verdictOfMatch(match)));
+    // A visitor without a name may have typed the same.
+    if (verdict === "erased" ? hasUser : !isCopy) return verdict;
+    return this.isStrict ? "doubtful" : "erased";
+  }
+
+  /** Takes another's stored chat, after all turns. Only a whole question of the person costs it all its messages. */
+  verdictOfStored({ all }: Texts): Verdict {
+    const phrases = [...all].flatMap((message) => this.#phrasesIn(message)).filter(isPersonsOwn);
+    return gravestOf(
+      phrases.map(({ wording, isQuestion }) =>
+        isQuestion && isDistinctive(wording) && all.has(wording) ? "erased" : "doubtful",
+      ),
+    );
+  }
+
+  #findingIn(turn: Turn, texts: Texts): Finding {
     const { questions, answers, listed, all } = texts;
     const matches: Match[] = [];
     for (const message of all) {
@@ -118,36 +161,6 @@ export class PersonsWords {
     return { matches, isCopy, hasUser: turn.user !== undefined, hasTexts: all.size > 0 };
   }
 
-  /** Takes a finding, after all turns have been compared. */
-  verdictOf({ matches, isCopy, hasUser }: Finding): Verdict {
-    const telling = matches.filter(({ messageKey }) => !this.#othersAnswers.has(messageKey));
-    const own = telling.map(({ phrase }) => phrase).filter(isPersonsOwn);
-    const hasExchange = own.some(({ isQuestion }) => isQuestion) && own.some(({ isQuestion }) => !isQuestion);
-    const verdict = hasExchange ? "erased" : gravestOf(telling.map((match) => this.#verdictOfMatch(match)));
-    // A visitor without a name may have typed the same.
-    if (verdict === "erased") return hasUser ? verdict : this.#ofQuote;
-    return isCopy ? this.#ofQuote : verdict;
-  }
-
-  /** Adds to a finding the phrases that a record has outside its messages, as in metadata or an unknown dialect. */
-  withRecord(finding: Finding, turn: Turn, record: string): Finding {
-    const known = new Set(finding.matches.map(({ phrase }) => phrase));
-    const added = this.#phrasesIn(wordingOf(record)).filter((phrase) => !known.has(phrase));
-    for (const phrase of added) this.#noteAge(phrase, turn);
-    const matches = added.map((phrase) => ({ phrase, isWhole: false, messageKey: "" }));
-    return { ...finding, matches: [...finding.matches, ...matches] };
-  }
-
-  /** Takes another's stored chat, after all turns. Only a whole question of the person costs it all its messages. */
-  verdictOfStored({ all }: Texts): Verdict {
-    const phrases = [...all].flatMap((message) => this.#phrasesIn(message)).filter(isPersonsOwn);
-    return gravestOf(
-      phrases.map(({ wording, isQuestion }) =>
-        isQuestion && isDistinctive(wording) && all.has(wording) ? "erased" : "doubtful",
-      ),
-    );
-  }
-
   #verdictOfMatch({ phrase, isWhole }: Match): Verdict {
     const { wording, isQuestion, first, isCommon, isEchoed, isSupplied, isOlder } = phrase;
     const isLong = isQuestion && wording.split(" ", longQuestionWords).length === longQuestionWords;
@@ -157,8 +170,8 @@ export class PersonsWords {
     if (isOlder) return isWhole || isLong ? "doubtful" : "spared";
     // An answer that no turn has produced may be a fixed text of the application.
     if (!isQuestion && first === undefined) return "doubtful";
-    if (isWhole) return isDistinctive(wording) ? "erased" : this.#ofQuote;
-    return isEchoed ? "doubtful" : this.#ofQuote;
+    if (isWhole && isDistinctive(wording)) return "erased";
+    return this.isStrict || (isEchoed && !isWhole) ? "doubtful" : "erased";
   }
 
   #phrasesIn(text: Wording): Phrase[] {

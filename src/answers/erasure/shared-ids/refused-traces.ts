@@ -10,11 +10,9 @@ import { feedbackOnTurns } from "../subject/feedback-parts.ts";
 import { hasWithheldPart, type Stay } from "../model/parts.ts";
 import type { Plan } from "../model/chat.ts";
 import type { Erasure } from "../model/port.ts";
-import type { Judgement, Person, TurnsByPart } from "./person.ts";
+import type { JudgedTurn, Person } from "./person.ts";
 import { erasedParts, type JudgedPart, judgedPart, namedDoubts, partsWithRecords } from "./sparing.ts";
 import type { Turn } from "./turns.ts";
-
-const spared: Judgement = { verdict: "spared", isPersons: false, hasTexts: true, mayQuote: false };
 
 const doubtfulTrace = "seems to be from another use of the id, but has words that the user has written too";
 
@@ -24,9 +22,8 @@ const doubtfulTrace = "seems to be from another use of the id, but has words tha
  */
 export async function withRefusedQuotes(erasure: Erasure, plan: Plan, person: Person): Promise<Plan> {
   if (plan.refusedTraces === undefined || hasWithheldPart(plan.parts)) return plan;
-  const judged = await erasure.port.read((outlines) => judgeRefused(outlines, plan, person), {
-    apart: conversationSegmentOf(plan.id),
-  });
+  const apart = conversationSegmentOf(plan.id);
+  const judged = await erasure.port.read((outlines) => judgeRefused(outlines, plan, person), { apart });
   const doubts = judged
     .filter(({ kept }) => kept.some(({ verdict }) => verdict === "doubtful"))
     .map(({ part: { contextId } }): Stay => ({ contextId, why: doubtfulTrace }));
@@ -61,18 +58,21 @@ async function judgeRefused(outlines: ConversationPort, plan: Plan, person: Pers
   const refused = new Set(plan.refusedTraces);
   if (refused.size === 0) return [];
   const turns = await person.turnsIn(outlines, [...partsWithRecords(plan), ...refused]);
-  const withRefused = (isWanted: (turn: Turn) => boolean): TurnsByPart =>
-    new Map(Array.from(turns, ([part, all]) => [part, refused.has(part) ? all.filter(isWanted) : all]));
   const namesOther = ({ user }: Turn): boolean => person.isOther(user);
-  const ofOthers = await person.judgeTurns(outlines, withRefused(namesOther));
+  const named = new Map(
+    Array.from(turns, ([part, all]) => [part, refused.has(part) ? all.filter(namesOther) : all]),
+  );
+  const ofOthers = await person.judgeTurns(outlines, named);
   // The other use may name its user only in its stored chat, so a turn without a user is at most doubtful.
   const hasNameless = refused.values().some((part) => turns.get(part)?.every(namesOther) === false);
   const ofAll = hasNameless ? await person.afresh().judgeTurns(outlines, turns) : undefined;
-  const judgementOf = (turn: Turn): Judgement =>
-    ofOthers.get(turn) ?? (ofAll?.get(turn)?.mayQuote === true ? { ...spared, verdict: "doubtful" } : spared);
-  return [...turns]
-    .filter(([part]) => refused.has(part))
-    .map(([part, all]) => [part, all.map((turn) => ({ ...turn, ...judgementOf(turn) }))] as const)
-    .filter(([, all]) => all.some(({ verdict }) => verdict !== "spared"))
-    .map(([part, all]) => judgedPart(part, all));
+  return [...refused].flatMap((part) => {
+    const nameless = (ofAll?.get(part) ?? [])
+      .filter((turn) => !namesOther(turn))
+      .map((turn): JudgedTurn => {
+        return { ...turn, verdict: turn.mayQuote ? "doubtful" : "spared", hasTexts: true };
+      });
+    const all = [...(ofOthers.get(part) ?? []), ...nameless];
+    return all.some(({ verdict }) => verdict !== "spared") ? judgedPart(part, all) : [];
+  });
 }

@@ -8,14 +8,13 @@ import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import type { ConversationPort } from "../../../readers/conversation.ts";
 import { conversationSegmentOf } from "../../../readers/formats/otel/pointers.ts";
 import { feedbackOnTurns } from "../subject/feedback-parts.ts";
-import { hasWithheldPart, type Part, type Stay, wholeContextsOf } from "../model/parts.ts";
+import { hasEntry, hasWithheldPart, type Part, type Stay, wholeContextsOf } from "../model/parts.ts";
 import type { Plan } from "../model/chat.ts";
 import { rangesOf } from "../model/ranges.ts";
 import type { Erasure } from "../model/port.ts";
-import { type Judgement, type Person, type TurnsByPart, withoutRequestUsers } from "./person.ts";
+import type { UserSearch } from "../subject/user-search.ts";
+import { type JudgedTurn, Person } from "./person.ts";
 import type { Turn } from "./turns.ts";
-
-type JudgedTurn = Turn & Judgement;
 
 export interface JudgedPart {
   readonly part: Part;
@@ -32,11 +31,9 @@ export async function withoutOthersTurns(
   person: Person,
   { needsWords = false } = {},
 ): Promise<Plan> {
-  const { port } = erasure;
   if (hasWithheldPart(plan.parts)) return plan;
-  const judged = await port.read((outlines) => judgeParts(outlines, plan, person, needsWords), {
-    apart: conversationSegmentOf(plan.id),
-  });
+  const apart = conversationSegmentOf(plan.id);
+  const judged = await erasure.port.read((port) => judgeParts(port, plan, person, needsWords), { apart });
   const othersOf = (turns: readonly Turn[]): string[] => [
     ...new Set(turns.flatMap(({ user }) => (person.isOther(user) ? [user] : []))),
   ];
@@ -47,13 +44,15 @@ export async function withoutOthersTurns(
   if (sparedTurns === 0) return { ...plan, parts: withOthersFirst(plan, judged), otherUsers };
 
   const parts = erasedParts(judged);
+  const feedback = await feedbackOnTurns(erasure, plan.id, parts);
+  const doubtfulTurns = doubtsOf(erasure, plan, judged, person);
   return {
     ...plan,
-    parts: [...(await feedbackOnTurns(erasure, plan.id, parts)), ...parts],
+    parts: [...feedback, ...parts],
     otherUsers,
     keepsTraces: true,
     sparedTurns,
-    doubtfulTurns: doubtsOf(erasure, plan, judged, person),
+    doubtfulTurns,
   };
 }
 
@@ -65,31 +64,34 @@ async function judgeParts(
   needsWords: boolean,
 ): Promise<JudgedPart[]> {
   const parts = partsWithRecords(plan);
-  const turns = new Map<Part, Turn[]>();
-  const readTurns = async (part: Part): Promise<void> => {
-    if (!turns.has(part)) turns.set(part, await person.readTurns(outlines, part));
-  };
   // The plan has read the users of its traces already.
-  for (const part of parts) if (part.users === undefined) await readTurns(part);
-  const users = parts.flatMap(
-    (part) => part.users ?? turns.get(part)?.flatMap(({ user }) => user ?? []) ?? [],
+  const hasOthers = parts.some(({ users }) => users?.some((user) => person.isOther(user)));
+  const unread = parts.filter(({ users }) => users === undefined);
+  if (!needsWords && !hasOthers && !person.hasOthersIn(await person.turnsIn(outlines, unread))) return [];
+  const turns = await person.turnsIn(outlines, parts);
+  if (!needsWords && !person.hasOthersIn(turns) && turns.values().some(hasOnlyHash)) return [];
+  return Array.from(await person.judgeTurns(outlines, turns), (judged) => judgedPart(...judged));
+}
+
+/** True if another user was only that of a request, and has been taken for a hash of the person. */
+function hasOnlyHash(turns: readonly Turn[]): boolean {
+  return turns.some(({ user, hasRequestUser }) => hasRequestUser === true && user === undefined);
+}
+
+/** Tells if a batch's trace that loses only the spans in `parts` keeps words of the user, as in a root that lists the questions. */
+export async function leavesUsersWords(
+  { port, user, planned }: UserSearch,
+  contextId: string,
+  parts: readonly Part[],
+): Promise<boolean> {
+  const [person, erased] = [new Person([user], []), [...parts, ...(planned.get(contextId) ?? [])]];
+  const judged = await port.read(async (outlines) =>
+    person.judgeTurns(outlines, await person.turnsIn(outlines, [{ contextId, role: "trace" }])),
   );
-  if (!needsWords && !users.some((user) => person.isOther(user))) return [];
-  for (const part of parts) await readTurns(part);
-  const ordered = withoutRequestUsers(new Map(parts.map((part) => [part, turns.get(part) ?? []])), person);
-  const namesOther = (turnsByPart: TurnsByPart): boolean =>
-    turnsByPart.values().some((ofPart) => ofPart.some(({ user }) => person.isOther(user)));
-  if (!needsWords && namesOther(turns) && !namesOther(ordered)) return [];
-  const judgements = await person.judgeTurns(outlines, ordered);
-  return Array.from(ordered, ([part, ofPart]) =>
-    judgedPart(
-      part,
-      ofPart.flatMap((turn) => {
-        const judgement = judgements.get(turn);
-        return judgement === undefined ? [] : [{ ...turn, ...judgement }];
-      }),
-    ),
-  );
+  const isLeft = (sequence: bigint): boolean => !erased.some((part) => hasEntry(part, sequence));
+  return [...judged.values()]
+    .flat()
+    .some(({ verdict, sequences }) => verdict === "erased" && sequences.some(isLeft));
 }
 
 /** The log records of a context that is planned whole are also planned as copies. */
@@ -139,12 +141,10 @@ export function erasedParts(judged: readonly JudgedPart[]): Part[] {
       (isPersons ? own : others).push({ ...part, role: "trace", leadsToRest: false });
       continue;
     }
-    const commonSpans = kept.filter(
-      ({ user, isCommon, hasTexts }) => user === undefined && (hasTexts || !isCommon),
-    ).length;
+    const common = kept.filter((turn) => turn.user === undefined && (turn.hasTexts || !turn.isCommon));
     (isPersons ? mixed : others).push({
       contextId: part.contextId,
-      ...(isTrace ? { ...part, otherUsers: [], commonSpans: commonSpans + (part.commonSpans ?? 0) } : {}),
+      ...(isTrace ? { ...part, otherUsers: [], commonSpans: common.length + (part.commonSpans ?? 0) } : {}),
       role: isTrace ? "trace" : "logs",
       responseIds: erased.flatMap(({ responseIds }) => responseIds),
       ranges: rangesOf(new Set(erased.toSorted(byOwner).flatMap(({ sequences }) => sequences))),
@@ -172,16 +172,12 @@ function doubtsOf(erasure: Erasure, plan: Plan, judged: readonly JudgedPart[], p
     const sequences = new Set(doubtful.flatMap((turn) => turn.sequences));
     return [{ contextId, why, ...(!isTrace && { usersEntries: { keys: new Set<string>(), sequences } }) }];
   });
-  const named = namedDoubts(erasure, plan, stays);
-  if (
-    !person.hasWords &&
-    judged.some(({ kept }) => kept.some(({ hasTexts }) => hasTexts)) &&
-    judged.some(({ erased }) => erased.length > 0)
-  )
+  const hasUnchecked = !person.hasWords && judged.some(({ kept }) => kept.some(({ hasTexts }) => hasTexts));
+  if (hasUnchecked && judged.some(({ erased }) => erased.length > 0))
     erasure.notices.add(
       `the other users' turns in ${id} stay unchecked, because the user's own have no recorded messages`,
     );
-  return named;
+  return namedDoubts(erasure, plan, stays);
 }
 
 /** Returns the first of the doubtful traces, and counts the rest in a notice. */

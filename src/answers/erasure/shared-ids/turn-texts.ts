@@ -6,11 +6,7 @@
 
 import { decodeUtf8 } from "../../../core/utf8.ts";
 import { stretchesOf } from "../../../readers/conversation-users.ts";
-import {
-  attributeNamesOf,
-  type ConversationPort,
-  type ConversationSource,
-} from "../../../readers/conversation.ts";
+import { attributeNamesOf, type ConversationPort } from "../../../readers/conversation.ts";
 import type { StoredValue } from "../../../readers/formats/format-reader.ts";
 import { contentsOfLog } from "../../../readers/formats/otel/log-contents.ts";
 import { type OwnDialect, ownDialectOf } from "../../../readers/formats/otel/own-dialect.ts";
@@ -19,14 +15,12 @@ import { spanKindOf } from "../../../readers/formats/otel/span-kind.ts";
 import { recordIn } from "../../../readers/formats/otel/telemetry-record.ts";
 import { parseJson } from "../../../readers/formats/values.ts";
 import type { Message } from "../../../readers/message.ts";
+import type { Plan } from "../model/chat.ts";
 import type { Part } from "../model/parts.ts";
 import { type Wording, wordingOf } from "./phrases.ts";
-import { type Turn, visitRecords } from "./turns.ts";
+import { type Turn, type TurnsByPart, visitRecords } from "./turns.ts";
 
-export interface StoredChat {
-  readonly source?: ConversationSource | undefined;
-  readonly parts: readonly Part[];
-}
+export type StoredChat = Pick<Plan, "source" | "parts">;
 
 export interface Texts {
   /** The user's messages that are new in the turn. */
@@ -45,16 +39,19 @@ const kindsWithData: ReadonlySet<string> = new Set(["tool", "embedding", "retrie
 
 const listedLine = /^[ \t]{0,8}(?:[-*>•]|[^:\n]{1,40}:) (.+)$/gmu;
 
-/** Takes turns of the part. */
-export async function textsOfTurns(
+export async function* textsOfTurns(
   outlines: ConversationPort,
-  part: Part,
-  turns: readonly Turn[],
-): Promise<Map<Turn, Texts>> {
-  const collectors = new Map(turns.map((turn) => [turn, new TextCollector()]));
-  const dialect = ownDialectOf(await attributeNamesOf(outlines, part.contextId), part.contextId);
-  await visitTurns(outlines, part, turns, (turn, record) => collectors.get(turn)?.addRecord(record, dialect));
-  return new Map(Array.from(collectors, ([turn, collector]) => [turn, collector.texts()]));
+  turns: TurnsByPart,
+  isWanted: (turn: Turn) => boolean = () => true,
+): AsyncGenerator<[Turn, Texts], void> {
+  for (const [part, ofPart] of turns) {
+    const collectors = new Map(ofPart.filter(isWanted).map((turn) => [turn, new TextCollector()]));
+    const dialect = ownDialectOf(await attributeNamesOf(outlines, part.contextId), part.contextId);
+    await visitTurns(outlines, part, [...collectors.keys()], (turn, record) =>
+      collectors.get(turn)?.addRecord(record, dialect),
+    );
+    for (const [turn, collector] of collectors) yield [turn, collector.texts()];
+  }
 }
 
 /** Gives `visit` each record of the turns. */
@@ -123,9 +120,12 @@ class TextCollector {
 
   texts(): Texts {
     const questions = new Set([...this.#questions.values()].flat());
+    const lists = [...questions].filter((text) => text.trim().includes("\n"));
     return {
       questions: wordingsOf(questions),
-      listed: wordingsOf(questions.values().flatMap(listedLinesOf)),
+      listed: wordingsOf(
+        lists.flatMap((text) => Array.from(text.matchAll(listedLine), ([, line = ""]) => line)),
+      ),
       answers: wordingsOf(this.#answers),
       supplied: wordingsOf(this.#supplied),
       all: wordingsOf(this.#all),
@@ -134,7 +134,8 @@ class TextCollector {
 
   #add(message: Message): void {
     for (const text of proseOf(message)) this.#all.add(text);
-    for (const text of suppliedOf(message)) this.#supplied.add(text);
+    if (message.role === "system") for (const text of proseOf(message)) this.#supplied.add(text);
+    for (const part of message.parts) if (part.kind === "result") this.#supplied.add(decodeUtf8(part.value));
   }
 }
 
@@ -147,22 +148,10 @@ function isQuestion({ role }: Message): boolean {
   return role === "user";
 }
 
-function listedLinesOf(text: string): string[] {
-  if (!text.trim().includes("\n")) return [];
-  return Array.from(text.matchAll(listedLine), ([, line = ""]) => line);
-}
-
 function proseOf({ parts }: Message): string[] {
   return parts.flatMap((part) => (part.kind === "text" ? [part.text] : []));
 }
 
-function suppliedOf(message: Message): string[] {
-  if (message.role === "system") return proseOf(message);
-  return message.parts.flatMap((part) => (part.kind === "result" ? [decodeUtf8(part.value)] : []));
-}
-
 function wordingsOf(texts: Iterable<string>): Set<Wording> {
-  const wordings = new Set(Array.from(texts, wordingOf));
-  wordings.delete("");
-  return wordings;
+  return new Set(Array.from(texts, wordingOf).filter((wording) => wording !== ""));
 }

@@ -11,10 +11,11 @@ import { factsOf, userOf } from "../../../readers/formats/otel/span.ts";
 import { recordIn } from "../../../readers/formats/otel/telemetry-record.ts";
 import { sequencesOf } from "../../../readers/formats/otel/trace-reader.ts";
 import type { PlacedRecord, Span, Trace } from "../../../readers/formats/otel/trace.ts";
+import { valuesBelow } from "../../../readers/formats/otel/users/span-owners.ts";
 import { parseJson } from "../../../readers/formats/values.ts";
 import { readTrace } from "../../../readers/read-context.ts";
 import { hasEntry, type Part } from "../model/parts.ts";
-import { type StoredValue } from "../../../readers/formats/format-reader.ts";
+import type { StoredValue } from "../../../readers/formats/format-reader.ts";
 import { valueReader } from "../../../readers/formats/value-reader.ts";
 
 /** A trace of one user, a user's subtree in a batch's trace, or a log record without a span. */
@@ -22,9 +23,9 @@ export interface Turn {
   readonly contextId: string;
   readonly user: string | undefined;
   /** True if `user` is only that of a request to a provider. */
-  readonly hasRequestUser: boolean;
+  readonly hasRequestUser?: boolean | undefined;
   /** True for a single span above the spans of other users, such as the root of a batch. */
-  readonly isCommon: boolean;
+  readonly isCommon?: boolean | undefined;
   /** In the order of their erasure: children before their parents, and the records that name the user last. */
   readonly sequences: readonly bigint[];
   readonly startNs: bigint;
@@ -33,8 +34,7 @@ export interface Turn {
   readonly responseIds: readonly string[];
 }
 
-/** Stands for more than one user. No user's id is empty. */
-const several = "";
+export type TurnsByPart = ReadonlyMap<Part, readonly Turn[]>;
 
 /** Takes a trace, or a context with log records. A record that `erasedUsers` share with another user is theirs. */
 export async function turnsOf(
@@ -50,27 +50,10 @@ export async function turnsOf(
     const record = recordIn(parseJson(payload));
     if (record === undefined) return;
     const { startNs, endNs } = factsOf(record, timeNs);
-    const sequences = [...alsoIn, sequence];
-    const { contextId } = part;
-    turns.push({
-      contextId,
-      user: userOf(dialect(record)),
-      hasRequestUser: false,
-      isCommon: false,
-      sequences,
-      startNs,
-      endNs,
-      responseIds: [],
-    });
+    const [user, sequences] = [userOf(dialect(record)), [...alsoIn, sequence]];
+    turns.push({ contextId: part.contextId, user, sequences, startNs, endNs, responseIds: [] });
   });
   return turns;
-}
-
-/** Splits a turn that joins several `earlier` ones, which are given by sequence. New records then form a turn of their own. */
-export function dividedAsBefore(turn: Turn, earlier: ReadonlyMap<bigint, Turn>): Turn[] {
-  const groups = Map.groupBy(turn.sequences, (sequence) => earlier.get(sequence));
-  if (groups.size - Number(groups.has(undefined)) < 2) return [turn];
-  return Array.from(groups, ([source = turn, sequences]) => ({ ...source, sequences }));
 }
 
 function turnsOfTrace(trace: Trace, part: Part, erasedUsers: ReadonlySet<string>): Turn[] {
@@ -109,19 +92,12 @@ function subtreesOf(
   ownUserOf: (span: Span) => string | undefined,
   erasedUsers: ReadonlySet<string>,
 ): Subtree[] {
-  const joined = (one?: string, other?: string): string | undefined =>
-    one === undefined || other === undefined || one === other ? (one ?? other) : several;
-  const usersBelow = new Map<Span | undefined, string | undefined>();
-  for (const span of spans.toReversed())
-    usersBelow.set(
-      span.parent,
-      joined(usersBelow.get(span.parent), joined(ownUserOf(span), usersBelow.get(span))),
-    );
+  const usersBelow = valuesBelow(spans, ownUserOf);
   const subtrees = new Map<Span | undefined, Subtree>();
   for (const span of spans) {
     const [own, below, outer] = [ownUserOf(span), usersBelow.get(span), subtrees.get(span.parent)];
-    const isCommon = joined(own, below) === several;
-    const only = isCommon ? undefined : below;
+    const only = typeof below === "string" && (own ?? below) === below ? below : undefined;
+    const isCommon = only !== below;
     const isAboveErased = only !== undefined && erasedUsers.has(only);
     const user = own ?? (isAboveErased ? only : (outer?.user ?? span.outerUser ?? only));
     const continues = outer !== undefined && outer.user === user && !outer.isCommon && !isCommon;
@@ -140,15 +116,11 @@ function turnOf(
 ): Turn {
   const records = [...logs, ...spans.toReversed().flatMap((span) => [...span.logs, span])];
   const ordered = records.toSorted((a, b) => Number(a.user !== undefined) - Number(b.user !== undefined));
-  const times = [
-    ...spans.flatMap(({ startNs, endNs }) => [startNs, endNs]),
-    ...logs.map(({ timeNs }) => timeNs),
-  ];
+  const times = [...spans.flatMap((span) => [span.startNs, span.endNs]), ...logs.map((log) => log.timeNs)];
   return {
     contextId,
     user,
     hasRequestUser: user !== undefined && spans.some(({ hasOnlyRequestUsers }) => hasOnlyRequestUsers),
-    isCommon: false,
     sequences: ordered.flatMap(sequencesOf),
     startNs: times.reduce((least, time) => (time < least ? time : least)),
     endNs: times.reduce((most, time) => (time > most ? time : most)),

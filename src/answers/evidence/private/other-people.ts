@@ -105,11 +105,12 @@ async function strangersRecordsIn(
   const person = new Person(storedUsers, [{ source, parts: members }], { isStrict: true });
   const parts = [...tracedPartsOf(conversation), ...members.filter(({ role }) => role === "trace")];
   const turns = await person.turnsIn(port, parts);
-  if (!isSharedId && !turns.values().some((own) => own.some(({ user }) => person.isOther(user))))
-    return new Map();
-  const strangers = [...(await person.judgeTurns(port, turns))].filter(([, { isPersons }]) => !isPersons);
+  if (!isSharedId && !person.hasOthersIn(turns)) return new Map();
+  const strangers = [...(await person.judgeTurns(port, turns)).values()]
+    .flat()
+    .filter(({ isPersons }) => !isPersons);
   return new Map(
-    strangers.flatMap(([{ contextId, sequences }]) =>
+    strangers.flatMap(({ contextId, sequences }) =>
       sequences.map((sequence) => [placeOf({ contextId, sequence }), contextId] as const),
     ),
   );
