@@ -3,7 +3,7 @@ export function isObject(value) {
     return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 const decoder = new TextDecoder("utf-8", { fatal: true });
-export function parseObject(json) {
-    const value = unlessThrown(() => JSON.parse(typeof json === "string" ? json : decoder.decode(json)));
+export function parseObject(json, parse = JSON.parse) {
+    const value = unlessThrown(() => parse(typeof json === "string" ? json : decoder.decode(json)));
     return isObject(value) ? value : undefined;
 }

@@ -15,3 +15,4 @@ export function isMove({ reason }) {
 export function moveReason(targetDigest) {
     return movedPrefix + hex(targetDigest.subarray(0, 16));
 }
+export const gapReason = "missing in the imported dump";

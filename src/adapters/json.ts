@@ -7,9 +7,10 @@ export function isObject(value: unknown): value is Record<string, unknown> {
 const decoder = new TextDecoder("utf-8", { fatal: true });
 
 /** Returns undefined for anything but a JSON object in UTF-8. */
-export function parseObject(json: string | Uint8Array): Record<string, unknown> | undefined {
-  const value = unlessThrown<unknown>(() =>
-    JSON.parse(typeof json === "string" ? json : decoder.decode(json)),
-  );
+export function parseObject(
+  json: string | Uint8Array,
+  parse: (text: string) => unknown = JSON.parse,
+): Record<string, unknown> | undefined {
+  const value = unlessThrown<unknown>(() => parse(typeof json === "string" ? json : decoder.decode(json)));
   return isObject(value) ? value : undefined;
 }

@@ -36,3 +36,6 @@ export function isMove({ reason }: Reasoned): boolean {
 export function moveReason(targetDigest: Uint8Array): string {
   return movedPrefix + hex(targetDigest.subarray(0, 16));
 }
+
+/** Of the sequences that an imported dump lacks, whatever they were. */
+export const gapReason = "missing in the imported dump";

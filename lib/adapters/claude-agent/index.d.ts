@@ -23,7 +23,7 @@ export declare class LedgerSessionStore {
     readonly listSessionSummaries?: (projectKey: string) => Promise<SessionSummary[]>;
     constructor(options: LedgerSessionStoreOptions);
     /** Returns the id of the context of a transcript, to watch or prove it. */
-    contextOf({ projectKey, sessionId, subpath }: SessionKey): Promise<string>;
+    contextOf(key: SessionKey): Promise<string>;
     append(key: SessionKey, entries: readonly SessionEntry[]): Promise<void>;
     load(key: SessionKey): Promise<SessionEntry[] | null>;
     listSessions(projectKey: string): Promise<ListedSession[]>;

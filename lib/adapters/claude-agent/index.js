@@ -1,4 +1,5 @@
-import { callback, checkOptions } from "../../client/options.js";
+import { callback, checkOptions, partOf } from "../../client/options.js";
+import { gapReason } from "../../core/tidying.js";
 import { inLanes } from "../../system/in-lanes.js";
 import { callsMax } from "../concurrently.js";
 import { adapterRules, connect } from "../connect.js";
@@ -8,6 +9,7 @@ import { KeyedSerialQueue } from "../../system/tasks/serial.js";
 import { givenLabels, labelsMetadata } from "../labels.js";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.js";
 import { userMetadata, userResolver } from "../user.js";
+import { withStandIns } from "./chain.js";
 import { continuesConversation, extentOf, isDeleted } from "./late-lines.js";
 import { staleSummaryReason, Summaries } from "./summaries.js";
 import { appendLines, isLine, readLine } from "./transcript.js";
@@ -18,6 +20,7 @@ const optionRules = {
     userId: true,
     labels: true,
 };
+const checkKey = partOf({ projectKey: true, sessionId: true, subpath: true });
 export class LedgerSessionStore {
     listSessionSummaries;
     #ledger;
@@ -41,7 +44,9 @@ export class LedgerSessionStore {
         this.#summaries = summaries;
         this.listSessionSummaries = (projectKey) => this.#listSummaries(summaries, projectKey);
     }
-    async contextOf({ projectKey, sessionId, subpath }) {
+    async contextOf(key) {
+        checkKey(key, "the key", "LedgerSessionStore");
+        const { projectKey, sessionId, subpath } = key;
         const session = `${await this.#projectOf(projectKey)}/${await requiredNameOf("sessionId", sessionId)}`;
         return subpath === undefined ? session : `${session}/${await requiredNameOf("subpath", subpath)}`;
     }
@@ -75,16 +80,22 @@ export class LedgerSessionStore {
     async load(key) {
         const contextId = await this.contextOf(key);
         const lines = [];
+        const uuids = new Set();
         const lost = [];
+        let firstGap;
         let deletedThrough = 0;
         for await (const entry of this.#ledger.get(contextId)) {
             if (isLine(entry)) {
                 const line = await readLine(this.#ledger, contextId, entry);
                 if (line === undefined)
                     lost.push(entry.sequence);
-                else
+                // A copy from a dump has lost the idempotency keys that keep a line from being stored again.
+                else if (!line.uuid || !uuids.has(line.uuid))
                     lines.push(line);
+                uuids.add(line?.uuid);
             }
+            else if (entry.erased?.reason === gapReason)
+                firstGap ??= entry.sequence;
             else if (isErasureRecord(entry) && entry.json().whole)
                 deletedThrough = erasedRangeOf(entry).to;
             else if (entry.erased !== undefined &&
@@ -93,10 +104,13 @@ export class LedgerSessionStore {
         }
         if (lines.length === 0)
             return null;
-        const first = lost.find((sequence) => sequence > deletedThrough);
+        const firstLost = lost.find((sequence) => sequence > deletedThrough);
+        const chained = (firstLost ?? firstGap) === undefined ? lines : withStandIns(lines);
+        // A gap in a copy may be that of a deletion or of a summary, which leave the chain whole.
+        const first = firstLost ?? (chained.length > lines.length ? firstGap : undefined);
         if (first !== undefined)
             this.#onErased(new Error(`the transcript ${contextId} is incomplete, because entry ${first} is erased or unreadable: delete the session, or set onErased to accept this`));
-        return lines;
+        return chained;
     }
     async listSessions(projectKey) {
         const sessions = await this.#below(await this.#projectOf(projectKey));

@@ -1,5 +1,7 @@
 import { isBrokenValueText } from "../../core/parsed-sentences.js";
 import { readFailure, } from "../../client/index.js";
+import { jsonText } from "../../client/json-text.js";
+import { parseUnrounded } from "../../client/long-numbers.js";
 import { parseObject } from "../json.js";
 import { nameOf } from "../names.js";
 const lineKeyPrefix = "line:";
@@ -10,7 +12,7 @@ export function isLine({ key }) {
 }
 export async function readObject(ledger, contextId, entry) {
     try {
-        return parseObject(await ledger.read(contextId, entry).bytes());
+        return parseObject(await ledger.read(contextId, entry).bytes(), parseUnrounded);
     }
     catch (error) {
         if (error instanceof SyntaxError || isBrokenValueText(readFailure(error).message))
@@ -35,7 +37,12 @@ export async function appendLines(ledger, contextId, lines, metadata, generation
         const id = typeof uuid === "string" && uuid !== "" ? await nameOf(uuid, uuidLengthMax) : `${draw(line)}:${at}`;
         const key = lineKeyPrefix + (typeof type === "string" ? await nameOf(type) : "");
         if (!values.has(id))
-            values.set(id, { key, payload: JSON.stringify(line), metadata, idempotencyKey: `${generation}:${id}` });
+            values.set(id, {
+                key,
+                payload: jsonText(line, `entries[${at}]`),
+                metadata,
+                idempotencyKey: `${generation}:${id}`,
+            });
     }
     try {
         return await putNew(ledger, contextId, [...values.values()]);

@@ -158,6 +158,21 @@ async def test_an_erased_line_is_reported_and_a_foreign_entry_is_not(store, asyn
     assert "entry 1 is erased" in caplog.text
 
 
+async def test_an_erased_line_costs_the_sdk_no_other_message_also_in_a_copy(server, async_ledger, prefix, tmp_path):
+    directory, session = str(tmp_path), str(uuid.uuid4())
+    key = {"project_key": project_key_for_directory(directory), "session_id": session}
+    store = LedgerSessionStore(async_ledger, prefix=prefix)
+    await store.append(key, [line(str(n), parentUuid=str(n - 1) if n else None) for n in range(6)])
+    await async_ledger.erase(store.context_of(key), range(3, 5))
+    with pytest.raises(TypeError, match="did you mean subpath"):
+        await store.delete({**key, "sub_path": "a"})
+    for each in prefix, server.copy_by_dump(prefix):
+        errors = []
+        reader = LedgerSessionStore(async_ledger, prefix=each, on_erased=errors.append)
+        messages = await get_session_messages_from_store(reader, session, directory)
+        assert ([message.uuid for message in messages], len(errors)) == (["0", "1", "4", "5"], 1)
+
+
 async def test_a_deletion_fails_if_a_node_may_have_other_subagents(store, async_ledger, monkeypatch):
     await store.append(KEY, lines(1))
     list_contexts = async_ledger.list

@@ -1,4 +1,4 @@
-"""The store answers random operations as the framework's own store does."""
+"""The store answers random operations as the framework's own store does, through two writers and after dumps."""
 
 import dataclasses
 import random
@@ -53,17 +53,24 @@ async def conversation_operation(store, held, choose, messages):
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-async def test_the_conversation_store(async_ledger, prefix, seed):
-    messages = await real_messages()
+async def test_the_conversation_store(server, prefix, seed):
+    messages, reference = await real_messages(), InMemoryConversationStore()
 
-    async def answers(store):
+    async def answers(open_writers):
         choose, held, found = random.Random(seed).choice, {}, []
-        for _ in range(60):
+        for number in range(75):
+            if number % 25 == 0:
+                writers = open_writers(number)
             try:
-                found.append(without_drawn_values(await conversation_operation(store, held, choose, messages)))
+                answer = await conversation_operation(choose(writers), held, choose, messages)
+                found.append(without_drawn_values(answer))
             except UserError as error:
                 found.append(type(error))
-        return found + [without_drawn_values(await store.load_entries(name)) for name in IDS]
+        return found + [without_drawn_values(await writers[0].load_entries(name)) for name in IDS]
 
-    expected = await answers(InMemoryConversationStore())
-    assert await answers(LedgerConversationStore(async_ledger, prefix=prefix)) == expected
+    def writers_of_a_copy(number):
+        nonlocal prefix
+        prefix = server.copy_by_dump(prefix) if number > 0 else prefix
+        return [LedgerConversationStore(server.url, prefix=prefix) for _ in range(2)]
+
+    assert await answers(writers_of_a_copy) == await answers(lambda _: [reference, reference])

@@ -1,4 +1,4 @@
-"""The store answers random operations as the framework's own stores do."""
+"""The store answers random operations as the framework's own stores do, through two writers and after dumps."""
 
 import random
 from datetime import UTC, datetime, timedelta
@@ -48,11 +48,14 @@ def step_operation(choose, number, messages, registered):
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-async def test_the_step_store(async_ledger, prefix, tmp_path, seed):
+async def test_the_step_store(server, prefix, tmp_path, seed):
     reference = SqliteStepStore(database=tmp_path / "steps.db") if seed % 2 else InMemoryStepStore()
-    store = LedgerStepStore(async_ledger, prefix=prefix)
     choose, messages, registered = random.Random(seed).choice, await real_messages(), set()
     for number in range(140):
+        if number % 50 == 0:
+            prefix = server.copy_by_dump(prefix) if number > 0 else prefix
+            writers = [LedgerStepStore(server.url, prefix=prefix) for _ in range(2)]
+        store = choose(writers)
         name, arguments = step_operation(choose, number, messages, registered)
         actual, expected = await getattr(store, name)(**arguments), await getattr(reference, name)(**arguments)
         if name == "list_unresolved_tool_effects":

@@ -5,7 +5,8 @@
  */
 
 import type { LedgerClient, ListOptions } from "../../client/index.ts";
-import { callback, checkOptions, type OptionRules } from "../../client/options.ts";
+import { callback, checkOptions, type OptionRules, partOf } from "../../client/options.ts";
+import { gapReason } from "../../core/tidying.ts";
 import { inLanes } from "../../system/in-lanes.ts";
 import { callsMax } from "../concurrently.ts";
 import { adapterRules, type AdapterOptions, connect } from "../connect.ts";
@@ -15,6 +16,7 @@ import { KeyedSerialQueue } from "../../system/tasks/serial.ts";
 import { givenLabels, labelsMetadata, type LabelsOption } from "../labels.ts";
 import { encodeName, idOf, nameOf, requiredNameOf } from "../names.ts";
 import { userMetadata, type UserOption, userResolver } from "../user.ts";
+import { withStandIns } from "./chain.ts";
 import type { FoldSummary, ListedSession, SessionEntry, SessionKey, SessionSummary } from "./contract.ts";
 import { continuesConversation, extentOf, isDeleted } from "./late-lines.ts";
 import { staleSummaryReason, Summaries } from "./summaries.ts";
@@ -38,6 +40,9 @@ const optionRules: OptionRules<LedgerSessionStoreOptions> = {
   userId: true,
   labels: true,
 };
+
+/** A misspelt `subpath` would mean the whole session. */
+const checkKey = partOf({ projectKey: true, sessionId: true, subpath: true });
 
 export class LedgerSessionStore {
   /** Defined if the options have `foldSessionSummary`. */
@@ -65,7 +70,9 @@ export class LedgerSessionStore {
   }
 
   /** Returns the id of the context of a transcript, to watch or prove it. */
-  async contextOf({ projectKey, sessionId, subpath }: SessionKey): Promise<string> {
+  async contextOf(key: SessionKey): Promise<string> {
+    checkKey(key, "the key", "LedgerSessionStore");
+    const { projectKey, sessionId, subpath } = key;
     const session = `${await this.#projectOf(projectKey)}/${await requiredNameOf("sessionId", sessionId)}`;
     return subpath === undefined ? session : `${session}/${await requiredNameOf("subpath", subpath)}`;
   }
@@ -96,14 +103,19 @@ export class LedgerSessionStore {
   async load(key: SessionKey): Promise<SessionEntry[] | null> {
     const contextId = await this.contextOf(key);
     const lines: SessionEntry[] = [];
+    const uuids = new Set<unknown>();
     const lost: bigint[] = [];
+    let firstGap: bigint | undefined;
     let deletedThrough = 0;
     for await (const entry of this.#ledger.get(contextId)) {
       if (isLine(entry)) {
         const line = await readLine(this.#ledger, contextId, entry);
         if (line === undefined) lost.push(entry.sequence);
-        else lines.push(line);
-      } else if (isErasureRecord(entry) && entry.json<{ whole: boolean }>().whole)
+        // A copy from a dump has lost the idempotency keys that keep a line from being stored again.
+        else if (!line.uuid || !uuids.has(line.uuid)) lines.push(line);
+        uuids.add(line?.uuid);
+      } else if (entry.erased?.reason === gapReason) firstGap ??= entry.sequence;
+      else if (isErasureRecord(entry) && entry.json<{ whole: boolean }>().whole)
         deletedThrough = erasedRangeOf(entry).to;
       else if (
         entry.erased !== undefined &&
@@ -112,14 +124,17 @@ export class LedgerSessionStore {
         lost.push(entry.sequence);
     }
     if (lines.length === 0) return null;
-    const first = lost.find((sequence) => sequence > deletedThrough);
+    const firstLost = lost.find((sequence) => sequence > deletedThrough);
+    const chained = (firstLost ?? firstGap) === undefined ? lines : withStandIns(lines);
+    // A gap in a copy may be that of a deletion or of a summary, which leave the chain whole.
+    const first = firstLost ?? (chained.length > lines.length ? firstGap : undefined);
     if (first !== undefined)
       this.#onErased(
         new Error(
           `the transcript ${contextId} is incomplete, because entry ${first} is erased or unreadable: delete the session, or set onErased to accept this`,
         ),
       );
-    return lines;
+    return chained;
   }
 
   async listSessions(projectKey: string): Promise<ListedSession[]> {

@@ -12,6 +12,8 @@ import {
   readFailure,
   type Receipt,
 } from "../../client/index.ts";
+import { jsonText } from "../../client/json-text.ts";
+import { parseUnrounded } from "../../client/long-numbers.ts";
 import { parseObject } from "../json.ts";
 import { nameOf } from "../names.ts";
 import type { SessionEntry } from "./contract.ts";
@@ -35,7 +37,7 @@ export async function readObject(
   entry: LedgerEntry,
 ): Promise<Record<string, unknown> | undefined> {
   try {
-    return parseObject(await ledger.read(contextId, entry).bytes());
+    return parseObject(await ledger.read(contextId, entry).bytes(), parseUnrounded);
   } catch (error) {
     if (error instanceof SyntaxError || isBrokenValueText(readFailure(error).message)) return undefined;
     throw error;
@@ -75,7 +77,12 @@ export async function appendLines(
       typeof uuid === "string" && uuid !== "" ? await nameOf(uuid, uuidLengthMax) : `${draw(line)}:${at}`;
     const key = lineKeyPrefix + (typeof type === "string" ? await nameOf(type) : "");
     if (!values.has(id))
-      values.set(id, { key, payload: JSON.stringify(line), metadata, idempotencyKey: `${generation}:${id}` });
+      values.set(id, {
+        key,
+        payload: jsonText(line, `entries[${at}]`),
+        metadata,
+        idempotencyKey: `${generation}:${id}`,
+      });
   }
   try {
     return await putNew(ledger, contextId, [...values.values()]);

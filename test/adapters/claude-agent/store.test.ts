@@ -190,6 +190,26 @@ test("a transcript with an erased line is reported, and one that was deleted and
   expect(await store.load(key)).toEqual(lines);
 });
 
+test("an erased line costs the SDK no other message, and a misspelt subpath deletes nothing", async () => {
+  const sessionStore = new LedgerSessionStore({ client: ledger, prefix: newPrefix(), onErased() {} });
+  const lines = conversation(6);
+  await sessionStore.append(key, lines);
+  await ledger.erase(await sessionStore.contextOf(key), { from: 3, to: 4 });
+  await expect(sessionStore.delete({ ...key, subPath: "a" } as typeof key)).rejects.toThrow(
+    "did you mean subpath?",
+  );
+  const messages = await sdk.getSessionMessages(sessionId, { sessionStore, dir });
+  expect(messages.map(({ uuid }): unknown => uuid)).toEqual(lines.toSpliced(2, 2).map(({ uuid }) => uuid));
+});
+
+test("a line keeps its digits, and one that JSON cannot hold is refused", async () => {
+  const store = newStore();
+  await expect(store.append(key, [{ type: "user", seen: new Set() }])).rejects.toThrow("entries[0].seen is");
+  const line = '{"type":"user","id":9007199254740993}';
+  await ledger.append(await store.contextOf(key), "line:user", line);
+  expect(JSON.stringify(await store.load(key))).toBe(`[${line}]`);
+});
+
 test("a second delete asks again about a subagent whose erasure is not confirmed", async () => {
   let isConfirmed = false;
   const store = newStore(newPrefix(), {

@@ -25,12 +25,14 @@ from converge_ledger._adapters.generation import generation_of
 from converge_ledger._adapters.labels import Labels, given_labels
 from converge_ledger._adapters.names import encode_name, id_of, name_of, required_name_of
 from converge_ledger._adapters.user import UserId, UserOption, user_metadata
-from converge_ledger._client.options import checked_call
+from converge_ledger._client.options import checked_call, likely_option
 
+from ._chain import with_stand_ins
 from ._late_lines import continues_conversation, is_deleted
 from ._summaries import STALE_SUMMARY_REASON, read_summary, update_summary
-from ._transcript import LineWriter, is_line, read_line
+from ._transcript import LineWriter, is_line, read_line, uuid_of
 
+_GAP_REASON = "missing in the imported dump"
 _logger = logging.getLogger("converge_ledger.claude_agent")
 
 
@@ -70,6 +72,10 @@ class LedgerSessionStore(SessionStore):
 
     def context_of(self, key: SessionKey) -> str:
         """Returns the id of the context of a transcript, to watch or prove it."""
+        # A misspelt `subpath` would mean the whole session.
+        for name in key.keys() - {"project_key", "session_id", "subpath"}:
+            if likely_option(name, ["subpath"]):
+                raise TypeError(f"the key has no field {name!r}; did you mean subpath?")
         session, subpath = self._session_of(key), key.get("subpath")
         return session if subpath is None else f"{session}/{required_name_of('subpath', subpath)}"
 
@@ -101,14 +107,22 @@ class LedgerSessionStore(SessionStore):
     async def load(self, key: SessionKey) -> list[SessionStoreEntry] | None:
         context = self.context_of(key)
         lines: list[SessionStoreEntry] = []
+        uuids: set[str] = set()
         lost: list[int] = []
+        gaps: list[int] = []
         deleted_through = 0
         async for entry in self._ledger.get(context):
             if is_line(entry):
                 if (line := await read_line(self._ledger, entry)) is None:
                     lost.append(entry.sequence)
-                else:
+                elif (own := uuid_of(line)) is None:
                     lines.append(line)
+                # A copy from a dump has lost the idempotency keys that keep a line from being stored again.
+                elif own not in uuids:
+                    uuids.add(own)
+                    lines.append(line)
+            elif entry.erased is not None and entry.erased.reason == _GAP_REASON:
+                gaps.append(entry.sequence)
             elif is_erasure_record(entry) and entry.json()["whole"]:
                 deleted_through = erased_range_of(entry)[-1]
             elif entry.erased is not None and entry.erased.reason not in (STALE_SUMMARY_REASON, LATE_WRITE_REASON):
@@ -116,6 +130,10 @@ class LedgerSessionStore(SessionStore):
         if not lines:
             return None
         first = next((sequence for sequence in lost if sequence > deleted_through), None)
+        chained = lines if first is None and not gaps else with_stand_ins(lines)
+        # A gap in a copy may be that of a deletion or of a summary, which leave the chain whole.
+        if first is None and len(chained) > len(lines):
+            first = gaps[0]
         if first is not None:
             self._on_erased(
                 IncompleteTranscriptError(
@@ -123,7 +141,7 @@ class LedgerSessionStore(SessionStore):
                     "delete the session, or set on_erased to accept this"
                 )
             )
-        return lines
+        return chained
 
     async def list_sessions(self, project_key: str) -> list[SessionStoreListEntry]:
         sessions = await self._below(self._project_of(project_key))

@@ -50,11 +50,11 @@ class LineWriter:
     async def append(
         self, context: str, lines: Sequence[SessionStoreEntry], metadata: dict[str, str], generation: int
     ) -> list[Receipt]:
-        unnamed = [line for line in lines if _uuid_of(line) is None]
+        unnamed = [line for line in lines if uuid_of(line) is None]
         append_id = self._take_append_id(context, unnamed)
         entries: dict[str, NewEntry] = {}
         for position, line in enumerate(lines):
-            line_uuid, kind = _uuid_of(line), line.get("type")
+            line_uuid, kind = uuid_of(line), line.get("type")
             line_id = f"{append_id}:{position}" if line_uuid is None else name_of(line_uuid, _UUID_LENGTH_MAX)
             if line_id not in entries:
                 key = _LINE_KEY_PREFIX + (name_of(kind) if isinstance(kind, str) else "")
@@ -95,6 +95,6 @@ class LineWriter:
         return await self._put_new(context, entries[:half]) + await self._put_new(context, entries[half:])
 
 
-def _uuid_of(line: SessionStoreEntry) -> str | None:
+def uuid_of(line: SessionStoreEntry) -> str | None:
     line_uuid = line.get("uuid")
     return line_uuid if isinstance(line_uuid, str) and line_uuid else None

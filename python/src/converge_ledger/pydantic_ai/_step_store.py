@@ -3,7 +3,6 @@
 import dataclasses
 import logging
 from collections.abc import Callable, Sequence
-from contextlib import aclosing
 from functools import partial
 from typing import Any
 
@@ -11,7 +10,6 @@ from pydantic import TypeAdapter
 from pydantic_ai_harness.step_persistence import ContinuableSnapshot, RunRecord, StepEvent, ToolEffectRecord
 
 from converge_ledger import Entry, LedgerError, Token
-from converge_ledger._adapters.backwards import read_backwards
 from converge_ledger._adapters.concurrently import concurrently
 from converge_ledger._adapters.connect import Target, connect
 from converge_ledger._adapters.erase import Confirmations
@@ -99,8 +97,7 @@ class LedgerStepStore:
         await self._put_once(event.run_id, _EVENT_KEY, payload, event.idempotency_key)
 
     async def list_events(self, *, run_id: str) -> list[StepEvent]:
-        entries = self._ledger.get(self.context_of(run_id), key=_EVENT_KEY)
-        return [_EVENT.validate_python(await read_json(self._ledger, entry)) async for entry in entries]
+        return [_EVENT.validate_python(event) for event in await self._stored(self.context_of(run_id), _EVENT_KEY)]
 
     async def save_snapshot(self, snapshot: ContinuableSnapshot) -> None:
         stored = json_value(_SNAPSHOT, snapshot, exclude={"messages"})
@@ -117,23 +114,21 @@ class LedgerStepStore:
 
     async def latest_snapshot(self, *, run_id: str, include_interrupted: bool = False) -> ContinuableSnapshot | None:
         """Raises ErasedHistoryError if some messages of the snapshot are erased."""
-        async with aclosing(read_backwards(self._ledger, self.context_of(run_id), key=_SNAPSHOT_KEY)) as entries:
-            async for entry in entries:
-                stored = await read_json(self._ledger, entry)
-                if not include_interrupted and stored["state"] != "complete":
-                    continue
-                context = self._messages_context(run_id, stored["conversation_id"])
-                for history in (await read_histories(self._ledger, context, [stored["head"]])).values():
-                    if history is None:
-                        raise ErasedHistoryError(context)
-                    return _snapshot_of(stored, history)
+        for stored in reversed(await self._stored(self.context_of(run_id), _SNAPSHOT_KEY)):
+            if not include_interrupted and stored["state"] != "complete":
+                continue
+            context = self._messages_context(run_id, stored["conversation_id"])
+            for history in (await read_histories(self._ledger, context, [stored["head"]])).values():
+                if history is None:
+                    raise ErasedHistoryError(context)
+                return _snapshot_of(stored, history)
         return None
 
     async def list_snapshots(self, *, run_id: str, include_interrupted: bool = False) -> list[ContinuableSnapshot]:
         """Returns the snapshots of a run, oldest first. One with erased messages is logged and left out."""
         wanted = [
             (self._messages_context(run_id, stored["conversation_id"]), stored)
-            for stored in await self._stored_snapshots(self.context_of(run_id))
+            for stored in await self._stored(self.context_of(run_id), _SNAPSHOT_KEY)
             if include_interrupted or stored["state"] == "complete"
         ]
         heads: dict[str, list[int]] = {}
@@ -199,7 +194,8 @@ class LedgerStepStore:
         """Erases the run's own context last, so that a second call after a failure finds the other contexts."""
         own = self._run_context(name)
         contexts = set() if record is None else set(self._indexes_of(record))
-        for stored in await self._stored_snapshots(own):
+        async for entry in self._ledger.get(own, key=_SNAPSHOT_KEY):
+            stored = await read_json(self._ledger, entry)
             if stored["conversation_id"] is not None:
                 contexts.add(self._history_context(stored["conversation_id"]))
         for context in sorted(contexts - {except_in}):
@@ -248,9 +244,14 @@ class LedgerStepStore:
         entry = await newest(self._ledger, context, RUN_KEY)
         return None if entry is None else await read_run(self._ledger, entry)
 
-    async def _stored_snapshots(self, context: str) -> list[Any]:
-        entries = self._ledger.get(context, key=_SNAPSHOT_KEY)
-        return [await read_json(self._ledger, entry) async for entry in entries]
+    async def _stored(self, context: str, key: str) -> list[Any]:
+        """Returns the first value of each idempotency key, because a copy from a dump stores a retry again."""
+        values: dict[str | int, Any] = {}
+        async for entry in self._ledger.get(context, key=key):
+            value = await read_json(self._ledger, entry)
+            name = value.get("idempotency_key")
+            values.setdefault(entry.sequence if name is None else name, value)
+        return list(values.values())
 
     async def _read_effect(self, entry: Entry) -> ToolEffectRecord:
         return _EFFECT.validate_python(await read_json(self._ledger, entry))

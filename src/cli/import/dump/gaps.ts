@@ -11,7 +11,7 @@ import { decodeEntry } from "../../../core/entry-wire.ts";
 import { contentHash, type Entry } from "../../../core/entry.ts";
 import { type Erasure, erasureRecord, tombstoneAt } from "../../../core/erasure.ts";
 import type { Hasher } from "../../../core/hasher.ts";
-import { pruneReason } from "../../../core/tidying.ts";
+import { gapReason, pruneReason } from "../../../core/tidying.ts";
 import { encodeUtf8 } from "../../../core/utf8.ts";
 import { appendRemedy, type ContextCopy, refusal } from "./context-copy.ts";
 import type { CopyTable } from "./copy-table.ts";
@@ -19,7 +19,6 @@ import { digestOf } from "./dumped-entry.ts";
 
 /** The `by` of the erasures in gaps. */
 export const gapAuthor = "import";
-const gapReason = "missing in the imported dump";
 const missingMax = 10_000_000;
 
 type Stamp = Pick<Entry, "sequence" | "appendedAtNs" | "lamport">;
