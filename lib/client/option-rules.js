@@ -1,3 +1,4 @@
+import { quote } from "../core/errors.js";
 import { filtersOf } from "../core/filters/filter.js";
 import { countFilters, listFilters, usageFilters } from "../core/filters/tables.js";
 import { furtherRates } from "../core/price-rates.js";
@@ -9,6 +10,16 @@ const pageToken = ruleOf("text", (value) => value === null || typeof value === "
 const sequence = ruleOf("a sequence, which is a whole number from 0 on", isSequence);
 const time = ruleOf("a Date, nanoseconds as a bigint, or a text such as 30m", (value) => value instanceof Date || typeof value === "bigint" || typeof value === "string");
 const user = neverUndefined(neverEmpty(text, "a user's id"));
+const metadata = (value, name, call) => {
+    record(value, name, call);
+    for (const [field, given] of Object.entries(value ?? {}))
+        if (typeof given !== "string")
+            throw new TypeError(`${name} ${quote(field)} is of type ${typeof given}: give text`);
+};
+const payload = (value, name) => {
+    if (typeof value === "string" && !value.isWellFormed())
+        throw new TypeError(`${name} has a lone surrogate, which has no UTF-8: give text.toWellFormed(), or JSON`);
+};
 const backoff = (value, name, call) => {
     checkOptions(call, value, { firstMs: amount, maxMs: amount }, name);
     const lacking = isRecord(value) && ["firstMs", "maxMs"].find((field) => value[field] === undefined);
@@ -36,13 +47,13 @@ const appending = {
     salt: flag,
     minCopies: whole,
 };
-const entryOptions = { ...appending, metadata: record, idempotencyKey: text };
+const entryOptions = { ...appending, metadata, idempotencyKey: text };
 const payloadNames = ["json", "text"];
 const storedFields = "id sequence appendedAtNs lamport contentHash erased context $typeName $unknown".split(" ");
 const entryFields = {
     key: text,
-    payload: true,
-    metadata: record,
+    payload,
+    metadata,
     idempotencyKey: text,
     causes: true,
     receivedLamport: sequence,
@@ -167,10 +178,10 @@ const log = argument("the log", partOf({ contextId: text, nodeLog: flag }));
 const changing = { ...call, prefix: text, dryRun: flag };
 export const callTable = {
     append: (_, second) => typeof second === "string"
-        ? [null, null, null, entryOptions]
+        ? [null, null, argument("payload", payload), entryOptions]
         : [null, argument("the entry", newEntry), appending],
     appendBatch: [null, newEntries, appending],
-    put: [null, null, null, entryOptions],
+    put: [null, null, argument("payload", payload), entryOptions],
     putBatch: [null, newEntries, appending],
     get: { iterates: [null, get] },
     last: [null, get],
@@ -362,7 +373,7 @@ export const callTable = {
     groups: {
         members: [null, call],
         join: {
-            iterates: [null, { ...call, memberId: text, name: text, metadata: record, heartbeatMs: amount }],
+            iterates: [null, { ...call, memberId: text, name: text, metadata, heartbeatMs: amount }],
         },
         broadcast: [null, argument("payload", bytes), { ...call, fromMemberId: text }],
     },

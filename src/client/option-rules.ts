@@ -4,6 +4,7 @@
  * @module
  */
 
+import { quote } from "../core/errors.ts";
 import { type Filter, type FilterTable, filtersOf } from "../core/filters/filter.ts";
 import { countFilters, listFilters, usageFilters } from "../core/filters/tables.ts";
 import { furtherRates, type RateField } from "../core/price-rates.ts";
@@ -62,6 +63,21 @@ const time = ruleOf(
 /** Without it, an answer has everybody's data. */
 const user = neverUndefined(neverEmpty(text, "a user's id"));
 
+const metadata: Rule = (value, name, call) => {
+  record(value, name, call);
+  for (const [field, given] of Object.entries(value ?? {}))
+    if (typeof given !== "string")
+      throw new TypeError(`${name} ${quote(field)} is of type ${typeof given}: give text`);
+};
+
+/** `append` checks any other payload when it writes it. */
+const payload: Rule = (value, name) => {
+  if (typeof value === "string" && !value.isWellFormed())
+    throw new TypeError(
+      `${name} has a lone surrogate, which has no UTF-8: give text.toWellFormed(), or JSON`,
+    );
+};
+
 const backoff: Rule = (value, name, call) => {
   checkOptions(call, value, { firstMs: amount, maxMs: amount }, name);
   const lacking = isRecord(value) && ["firstMs", "maxMs"].find((field) => value[field] === undefined);
@@ -95,7 +111,7 @@ const appending: OptionRules<AppendOptions> = {
   salt: flag,
   minCopies: whole,
 };
-const entryOptions: OptionRules<EntryOptions> = { ...appending, metadata: record, idempotencyKey: text };
+const entryOptions: OptionRules<EntryOptions> = { ...appending, metadata, idempotencyKey: text };
 
 /** `append --json-lines` and plain HTTP have these names for the payload. */
 const payloadNames = ["json", "text"];
@@ -105,8 +121,8 @@ const storedFields = "id sequence appendedAtNs lamport contentHash erased contex
 );
 const entryFields: Rules = {
   key: text,
-  payload: true,
-  metadata: record,
+  payload,
+  metadata,
   idempotencyKey: text,
   causes: true,
   receivedLamport: sequence,
@@ -248,10 +264,10 @@ const changing = { ...call, prefix: text, dryRun: flag };
 export const callTable: CallTable<LedgerClient> = {
   append: (_, second) =>
     typeof second === "string"
-      ? [null, null, null, entryOptions]
+      ? [null, null, argument("payload", payload), entryOptions]
       : [null, argument("the entry", newEntry), appending],
   appendBatch: [null, newEntries, appending],
-  put: [null, null, null, entryOptions],
+  put: [null, null, argument("payload", payload), entryOptions],
   putBatch: [null, newEntries, appending],
   get: { iterates: [null, get] },
   last: [null, get],
@@ -443,7 +459,7 @@ export const callTable: CallTable<LedgerClient> = {
   groups: {
     members: [null, call],
     join: {
-      iterates: [null, { ...call, memberId: text, name: text, metadata: record, heartbeatMs: amount }],
+      iterates: [null, { ...call, memberId: text, name: text, metadata, heartbeatMs: amount }],
     },
     broadcast: [null, argument("payload", bytes), { ...call, fromMemberId: text }],
   },

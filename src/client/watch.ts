@@ -81,7 +81,7 @@ export function watch(
   const { signal, key = "", heartbeatMs = 15_000, verifier } = options;
   const fixed = { contextId, key, heartbeatMs, controlEvents: true, proofs: verifier !== undefined };
   let cursor: Cursor = {
-    sequence: options.after === "now" ? onlyNew : (options.after ?? 0n),
+    sequence: options.after === "now" ? onlyNew : BigInt(options.after ?? 0n),
     token: options.resumeToken,
   };
   let caughtUp = false;

@@ -53,6 +53,8 @@ test.each<[string, () => unknown]>([
   ['entries[1] of appendBatch has no field "meta"', () => client.appendBatch("c", [{}, { meta: {} }])],
   ['putBatch has no field "colour"', () => client.putBatch("c", [{ key: "k", colour: 1 }].values())],
   ["metadata is of type Map", () => client.append("c", "k", 1, { metadata: new Map([["a", "b"]]) })],
+  ['metadata "run" is of type undefined', () => client.append("c", "k", 1, { metadata: { run: undefined } })],
+  ["payload has a lone surrogate", () => client.put("c", "k", "secret\ud83d")],
   ["did you mean treeSize?", () => client.integrity.proveInclusion("c", { sequence: 1n, tree_size: 2n })],
   ["did you mean index?", () => client.addFeedback("c", { message: { context: "c", sequence: 1, indx: 0 } })],
   ["did you mean dryRun?", () => client.eraseConversation("c", { dry_run: true })],
@@ -111,7 +113,7 @@ test("the client's own values can be given back to it", async () => {
     expect(await errorOf(call)).toContain("it was sent");
 });
 
-test("last keeps its limit if that is undefined, and follows newestFirst", async () => {
+test("last follows limit and newestFirst, and a watch takes a sequence as a number", async () => {
   await using server = await startListeners();
   const ledger: Untyped = createLedgerClient({ url: `http://127.0.0.1:${server.httpPort}` });
   await ledger.appendBatch("c", Array(12).fill({ key: "k" }));
@@ -120,6 +122,9 @@ test("last keeps its limit if that is undefined, and follows newestFirst", async
     { sequence: 12n },
     { sequence: 11n },
   ]);
+  const entries = ledger.entries("c", { after: 11 });
+  expect((await entries.next()).value.sequence).toBe(12n);
+  await entries.return();
 });
 
 test("every method of the client refuses an unknown option", async () => {
@@ -133,7 +138,9 @@ test("every method of the client refuses an unknown option", async () => {
     for (const filler of ["c", {}, [], new Uint8Array(0)])
       for (const at of [0, 1, 2, 3])
         errors.push(await errorOf(() => method(...Array(at).fill(filler), { zzz: 1 })));
-    expect(errors.join(), method.name).toContain('has no option "zzz"');
+    expect(errors.join(), method.name).toMatch(
+      method.name === "stepRecord" ? /no argument 2/ : /has no option "zzz"/,
+    );
   }
 });
 
@@ -165,6 +172,8 @@ const otherCalls: Readonly<Record<string, readonly string[]>> = {
   "adapters/langgraph/store/store": [
     "new langgraph.LedgerStore({ client, ...unknown })",
     'new langgraph.LedgerStore({ client }).put(["a"], "k", {}, false, unknown)',
+    'new langgraph.LedgerStore({ client }).search(["a"], unknown)',
+    "new langgraph.LedgerStore({ client }).listNamespaces(unknown)",
   ],
 };
 

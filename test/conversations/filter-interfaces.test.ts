@@ -74,3 +74,12 @@ test.each(["conversations", "usage"] as const)(
     }
   },
 );
+
+test("a request in Connect's JSON is refused with userId too", async () => {
+  const answer = await fetch(`${server.url}/converge.ledger.v1.ConversationService/ListConversations`, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: '{"userId":"user-7"}',
+  });
+  expect([answer.status, await answer.text()]).toEqual([400, expect.stringContaining("write user")]);
+});

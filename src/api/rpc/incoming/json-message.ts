@@ -68,6 +68,12 @@ function meantMessage(desc: DescMessage, value: JsonValue, { path, ignored }: Pl
   }
   // The message's own names count before those of other messages.
   for (const [name, given] of others) {
+    // Without its filter by user, an answer has everybody's data.
+    if (names.exact.has("user") && /^user_?(?:id|name)?s?$/i.test(name))
+      throw refused("MESSAGE_MALFORMED", `${desc.name} has no field ${quote(name)}`, {
+        field: `${path}${name}`,
+        remedy: "write user",
+      });
     const field = fieldNamedElsewhere(names, name);
     if (field === undefined || fields.has(field)) note(ignored, `${path}${name}`);
     else take(field, name, given);
