@@ -72,6 +72,8 @@ class LangGraph:
         except LedgerError as error:
             if not turn.pauses or "the item is not stored" not in str(error):
                 raise
+        if not turn.pauses:
+            await self.saver.acopy_thread(self.chat.id, str(uuid.uuid4()))
 
     async def read(self) -> Stored:
         checkpoint = await self.saver.aget(self.config)

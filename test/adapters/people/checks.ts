@@ -74,7 +74,7 @@ async function checkAdapters(crowd: Crowd): Promise<void> {
 }
 
 async function checkConversations(crowd: Crowd, client: LedgerClient): Promise<void> {
-  const list = await client.conversations({ limit: 100 });
+  const list = await client.conversations({ limit: Infinity });
   const answers = new Map([["the list", bytesOf(list)]]);
   for (const { id } of list.conversations) answers.set(id, bytesOf(await client.conversation(id)));
   expectNoErased(crowd, answers, "the conversations");

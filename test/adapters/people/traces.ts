@@ -5,38 +5,61 @@
  */
 
 import { createLedgerClient } from "../../../src/client/index.ts";
+import type { JsonObject } from "../../../src/core/json-values.ts";
 import { send } from "../../console/recorded-traces.ts";
 import { outageMsMax } from "../../conversations/erasure-model.ts";
 import { callOf } from "../../conversations/shared-turns.ts";
 import { until } from "../../support/until.ts";
+import { post } from "../otel/requests.ts";
 import { type Adapter, type ChatAddress, messagesOf, type Person, type Turn } from "./chats.ts";
 
 export function traceContextOf({ application }: Person, { traceId }: Turn): string {
   return `${application}/otel/traces/${traceId}`;
 }
 
-/** Only the root names the chat and the user. It comes last, and requests are repeated, as with an exporter. */
+/**
+ * Only the root names the chat and the user. A log record, an evaluation and a score repeat the turn's word. The trace's id decides
+ * what comes before the root. Requests are repeated, as with an exporter.
+ */
 export async function sendTrace(
   url: string,
   { application, user, id }: ChatAddress,
-  { traceId, question, answer }: Turn,
+  { traceId, word, question, answer }: Turn,
   { earlier, startMs }: { readonly earlier: readonly Turn[]; readonly startMs: number },
 ): Promise<void> {
+  const prefix = `${application}/otel/`;
   const [root, call] = [traceId.slice(0, 16), traceId.slice(16)];
-  const common = {
-    traceId,
-    startTimeUnixNano: `${startMs}000000`,
-    endTimeUnixNano: `${Date.now()}000000`,
-    resource: { attributes: { "service.name": "web" } },
+  const resource = { attributes: { "service.name": "web" } };
+  const now = `${Date.now()}000000`;
+  const span = { traceId, resource, startTimeUnixNano: `${startMs}000000`, endTimeUnixNano: now };
+  const response = { "gen_ai.response.id": `chatcmpl-${traceId}` };
+  const attributes = { ...callOf({ question, answer, history: messagesOf(earlier) }), ...response };
+  const evaluation = {
+    ...response,
+    "event.name": "gen_ai.evaluation.result",
+    "gen_ai.evaluation.name": "tone",
+    "gen_ai.evaluation.score.value": 1,
+    "gen_ai.evaluation.explanation": word,
   };
-  const attributes = callOf({ question, answer, history: messagesOf(earlier) });
-  for (const span of [
-    { ...common, name: "chat", spanId: call, parentSpanId: root, attributes },
-    { ...common, name: "turn", spanId: root, attributes: { "session.id": id, "user.id": user } },
-  ]) {
-    const isTaken = (): Promise<true> => send(url, [span], `${application}/otel/`).then(() => true);
-    await until("the span is taken", isTaken, outageMsMax);
-  }
+  const exporting = (record: JsonObject) => (): Promise<void> => send(url, [record], prefix);
+  const remarks = [
+    exporting({ traceId, spanId: call, resource, timeUnixNano: now, body: `looked up ${word}` }),
+    exporting({ resource, timeUnixNano: now, attributes: evaluation }),
+    () => sendScore(url, prefix, { id: traceId, traceId, name: "helpful", value: 1, comment: word }),
+  ];
+  const isEarly = (_: unknown, at: number): boolean => traceId.charAt(at) < "8";
+  for (const request of [
+    exporting({ ...span, name: "chat", spanId: call, parentSpanId: root, attributes }),
+    ...remarks.filter(isEarly),
+    exporting({ ...span, name: "turn", spanId: root, attributes: { "session.id": id, "user.id": user } }),
+    ...remarks.filter((remark, at) => !isEarly(remark, at)),
+  ])
+    await until("the record is taken", () => request().then(() => true), outageMsMax);
+}
+
+async function sendScore(url: string, prefix: string, score: JsonObject): Promise<void> {
+  const answer = await post(`${url}/api/public/scores`, JSON.stringify(score), { "ledger-prefix": prefix });
+  if (!answer.ok) throw new Error(await answer.text());
 }
 
 export function tracedApplications(url: string): Adapter[] {
