@@ -69,3 +69,12 @@ test.each([
   await shop.export(callOf([question, "Herons are birds."], names));
   expect(await shop.having(question)).toEqual([question]);
 });
+
+test("a later call still names its user, although the erased message was that id", async () => {
+  const [shop, user] = [new Shop(server.url), "customer-4711"];
+  await shop.client.append(`${shop.name}/chats/7`, "message", { role: "user", content: user, user });
+  await cli(server.url, ["erase", `${shop.name}/chats/7@1`]);
+  await shop.export(callOf([user, "Here is all about egret."], { chat: "7", user }));
+  await shop.forget(user, `otel/${shop.name}/`);
+  expect(await shop.having("about egret")).toEqual([]);
+});

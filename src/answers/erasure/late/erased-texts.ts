@@ -14,6 +14,7 @@ import { areApart, prefixWordsOf } from "../../../readers/twins/prefixes.ts";
 import { nextTurn } from "../../../system/tasks/next-turn.ts";
 import { areOtherUsers } from "../links/namesakes.ts";
 import { digestOf } from "../model/chat-link.ts";
+import { nameIn } from "../model/names.ts";
 import { type ErasureMarker, mayErase } from "./marker.ts";
 import { anyMessage, type RecentMarkers } from "./recent-markers.ts";
 
@@ -50,6 +51,7 @@ export async function withoutErasedTexts(
   const changed = new Map<Item, Item>();
   for (const [json, group] of Map.groupBy(items, placeOf)) {
     const place = JSON.parse(json) as Place;
+    const [, id, userId] = place;
     const messages = erasures.flatMap((each) => (mayRepeat(place, each) ? (each.message ?? []) : []));
     const found = new Set<string>();
     for (const { payload } of messages.length === 0 ? [] : group) {
@@ -57,8 +59,10 @@ export async function withoutErasedTexts(
       withTexts(decodeUtf8(payload), (text) => void found.add(textKeyOf(text)));
     }
     // Where no record names the chat, a neighbouring message must show that this is its history.
-    const repeated = messages.filter(({ beside }) => place[1] !== "" || beside.some((key) => found.has(key)));
+    const repeated = messages.filter(({ beside }) => id !== "" || beside.some((key) => found.has(key)));
     const erased = found.intersection(new Set(repeated.flatMap(({ texts }) => texts)));
+    // A user may have typed an id, by which a later erasure must still find the record.
+    for (const name of [nameIn(id), userId]) erased.delete(textKeyOf(name));
     const replace: Replace = (text) => (erased.has(textKeyOf(text)) ? placeholder : undefined);
     for (const item of erased.size === 0 ? [] : group)
       changed.set(item, { ...item, payload: encodeUtf8(withTexts(decodeUtf8(item.payload), replace)) });
