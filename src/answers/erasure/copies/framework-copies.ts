@@ -17,7 +17,7 @@ import { nameIn } from "../model/names.ts";
 import { contextsOf, type Part } from "../model/parts.ts";
 import { rangesOf } from "../model/ranges.ts";
 import type { ErasurePort } from "../model/port.ts";
-import { mayRead } from "../model/reads.ts";
+import { lookUpLanes, mayRead } from "../model/reads.ts";
 
 export type CopyPort = Pick<ErasurePort, "gaps" | "may" | "scan" | "sequencesOf">;
 
@@ -37,14 +37,16 @@ export async function copiesOf(
   const formats = source === undefined ? Object.values(frameworks) : [frameworkFormatOf(source)];
   const stored = formats.flatMap((format) => format?.copiesOf(id, nameIn(id)) ?? []);
   const memberIds = contextsOf(members);
-  const parts: Part[] = [];
-  for (const copies of [...stored, ...logsWithoutTrace(port, id, source, members)])
-    for (const part of await selectedParts(port, copies.role, await selectionOf(copies))) {
-      const { contextId, role, ranges } = part;
-      if (role !== "run") parts.push(part);
-      else if (ranges?.[0]?.from === 1n && !memberIds.has(contextId)) parts.push({ contextId, role });
-    }
-  return parts;
+  const found = await lookUpLanes.all(
+    [...stored, ...logsWithoutTrace(port, id, source, members)].map(
+      (copies) => async () => await selectedParts(port, copies.role, await selectionOf(copies)),
+    ),
+  );
+  return found.flat().flatMap((part): Part[] => {
+    const { contextId, role, ranges } = part;
+    if (role !== "run") return [part];
+    return ranges?.[0]?.from === 1n && !memberIds.has(contextId) ? [{ contextId, role }] : [];
+  });
 }
 
 async function selectionOf({ selection, digest }: Copies): Promise<EntrySelection> {

@@ -57,15 +57,17 @@ export async function findRelated(erasure: Erasure, chats: readonly Chat[]): Pro
   const sameIds = new SameIds(erasure, chats, search?.chatUsers ?? new ChatUsers(port));
 
   if (search) await nameUnlinkedTraces(erasure, chats, stays);
-  const [, items, records, forks, quoters] = await lookUpLanes.all([
+  const [, items, [records, evaluations], forks, quoters] = await lookUpLanes.all([
     () => nameRepetitions(erasure, plans, stays),
     async () => (search ? await planItems(search, plans, all) : []),
-    async () => (search ? await recordPartsOf(search) : []),
+    async () => {
+      const own = search ? await recordPartsOf(search) : [];
+      return [own, await planOutsideEvaluations(all, [...planned, ...own], stays)] as const;
+    },
     () => classifyForks(all, plans, user !== undefined),
     () => unlessFailed(port, port.quotersOf(erased)),
     async () => search && (await sameIds.noteLoneTraces()),
   ]);
-  const evaluations = await planOutsideEvaluations(all, [...planned, ...records], stays);
   await nameAdkUsers(port, plans, stays);
   for (const id of forks.all) await stays.add("copy", id, sharesMessages);
   const found = { parts: [...items, ...evaluations], forks: forks.known };
