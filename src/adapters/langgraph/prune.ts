@@ -102,7 +102,7 @@ async function addDependencies(outline: Outline, needed: NeededEntries, end: big
 async function recordSteps({ thread: { ledger, contextId }, entries }: Outline): Promise<boolean> {
   const fence = new Fence(ledger, contextId, entries.at(-1)?.sequence ?? 0n);
   const record = await ledger.stepRecord(contextId);
-  const steps = record.split("\n").length - 1;
+  const steps = record.trimEnd().split("\n").length - 1;
   const isShorter = entries.some(
     ({ kind, metadata }) => kind === "steps" && Number(metadata["steps"]) > steps,
   );

@@ -10,7 +10,7 @@ import {
   ReadConversationResponseSchema,
 } from "../../gen/converge/ledger/v1/conversations_pb.ts";
 import type { Conversation } from "../../readers/conversation.ts";
-import { stepLineOf } from "../../readers/formats/langgraph/step-record.ts";
+import { firstLineOf, stepLineOf } from "../../readers/formats/langgraph/step-record.ts";
 import type { LedgerPort } from "../../readers/ledger-port.ts";
 import { readLean } from "../../readers/shared-reading.ts";
 import { responseLength } from "../../readers/transcript.ts";
@@ -25,9 +25,9 @@ export async function stepRecordResponses(
 }
 
 function* responsesOf(conversation: Conversation | undefined): Generator<ReadConversationResponse, void> {
-  if (conversation?.source !== "langgraph") return;
+  if (conversation?.source !== "langgraph" || conversation.messages.length === 0) return;
   const user = conversation.users.length === 1 ? conversation.user : undefined;
-  let stepRecord = "";
+  let stepRecord = firstLineOf(conversation.members[0]?.updatedAtNs ?? 0n);
   for (const message of conversation.messages) {
     stepRecord += stepLineOf(message, user);
     if (stepRecord.length < responseLength) continue;

@@ -119,7 +119,9 @@ test("a record is not replaced by a shorter one", async () => {
   await newSaver().prune(["shorter"]);
   const before = await told("shorter");
   await turn("agent", "shorter", "2025-02");
-  await newSaver({ ...ledger, stepRecord: async () => '{"role":"user"}\n' }).prune(["shorter"]);
+  await newSaver({ ...ledger, stepRecord: async () => '{"asOfNs":"1"}\n{"role":"user"}\n' }).prune([
+    "shorter",
+  ]);
   expect(await tokensBy("langgraph/shorter", [{ during: "2025-01" }])).toEqual([140]);
   expect((await told("shorter")).contents.slice(0, 3)).toEqual([...before.contents]);
 });

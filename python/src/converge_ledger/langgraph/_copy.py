@@ -45,8 +45,10 @@ async def copy_thread(source: Thread, target: Thread, target_id: str, values: Ch
         if MOVED in metadata:
             # The copy is in no database.
             metadata[MOVED] = "copy"
-        is_record = entry.key == STEP_RECORD_KEY
-        batch.append(step_record_entry(serialized[1]) if is_record else entry_of(entry.key, serialized, metadata))
+        if entry.key == STEP_RECORD_KEY:
+            batch.append(step_record_entry(serialized[1], metadata))
+        else:
+            batch.append(entry_of(entry.key, serialized, metadata))
         size += len(serialized[1])
         if size >= _BATCH_BYTES_MAX:
             await target.ledger.put_batch(target.context, batch)

@@ -90,7 +90,7 @@ def entry_of(key: str, serialized: Serialized, metadata: Mapping[str, str] | Non
 
 def count_steps(record: bytes) -> int:
     """Of several records of a thread, the one with most steps has those of all others."""
-    return record.count(b"\n")
+    return record.rstrip().count(b"\n")
 
 
 def step_record_entry(record: bytes, metadata: Mapping[str, str] | None = None) -> NewEntry:

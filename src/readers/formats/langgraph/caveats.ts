@@ -97,7 +97,7 @@ export function* caveatsOf(
     yield caveats.pruned;
     // Without the writes between two states, equal words may be one message or two.
     const hasSubgraphs = events.some(({ step }) => step.namespace !== "");
-    if (!isRaw && hasSubgraphs && unrecorded.some(({ messageId }) => messageId === undefined))
+    if (!isRaw && hasSubgraphs && unrecorded.some(({ message }) => message.messageId === undefined))
       yield caveats.prunedWithoutIds;
   }
   if (events.some(({ step }) => skipsSteps(step)) && messages.some(delegates)) yield caveats.withoutSubagents;

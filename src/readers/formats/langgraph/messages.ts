@@ -43,11 +43,14 @@ export function messagesOf(replay: Replay, nodes: ReadonlySet<string>): FoundMes
       dropped: droppedOf(slot, replay),
       earlier: others?.map((wording) => storedWording(wording, speaker)),
     };
-    messages.push({ message, isSurvivor: isSurviving(first.event), isCurrent: current?.has(slot) === true });
-    for (const rewrite of rewritingCallsOf(slot))
-      messages.push({ message: rewrite, isSurvivor: false, isCurrent: false });
+    messages.push(foundIn(first, message, current?.has(slot)));
+    for (const rewrite of rewritingCallsOf(slot)) messages.push(rewrite);
   }
   return messages;
+}
+
+function foundIn({ event, source }: Wording, message: StoredMessage, isCurrent = false): FoundMessage {
+  return { message, storedAtNs: source.timeNs, isSurvivor: isSurviving(event), isCurrent };
 }
 
 /** A message whose step is erased is no younger than its entry, the start of its call, or the next message of its list. */
@@ -108,7 +111,7 @@ function droppedOf(slot: Slot, { current, lacksBeginning }: Replay): Message["dr
 }
 
 /** A later wording with other tokens is the answer of a further call, which sums must have. */
-function* rewritingCallsOf({ first, wordings }: Slot): Generator<StoredMessage> {
+function* rewritingCallsOf({ first, wordings }: Slot): Generator<FoundMessage> {
   if (wordings === undefined) return;
   const callOf = ({ responseId, tokens }: Message): string =>
     `${responseId} ${tokens?.input} ${tokens?.output}`;
@@ -116,10 +119,10 @@ function* rewritingCallsOf({ first, wordings }: Slot): Generator<StoredMessage> 
   for (const wording of wordings.values()) {
     if (wording.message.tokens === undefined || calls.has(callOf(wording.message))) continue;
     calls.add(callOf(wording.message));
-    yield {
+    yield foundIn(wording, {
       ...storedWording(wording, { role: "assistant", agent: "rewrite", isSideCall: true }),
       parts: [],
       originId: originOf(wording, 0),
-    };
+    });
   }
 }

@@ -5,18 +5,21 @@
  * @module
  */
 
-import type { Message, Source, StoredMessage } from "../../message.ts";
+import type { Message, Part, Source, StoredMessage } from "../../message.ts";
 import { asRejected } from "../parts.ts";
 import { withoutCall } from "./origins.ts";
-import { checksumOf, type RecordedStep } from "./step-record.ts";
+import { checksumOf, type RecordedStep, type RecordedSteps } from "./step-record.ts";
 
-export interface StepRecord {
-  readonly steps: readonly RecordedStep[];
+export interface StepRecord extends RecordedSteps {
   readonly source: Source;
+  /** True if the thread has been in another checkpointer since, so that its entries have lost their times. */
+  readonly isMoved: boolean;
 }
 
 export interface FoundMessage {
   readonly message: StoredMessage;
+  /** The time of the first entry that has it. */
+  readonly storedAtNs: bigint;
   /** True if the step that brought it is gone, so that a later state is the first to have it. */
   readonly isSurvivor: boolean;
   /** True if the last state has it. */
@@ -24,46 +27,47 @@ export interface FoundMessage {
 }
 
 export interface Joined {
-  readonly messages: StoredMessage[];
+  readonly messages: readonly StoredMessage[];
   /** The survivors that the record lacks. */
-  readonly unrecorded: readonly StoredMessage[];
+  readonly unrecorded: readonly FoundMessage[];
 }
 
 type Key = string | number | undefined;
 
 export function joinedWithRecord(found: readonly FoundMessage[], record: StepRecord | undefined): Joined {
-  const pairs = record === undefined ? new Map<RecordedStep, FoundMessage>() : pairsOf(found, record.steps);
+  const joined = (recorded: readonly StoredMessage[], others: readonly FoundMessage[]): Joined => ({
+    messages: [...recorded, ...others.map(({ message }) => message)],
+    unrecorded: others.filter(({ isSurvivor }) => isSurvivor),
+  });
+  if (record === undefined) return joined([], found);
+  const pairs = pairsOf(found, record);
   const paired = new Set(pairs.values());
   const isRepeat = repeatsOf(record);
-  const others = found.filter((each) => !paired.has(each) && !isRepeat(each));
-  const recorded =
-    record?.steps.map((step) => {
-      const kept = pairs.get(step);
-      return kept === undefined ? standIn(step.message, record.source) : withFacts(kept, step.message);
-    }) ?? [];
-  return {
-    messages: [...recorded, ...others.map(({ message }) => message)],
-    unrecorded: others.filter(({ isSurvivor }) => isSurvivor).map(({ message }) => message),
-  };
+  const recorded = record.steps.map((step) => {
+    const kept = pairs.get(step);
+    return kept === undefined ? standIn(step.message, record.source) : withFacts(kept, step.message);
+  });
+  return joined(
+    recorded,
+    found.filter((each) => !paired.has(each) && !isRepeat(each)),
+  );
 }
 
-function pairsOf(
-  found: readonly FoundMessage[],
-  steps: readonly RecordedStep[],
-): Map<RecordedStep, FoundMessage> {
+function pairsOf(found: readonly FoundMessage[], record: StepRecord): Map<RecordedStep, FoundMessage> {
   const pairs = new Map<RecordedStep, FoundMessage>();
   const open = new Set(found);
+  const isOld = (each: FoundMessage): boolean => each.isSurvivor || precedes(each, record);
 
   /** Pairs in order. Where steps are left over, the dropped ones and then the oldest ones are those that were erased. */
   function pairBy(ofStep: (step: RecordedStep) => Key, ofFound: (each: FoundMessage) => Key): void {
     const groups = Map.groupBy(
-      steps.filter((step) => !pairs.has(step)),
+      record.steps.filter((step) => !pairs.has(step)),
       ofStep,
     );
+    const rankOf = ({ message }: RecordedStep): number => Number(message.dropped === undefined);
     for (const [key, own] of Map.groupBy(open, ofFound)) {
       const equal = key === undefined ? [] : (groups.get(key) ?? []);
-      const isKept = ({ message }: RecordedStep): number => Number(message.dropped === undefined);
-      const chosen = new Set(equal.toSorted((a, b) => isKept(a) - isKept(b)).slice(-own.length));
+      const chosen = new Set(equal.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(-own.length));
       for (const [at, step] of equal.filter((each) => chosen.has(each)).entries()) {
         pairs.set(step, own[at] as FoundMessage);
         open.delete(own[at] as FoundMessage);
@@ -72,38 +76,49 @@ function pairsOf(
   }
 
   pairBy(
-    ({ message }) => withoutCall(message.originId),
-    ({ message, isSurvivor }) => (isSurvivor ? undefined : withoutCall(message.originId)),
-  );
-  pairBy(
     ({ message }) => message.messageId,
-    ({ message, isSurvivor }) => (isSurvivor ? message.messageId : undefined),
+    (each) => (isOld(each) ? each.message.messageId : undefined),
   );
-  // A later call may give its answer the id of an erased message.
+  // A later write may repeat an erased message, or give its id to the answer of another call.
+  const idWithCall = ({ message }: Pick<RecordedStep, "message">): Key =>
+    message.messageId && `${callOf(message)} ${message.messageId}`;
+  pairBy(idWithCall, idWithCall);
   pairBy(
-    ({ message }) => callOf(message),
-    ({ message }) => callOf(message),
+    ({ message, checksum }) => `${checksum} ${withoutCall(message.originId)}`,
+    ({ message, isSurvivor }) =>
+      isSurvivor ? undefined : `${checksumOf(message)} ${withoutCall(message.originId)}`,
   );
   pairBy(
     ({ checksum }) => checksum,
-    ({ message, isSurvivor }) =>
-      isSurvivor || message.originId === undefined ? checksumOf(message) : undefined,
+    (each) => (isOld(each) && each.message.parts.some(isContent) ? checksumOf(each.message) : undefined),
   );
   return pairs;
 }
 
-function callOf({ messageId, responseId, tokens }: Message): string | undefined {
-  return messageId && `${responseId} ${tokens?.input} ${tokens?.output} ${messageId}`;
+/** What a prune leaves of subgraphs may seem to have a message, a notice or a call once more. The record has counted it. */
+function repeatsOf(record: StepRecord): (found: FoundMessage) => boolean {
+  const ids = new Set(record.steps.map(({ message }) => message.messageId));
+  const calls = new Set(record.steps.map(({ message }) => callOf(message)));
+  const checksums = new Set(record.steps.map(({ checksum }) => checksum));
+  return (found) => {
+    const { message } = found;
+    if (!precedes(found, record)) return false;
+    if (message.messageId !== undefined) return ids.has(message.messageId);
+    return message.parts.some(isContent) ? checksums.has(checksumOf(message)) : calls.has(callOf(message));
+  };
 }
 
-/** Without ids, the states that subgraphs have left may seem to have a message several times. The record has counted it. */
-function repeatsOf(record: StepRecord | undefined): (found: FoundMessage) => boolean {
-  const checksums = new Set(record?.steps.map(({ checksum }) => checksum));
-  return ({ message, isSurvivor }) =>
-    isSurvivor &&
-    message.messageId === undefined &&
-    message.sequence < (record?.source.sequence ?? 0n) &&
-    checksums.has(checksumOf(message));
+/** Tells if a message was stored when the record was made. */
+function precedes({ message, storedAtNs }: FoundMessage, { asOfNs, isMoved }: StepRecord): boolean {
+  return (isMoved ? (message.timeNs ?? storedAtNs) : storedAtNs) <= asOfNs;
+}
+
+function callOf({ responseId, tokens }: Message): string {
+  return `${responseId} ${tokens?.input} ${tokens?.output}`;
+}
+
+function isContent({ kind }: Part): boolean {
+  return kind !== "notice";
 }
 
 function standIn(recorded: Message, { sequence, alsoIn }: Source): StoredMessage {

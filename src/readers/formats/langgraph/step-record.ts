@@ -19,6 +19,13 @@ export interface RecordedStep {
   readonly checksum: number | undefined;
 }
 
+export interface RecordedSteps {
+  /** The time of the last entry that they were read from. */
+  readonly asOfNs: bigint;
+  readonly steps: readonly RecordedStep[];
+}
+
+const nanoseconds = /^\d{1,19}$/;
 const prunedText = "erased by a prune";
 const prunedValue = jsonOf(prunedText);
 const stopped = stopNoticeOf("");
@@ -34,6 +41,10 @@ const finishes: readonly Finish[] = [
   "error",
   "other",
 ];
+
+export function firstLineOf(asOfNs: bigint): string {
+  return `${JSON.stringify({ asOfNs: String(asOfNs) })}\n`;
+}
 
 /** `user` is that of a thread in which no message names one. */
 export function stepLineOf(message: Message, user: string | undefined): string {
@@ -54,10 +65,11 @@ export function stepLineOf(message: Message, user: string | undefined): string {
 }
 
 /** Returns undefined if the payload is malformed. */
-export function parseStepRecord(payload: Uint8Array): RecordedStep[] | undefined {
-  const lines = utf8Of(payload)?.trimEnd().split("\n");
-  const steps = lines?.map((line) => recordedStepOf(asObject(parsed(line))));
-  return steps?.every((step) => step !== undefined) === true ? steps : undefined;
+export function parseStepRecord(payload: Uint8Array): RecordedSteps | undefined {
+  const [first = "", ...lines] = utf8Of(payload)?.trimEnd().split("\n") ?? [];
+  const asOfNs = timeIn(asObject(parsed(first))["asOfNs"]);
+  const steps = lines.map((line) => recordedStepOf(asObject(parsed(line))));
+  return asOfNs !== undefined && steps.every((step) => step !== undefined) ? { asOfNs, steps } : undefined;
 }
 
 /** Has 16 bits: with the order of the messages that is enough to find one again, and too little to restore its text. */
@@ -89,20 +101,22 @@ function outlineOf(parts: readonly Part[]): JsonObject[] {
 }
 
 function recordedStepOf(step: JsonObject): RecordedStep | undefined {
-  const [role, time] = [firstText(step["role"]), firstText(step["timeNs"]) ?? ""];
-  if (role === undefined || !/^\d{0,19}$/.test(time)) return undefined;
+  const role = firstText(step["role"]);
+  if (role === undefined) return undefined;
   const flag = (name: string): true | undefined => step[name] === true || undefined;
-  const labels = asList(step["labels"]).filter((label) => typeof label === "string");
+  const labels = asList(step["labels"]).filter(
+    (label): label is string => firstText(label)?.includes("=") === true,
+  );
   const message: Message = {
     role,
     parts: asList(step["parts"]).map((part) => standInOf(asObject(part))),
     messageId: firstText(step["messageId"]),
-    timeNs: time === "" ? undefined : BigInt(time),
+    timeNs: timeIn(step["timeNs"]),
     user: typeof step["user"] === "string" ? step["user"] : undefined,
     originId: firstText(step["originId"]),
     agent: firstText(step["agent"]),
     isSideCall: flag("isSideCall"),
-    labels: labels.length > 0 ? labels.filter((label) => label.includes("=")) : undefined,
+    labels: labels.length > 0 ? labels : undefined,
     dropped: (["removed", "branch"] as const).find((each) => each === step["dropped"]),
     isPassed: flag("isPassed"),
     durationMs: amountOf(step["durationMs"]),
@@ -167,6 +181,10 @@ function tokensOf(stored: JsonObject): Tokens {
 
 function countsIn<Name extends string>(stored: JsonObject, names: readonly Name[]): Record<Name, number> {
   return Object.fromEntries(names.map((name) => [name, amountOf(stored[name]) ?? 0])) as Record<Name, number>;
+}
+
+function timeIn(value: unknown): bigint | undefined {
+  return typeof value === "string" && nanoseconds.test(value) ? BigInt(value) : undefined;
 }
 
 function amountOf(value: unknown): number | undefined {

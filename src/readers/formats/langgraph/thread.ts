@@ -157,10 +157,10 @@ export class Thread {
   }
 
   addStepRecord(value: StoredValue): boolean {
-    const steps = parseStepRecord(value.payload);
-    if (steps === undefined) return false;
-    if (steps.length >= (this.stepRecord?.steps.length ?? 0))
-      this.stepRecord = { steps, source: sourceOf(value) };
+    const recorded = parseStepRecord(value.payload);
+    if (recorded === undefined) return false;
+    if (recorded.steps.length >= (this.stepRecord?.steps.length ?? 0))
+      this.stepRecord = { ...recorded, source: sourceOf(value), isMoved: "moved" in value.metadata };
     this.#ownBytes += value.payload.length;
     return true;
   }
