@@ -1,4 +1,5 @@
 import { parseUnrounded } from "../../client/long-numbers.js";
+import { isObject } from "../json.js";
 const kindPrefix = "__python__:";
 const pythonsOwn = /(?:^|[:,[])-?\d{16,}(?:$|[,\]}])|"__python__:/;
 export function needsPythonLoader(text) {
@@ -10,11 +11,13 @@ export async function loadPythonJson(serde, text) {
     const marked = JSON.stringify(parseUnrounded(text), function (name, value) {
         if (name.startsWith(kindPrefix) && JSON.stringify(value) === '{"lc":2,"type":"undefined"}')
             return undefined;
-        if (!(this[name] instanceof Number))
+        const parsed = this[name];
+        // Only a long number has a method in parsed JSON.
+        if (!isObject(parsed) || typeof parsed["toJSON"] !== "function")
             return value;
         const standIn = `${mark}:${numbers.size}`;
         // LangChain copies every object in a message without its methods, unless it has this mark.
-        numbers.set(standIn, Object.defineProperty(this[name], "lc_serializable", { value: true }));
+        numbers.set(standIn, Object.defineProperty(parsed, "lc_serializable", { value: true }));
         return standIn;
     });
     const loaded = await serde.loadsTyped("json", marked);

@@ -6,6 +6,7 @@
 
 import type { SerializerProtocol } from "@langchain/langgraph-checkpoint";
 import { parseUnrounded } from "../../client/long-numbers.ts";
+import { isObject } from "../json.ts";
 
 const kindPrefix = "__python__:";
 const pythonsOwn = /(?:^|[:,[])-?\d{16,}(?:$|[,\]}])|"__python__:/;
@@ -22,10 +23,12 @@ export async function loadPythonJson(serde: SerializerProtocol, text: string): P
   const marked = JSON.stringify(parseUnrounded(text), function (this: Record<string, unknown>, name, value) {
     if (name.startsWith(kindPrefix) && JSON.stringify(value) === '{"lc":2,"type":"undefined"}')
       return undefined;
-    if (!(this[name] instanceof Number)) return value as unknown;
+    const parsed = this[name];
+    // Only a long number has a method in parsed JSON.
+    if (!isObject(parsed) || typeof parsed["toJSON"] !== "function") return value as unknown;
     const standIn = `${mark}:${numbers.size}`;
     // LangChain copies every object in a message without its methods, unless it has this mark.
-    numbers.set(standIn, Object.defineProperty(this[name], "lc_serializable", { value: true }));
+    numbers.set(standIn, Object.defineProperty(parsed, "lc_serializable", { value: true }));
     return standIn;
   });
   const loaded: unknown = await serde.loadsTyped("json", marked);
