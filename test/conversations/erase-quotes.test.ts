@@ -1,6 +1,7 @@
 import { afterAll, expect, setDefaultTimeout, spyOn, test } from "bun:test";
 import { createLedgerClient } from "../../src/client/index.ts";
 import { Searcher } from "../../src/answers/search/searcher.ts";
+import { StoreIndex } from "../../src/indexes/search/index/store-index.ts";
 import { send } from "../console/recorded-traces.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
@@ -26,4 +27,18 @@ test("among many traces, the one that is quoted is found without a search", asyn
   const escaped = `{"role":"tool","content":"see ${traceContext("quoted 1")}\\u00401"}`;
   await client.append("chats/escaped", "message", escaped);
   expect((await plan()).out).toContain("stays: chats/escaped");
+});
+
+test("if the index cannot locate the quotes, the newest thousand mentions are read", async () => {
+  using _apart = spyOn(StoreIndex.prototype, "locateApart").mockResolvedValue(undefined);
+  using _together = spyOn(StoreIndex.prototype, "locate").mockResolvedValue(undefined);
+  await send(url, turnOf({ trace: "cited", conversation: "cited", word: "citedword" }));
+  await client.append("chats/citing", "note", "see otel/shop/cited@1");
+  const planCited = () => cli(url, ["erase", "--conversation", "otel/shop/cited", "--dry-run"]);
+  const few = await planCited();
+  expect(few.out).toContain("stays: chats/citing");
+  expect(few.err).not.toContain("incomplete");
+  const mentions = Array.from({ length: 500 }, () => ({ key: "note", payload: "opened otel/shop/cited" }));
+  for (const contextId of ["mentions/1", "mentions/2"]) await client.appendBatch(contextId, mentions);
+  expect((await planCited()).err).toContain("the search for quotes is incomplete");
 });

@@ -78,7 +78,8 @@ export async function quotersOf(newEntries: NewEntries, erased: ReadonlySet<stri
   for (const ids of batches) {
     if (ids.length > idsPerQuery) batches.push(ids.splice(idsPerQuery));
     const phrases = ids.map((id) => `${id}@`);
-    const reference = new RegExp(String.raw`(?<![\w/-])(?:${phrases.map(RegExp.escape).join("|")})\d`);
+    const anyId = phrases.map((phrase) => RegExp.escape(phrase)).join("|");
+    const reference = new RegExp(String.raw`(?<![\w/-])(?:${anyId})\d`);
     const found = await contextsWithPhrases(newEntries, {
       prefix: "",
       phrases,

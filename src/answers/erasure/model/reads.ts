@@ -29,7 +29,10 @@ export function mayErase(port: ErasurePort, contextId: string): boolean {
 
 /** Returns undefined after a failure, unless the erasure has been ended. */
 export function unlessFailed<Result>(port: ErasurePort, work: Promise<Result>): Promise<Result | undefined> {
-  return work.catch(() => void port.signal.throwIfAborted());
+  return work.catch(() => {
+    port.signal.throwIfAborted();
+    return undefined;
+  });
 }
 
 export function traceIn(port: ErasurePort, contextId: string): Promise<ReadTrace> {

@@ -5,7 +5,7 @@
  */
 
 import type { Row } from "../../../readers/rows/row.ts";
-import { LedgerError, quote } from "../../../core/errors.ts";
+import { type LedgerError, quote } from "../../../core/errors.ts";
 import { refused } from "../../../core/reasons.ts";
 import { tracePrefixOf } from "../../../core/trace-contexts.ts";
 import { noConversation } from "../../../readers/members.ts";
