@@ -6,7 +6,11 @@
 
 import { decodeUtf8 } from "../../../core/utf8.ts";
 import { stretchesOf } from "../../../readers/conversation-users.ts";
-import { attributeNamesOf, type ConversationPort } from "../../../readers/conversation.ts";
+import {
+  attributeNamesOf,
+  type ConversationPort,
+  type ConversationSource,
+} from "../../../readers/conversation.ts";
 import type { StoredValue } from "../../../readers/formats/format-reader.ts";
 import { contentsOfLog } from "../../../readers/formats/otel/log-contents.ts";
 import { type OwnDialect, ownDialectOf } from "../../../readers/formats/otel/own-dialect.ts";
@@ -15,12 +19,14 @@ import { spanKindOf } from "../../../readers/formats/otel/span-kind.ts";
 import { recordIn } from "../../../readers/formats/otel/telemetry-record.ts";
 import { parseJson } from "../../../readers/formats/values.ts";
 import type { Message } from "../../../readers/message.ts";
-import type { Plan } from "../model/chat.ts";
 import type { Part } from "../model/parts.ts";
 import { type Wording, wordingOf } from "./phrases.ts";
 import { type Turn, type TurnsByPart, visitRecords } from "./turns.ts";
 
-export type StoredChat = Pick<Plan, "source" | "parts">;
+export type StoredChat = {
+  readonly source?: ConversationSource | undefined;
+  readonly parts: readonly Part[];
+};
 
 export interface Texts {
   /** The user's messages that are new in the turn. */
