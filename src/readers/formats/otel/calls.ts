@@ -93,10 +93,10 @@ export function callsOf<Span extends SpanFacts>(
 function addFetches<Span extends SpanFacts>(calls: readonly Call<Span>[], spans: readonly Span[]): void {
   const fetches = spans.filter(({ isFetch, isError }) => isFetch && !isError).toSorted(byTime);
   if (fetches.length === 0) return;
-  const lastById = new Map(fetches.map((fetch) => [fetch.callId, fetch]));
+  const lastById = new Map(fetches.map((span) => [span.callId, span]));
   for (const call of calls) {
-    const fetch = lastById.get(idOf(call) ?? "");
-    if (fetch !== undefined) call.push(fetch);
+    const last = lastById.get(idOf(call) ?? "");
+    if (last !== undefined) call.push(last);
   }
 }
 
