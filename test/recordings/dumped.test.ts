@@ -39,7 +39,5 @@ test.each(files.map(sampleOf))("%s, after an erasure", async (id, sample) => {
   let dumped = "";
   for (const contextId of sample.keys()) dumped += await cli(source, ["dump", contextId]);
   await cli(target, ["import", "--keep-secrets"], dumped);
-  const [shown, copied] = [await ours.conversation(id), await copy.conversation(id)];
-  // That is the time of the erasure, which a dump lacks.
-  expect({ ...copied, updated: shown.updated }).toEqual(shown);
+  expect(await copy.conversation(id)).toEqual(await ours.conversation(id));
 });

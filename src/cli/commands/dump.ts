@@ -97,16 +97,25 @@ export async function printEntries(
     text = "";
     await (file ?? io.stdout).write(bytes);
   };
+  const { jsonLinesFormat } = await import("../../answers/scan/output/entry-format.ts");
+  const isCopy = format === jsonLinesFormat && options.isLatest !== true && !hasFilters(options);
+  const gaps = isCopy ? new (await import("../dumped-erasures.ts")).GapFinder(session) : undefined;
   for await (const scanned of read({ ...selection, signal })) {
     const { entry } = scanned;
     if (!keepParts && entry.metadata[typeName] === partListType) await tellUnjoined(session, scanned);
-    text += format.line({
+    const gap = gaps?.gapBefore(scanned.contextId, Number(entry.sequence));
+    const erasures = gap === undefined ? undefined : await gaps?.erasuresAfter(scanned.contextId, gap);
+    const line = format.line({
       ...scanned,
       entry: storedFields(entry),
       contentHash: entry.contentHash,
       hasPayload: options.payloads,
       isLatest: options.isLatest,
     });
+    text +=
+      erasures === undefined
+        ? line
+        : `${line.slice(0, -"}\n".length)},"erasures":${withoutControls(erasures)}}\n`;
     entries += 1;
     if (text.length >= writeLength) await flush();
   }
@@ -117,6 +126,10 @@ export async function printEntries(
   await io.stdout.write(
     `${session.json ? JSON.stringify({ file: output, entries }) : `wrote ${countText(entries)} to ${output}`}\n`,
   );
+}
+
+function hasFilters({ text, key, by, where, label, since, until, during }: DumpOptions): boolean {
+  return [text, key, by, where, label, since, until, during].flat().some((filter) => filter !== undefined);
 }
 
 async function formatOf({ format, columns = [], delimiter, output = "" }: DumpOptions): Promise<EntryFormat> {

@@ -41,7 +41,7 @@ const assignedFields = [
   "hash",
   "duplicate",
 ];
-const knownFields = new Set([...entryFields, ...assignedFields, "erased"]);
+const knownFields = new Set([...entryFields, ...assignedFields, "erased", "erasures"]);
 
 /**
  * Returns the entry that a line of `append --json-lines` describes. Throws an Error that says what is
@@ -66,6 +66,7 @@ export function parseEntryLine(line: string, defaultKey: string | undefined): En
   }
   if (fields.has("erased")) throw unknownField("erased");
   const isCopy = isFromLedger(fields);
+  if (!isCopy && fields.has("erasures")) throw unknownField("erasures");
   if (!isCopy) keepAssignedFields(fields, metadata);
   // `get --json` has no field `causes`, so in its lines that field is the caller's.
   const hasListedCauses = isCopy && fields.has("hash") && fields.has("causes");

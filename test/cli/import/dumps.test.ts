@@ -5,6 +5,7 @@ import { limits } from "../../../src/core/limits.ts";
 import { type InProcessServer, startInProcessServer } from "../../support/in-process-server.ts";
 import { memoryIo } from "../../support/memory-io.ts";
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";
+import { until } from "../../support/until.ts";
 import { clientTools } from "../client-tools.ts";
 
 setDefaultTimeout(60_000);
@@ -68,7 +69,7 @@ async function expectRefusal(lines: string, cause: string, ...flags: string[]): 
 
 const withoutHashes = (lines: string): string => lines.replaceAll(/"hash":"\w+",/g, "");
 /** As version 0.7.0 wrote them. */
-const inMilliseconds = (lines: string): string => lines.replaceAll(/"appendedAtNs":"\d+",/g, "");
+const asOf070 = (lines: string): string => lines.replaceAll(/"appendedAtNs":"\d+",|,"erasures":\[.*\]/g, "");
 
 async function add(name: string, ...texts: string[]): Promise<void> {
   for (const text of texts) await source.client.append(own + name, "note", text);
@@ -82,7 +83,7 @@ async function why(side: Side, entry: string): Promise<string[]> {
 
 describe.each([
   ["a dump", (lines: string): string => lines],
-  ["a dump of 0.7.0", inMilliseconds],
+  ["a dump of 0.7.0", asOf070],
 ])("%s", (_, written) => {
   test.each([1, 2])("gives the same entries after random appends and erasures, seed %d", async (seed) => {
     const random = new SeededRandom(seed);
@@ -126,6 +127,26 @@ describe.each([
   });
 });
 
+test("the copy is erased in the places of the source, and for its reasons", async () => {
+  await add("a", "one", "two", "three");
+  await source.client.erase(`${own}a`, 2, { reason: "a typo" });
+  await source.client.erase(`${own}a`, "all", { reason: "on request" });
+  await add("a", "six", "seven", "eight");
+  await source.client.erase(`${own}a`, { from: 7, to: 8 }, { reason: "twice" });
+  await imported(await dump(source));
+  await until(
+    "the whole erasure",
+    async () => (await target.client.describe(`${own}a`)).wholeErasureSequence !== undefined,
+  );
+  const [ours, copy] = await Promise.all(
+    [source, target].map(async ({ client }) => [
+      (await client.describe(`${own}a`)).wholeErasureSequence,
+      (await client.last(`${own}a`)).map((entry) => [entry.key, entry.text(), entry.toJSON().erased]),
+    ]),
+  );
+  expect(copy).toEqual(ours);
+});
+
 test("an import that stopped between an effect and its cause is continued", async () => {
   await add("facts", "late");
   await source.client.append(`${own}acts`, "k", "paid", { causes: [`${own}facts@1`] });
@@ -153,7 +174,7 @@ test("the lines of get --json are a dump too", async () => {
   await source.client.append(`${own}a`, "k", "three", { causes: [`${own}a@2`] });
   await source.client.erase(`${own}a`, { from: 1n, to: 1n });
   await imported((await cli(source, ["get", `${own}a`, "--json"])).out, "--context", `${own}a`);
-  expect(withoutHashes(await dump(target))).toBe(withoutHashes(await dump(source)));
+  expect(withoutHashes(asOf070(await dump(target)))).toBe(withoutHashes(asOf070(await dump(source))));
   expect(await why(target, "a@3")).toEqual(await why(source, "a@3"));
 });
 
@@ -255,6 +276,7 @@ describe("nothing is stored", () => {
     ['"sequence":2', '"sequence":1', "two different entries"],
     ['"sequence":2', '"sequence":9007199254740991', "lacks more than 10000000"],
     ['"lamport":2', '"lamport":-2', 'line 3: "lamport" is "-2"'],
+    ['"lamport":2', '"lamport":2,"erasures":[{"sequence":3}]', 'line 3: erasure 1 of "erasures"'],
     [/\n$/, '\n{"key":"k","contextId":"c"}', "line 4: the line is no entry of a dump"],
   ])("if %s is changed to %s", async (from, to, cause) => {
     await expectRefusal((await dump(source)).replace(from, to), cause);

@@ -1,4 +1,5 @@
 import { quote } from "../../../core/errors.ts";
+import type { DumpedErasure } from "../../dumped-erasures.ts";
 import { CollisionError } from "../check/target-check.ts";
 
 /** What an import knows of one context of a dump. */
@@ -16,6 +17,8 @@ export interface ContextCopy {
   /** The ledger has the context up to this sequence. */
   storedThrough: number;
   isLangGraphThread: boolean;
+  /** Those that the dump tells of. */
+  erasures?: readonly DumpedErasure[];
   /** The sequences of the parts into which the import has split large values. */
   ownParts?: Set<number>;
 }

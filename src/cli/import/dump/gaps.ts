@@ -1,6 +1,7 @@
 /**
- * Fills the sequences that a dump lacks, so that every entry keeps its own. They were erased entries and the records of their erasure,
- * or entries that the dump did not select. A dump does not say which, so the copy has erased entries there, and each run of them has its
+ * Fills the sequences that a dump lacks, so that every entry keeps its own. They get the erasures that the dump tells of.
+ *
+ * A dump of 0.7.0, or of a selection, does not say what a sequence had. The copy has erased entries there, and each run of them has its
  * record in the next free sequence. A record follows the last entry only if there is no other room, because a later dump may need that
  * sequence.
  *
@@ -8,20 +9,18 @@
  */
 
 import { decodeEntry } from "../../../core/entry-wire.ts";
-import { contentHash, type Entry } from "../../../core/entry.ts";
-import { type Erasure, erasureRecord, tombstoneAt } from "../../../core/erasure.ts";
+import { contentHash } from "../../../core/entry.ts";
+import { type Erasure, erasureRecord } from "../../../core/erasure.ts";
 import type { Hasher } from "../../../core/hasher.ts";
 import { gapReason, pruneReason } from "../../../core/tidying.ts";
-import { encodeUtf8 } from "../../../core/utf8.ts";
 import { appendRemedy, type ContextCopy, refusal } from "./context-copy.ts";
 import type { CopyTable } from "./copy-table.ts";
-import { digestOf } from "./dumped-entry.ts";
+import { putErased, recordId, type Stamp } from "./erased-rows.ts";
+import { ToldErasures } from "./told-erasures.ts";
 
 /** The `by` of the erasures in gaps. */
 export const gapAuthor = "import";
 const missingMax = 10_000_000;
-
-type Stamp = Pick<Entry, "sequence" | "appendedAtNs" | "lamport">;
 
 /** Consecutive sequences that become erased entries. */
 interface Run {
@@ -29,18 +28,20 @@ interface Run {
   last: Stamp;
 }
 
-/** Completes the entries after those that the ledger has, and returns how many sequences it has filled. Their hashes are set. */
+/** Completes the entries after those that the ledger has, and returns how many sequences the dump does not explain. Their hashes are set. */
 export function fillGaps(table: CopyTable, copy: ContextCopy, hasher: Hasher): number {
   const { contextId, sourceId, storedThrough } = copy;
-  const last = Math.max(copy.last, table.lastNamed(sourceId));
-  if (last <= storedThrough) return 0;
+  const named = Math.max(copy.last, table.lastNamed(sourceId));
+  if (named <= storedThrough) return 0;
+  const told = new ToldErasures(table, copy, hasher);
+  const last = Math.max(named, told.last);
   if (last - storedThrough - (copy.entries - copy.present) > missingMax)
     throw refusal(
       contextId,
       `lacks more than ${missingMax} of its entries in the dump`,
       `copy it with "snapshot" and "load"; or, ${appendRemedy}`,
     );
-  const filler = new Filler(table, copy, hasher, lastFreeSequence(table, copy, last));
+  const filler = new Filler(table, copy, hasher, lastFreeSequence(table, copy, told, last));
   let previous: Stamp = table.entry(contextId, storedThrough) ?? {
     sequence: 0,
     appendedAtNs: 0n,
@@ -55,8 +56,9 @@ export function fillGaps(table: CopyTable, copy: ContextCopy, hasher: Hasher): n
       lamport: maxOf(dumped.lamport, earliest.lamport),
     };
     for (let free = previous.sequence + 1; free < entry.sequence; free += 1)
-      filler.fill(shifted(entry, free));
-    table.put(contextId, entry, contentHash(contextId, entry, hasher));
+      if (!told.fill(shifted(entry, free))) filler.fill(shifted(entry, free));
+    const complete = { ...entry, ...told.recordAt(entry.sequence) };
+    table.put(contextId, complete, contentHash(contextId, complete, hasher));
     previous = entry;
   }
   for (let free = previous.sequence + 1; free <= last || filler.lacksRecords; free += 1)
@@ -64,6 +66,7 @@ export function fillGaps(table: CopyTable, copy: ContextCopy, hasher: Hasher): n
   return filler.filled;
 }
 
+/** Fills the sequences that the dump does not explain. */
 class Filler {
   filled = 0;
   readonly #table: CopyTable;
@@ -111,15 +114,13 @@ class Filler {
       // After any other erasure, a saver takes the history of a channel for damaged.
       reason: isLangGraphThread ? pruneReason : gapReason,
     };
-    const record = { ...stamp, ...erasureRecord(erasure), id: digestOf(`${gapReason} ${stamp.sequence}`) };
+    const record = { ...stamp, ...erasureRecord(erasure), id: recordId(stamp.sequence) };
     this.#table.put(contextId, record, contentHash(contextId, record, this.#hasher));
     if (run === this.#recorded) return;
     this.#recorded = this.#open.shift();
     const recorded = { ...erasure, sequence: stamp.sequence };
-    for (let sequence = run.from; sequence <= run.last.sequence; sequence += 1) {
-      const hash = this.#hasher.sha256(encodeUtf8(`${gapReason} ${contextId}@${sequence}`));
-      this.#table.putRow(contextId, tombstoneAt(shifted(run.last, sequence), hash, recorded, this.#hasher));
-    }
+    for (let sequence = run.from; sequence <= run.last.sequence; sequence += 1)
+      putErased(this.#table, contextId, shifted(run.last, sequence), recorded, this.#hasher);
   }
 }
 
@@ -127,10 +128,16 @@ class Filler {
 function lastFreeSequence(
   table: CopyTable,
   { contextId, sourceId, storedThrough }: ContextCopy,
+  told: ToldErasures,
   last: number,
 ): number {
   for (let sequence = last; sequence > storedThrough; sequence -= 1)
-    if (table.row(contextId, sequence) === undefined && !table.isNamed(sourceId, sequence)) return sequence;
+    if (
+      told.of(sequence) === undefined &&
+      table.row(contextId, sequence) === undefined &&
+      !table.isNamed(sourceId, sequence)
+    )
+      return sequence;
   return 0;
 }
 

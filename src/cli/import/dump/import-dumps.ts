@@ -11,6 +11,7 @@ import { loadHasher } from "../../../hash/load-hasher.ts";
 import type { Draft } from "../../../readers/formats/import-shape.ts";
 import { frameworkOf } from "../../../readers/formats/recognise.ts";
 import { inLanes } from "../../../system/in-lanes.ts";
+import { erasuresOfJson } from "../../dumped-erasures.ts";
 import { CollisionError } from "../check/target-check.ts";
 import type { ImportedEntry } from "../entry-maker.ts";
 import { explainReadFault, type ImportRun, readEntries, tell, withRecognized } from "../import-source.ts";
@@ -115,6 +116,8 @@ class DumpImporter {
     const entry = reader.read(draft.fields, { ...sent, metadata });
     const copy = this.#copyOf(imported.contextId, draft.context ?? imported.contextId);
     const { contextId } = copy;
+    const erasures = draft.fields.members.get("erasures");
+    if (erasures !== undefined) copy.erasures = erasuresOfJson(erasures);
     const earlier = entry.sequence > copy.last ? undefined : this.#table.entry(contextId, entry.sequence);
     if (earlier?.id === entry.id) return;
     if (earlier !== undefined)
