@@ -56,7 +56,9 @@ export async function withoutErasedTexts(
     const found = new Set<string>();
     for (const { payload } of messages.length === 0 ? [] : group) {
       await nextTurn();
-      withTexts(decodeUtf8(payload), (text) => void found.add(textKeyOf(text)));
+      withTexts(decodeUtf8(payload), (text): undefined => {
+        found.add(textKeyOf(text));
+      });
     }
     // Where no record names the chat, a neighbouring message must show that this is its history.
     const repeated = messages.filter(({ beside }) => id !== "" || beside.some((key) => found.has(key)));

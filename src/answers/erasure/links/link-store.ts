@@ -6,6 +6,7 @@
  * @module
  */
 
+import type { Entry } from "../../../core/entry.ts";
 import { halvesContextId as contextId } from "../../../core/own-contexts.ts";
 import { decodeUtf8, encodeUtf8 } from "../../../core/utf8.ts";
 import { chatNameOf } from "../../../readers/twins/chat-name.ts";
@@ -58,7 +59,11 @@ export class LinkStore {
   }
 
   async unconfirmedOf(subject: string): Promise<{ record: UnconfirmedRecord; sequence: number }[]> {
-    return await this.#read(await this.#keysOf("unconfirmed", subject));
+    const entries = await this.#read(await this.#keysOf("unconfirmed", subject));
+    return entries.map(({ payload, sequence }) => ({
+      record: recordIn(payload) as UnconfirmedRecord,
+      sequence,
+    }));
   }
 
   async eraseUnconfirmed(sequences: readonly bigint[], signal: AbortSignal): Promise<void> {
@@ -87,8 +92,8 @@ export class LinkStore {
   }
 
   async #linksWith(keys: readonly string[]): Promise<StoredLink[]> {
-    return await Array.fromAsync(await this.#read<StoredForm>(keys), async ({ record, key, sequence }) => {
-      const { halves: conversations, ...rest } = record;
+    return await Array.fromAsync(await this.#read(keys), async ({ payload, key, sequence }) => {
+      const { halves: conversations, ...rest } = recordIn(payload) as StoredForm;
       const link = { ...rest, conversations };
       const opened = await withUsers(link, async (user) => (await this.#seal.open(user)) ?? user);
       return { ...opened, sequence: sequence - keysOf(link).indexOf(key) };
@@ -96,18 +101,13 @@ export class LinkStore {
   }
 
   /** Returns the oldest first. */
-  async #read<Value>(keys: readonly string[]): Promise<{ record: Value; key: string; sequence: number }[]> {
+  async #read(keys: readonly string[]): Promise<Entry[]> {
     const pages = await new OwnContextReader(this.#ledger, contextId).readNew((since) =>
       Promise.all(keys.map((key) => Array.fromAsync(since(key)))),
     );
     return pages
       .flat()
       .flatMap(({ entries }) => entries)
-      .map(({ key, payload, sequence }) => ({
-        record: JSON.parse(decodeUtf8(payload)) as Value,
-        key,
-        sequence,
-      }))
       .sort((a, b) => a.sequence - b.sequence);
   }
 }
@@ -131,6 +131,10 @@ async function withUsers(link: ChatLink, change: (user: string) => Promise<strin
     users: await Array.fromAsync(each.users, change),
   }));
   return { ...link, conversations };
+}
+
+function recordIn(payload: Uint8Array): unknown {
+  return JSON.parse(decodeUtf8(payload));
 }
 
 function keysOf(link: ChatLink): string[] {
