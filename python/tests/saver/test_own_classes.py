@@ -1,6 +1,7 @@
 """Objects whose classes have code of their own, under default settings."""
 
 import dataclasses
+import os
 import sys
 import threading
 from collections import Counter, OrderedDict, defaultdict
@@ -88,6 +89,53 @@ def test_a_secret_that_is_no_field_is_not_stored() -> None:
     with client.lock:
         assert b"hunter2" not in LedgerSerializer().dumps_typed(client)[1]
         assert read_back(client)._key == client._key
+
+
+def test_a_key_from_the_environment_is_not_stored_and_follows_its_rotation(monkeypatch: pytest.MonkeyPatch) -> None:
+    class Search(BaseModel):
+        _key: str = PrivateAttr(default_factory=lambda: os.environ["SEARCH_KEY"])
+        _query: str = ""
+
+        @cached_property
+        def token(self) -> str:
+            return f"token of {self._key}"
+
+    @dataclasses.dataclass
+    class Tool:
+        search: Search
+
+        def __post_init__(self) -> None:
+            self.headers = {"Authorization": os.environ["SEARCH_KEY"]}
+
+    monkeypatch.setenv("SEARCH_KEY", "hunter2")
+    tool, serializer = Tool(Search()), LedgerSerializer()
+    tool.search._query = "tea"
+    assert tool.search.token
+    stored = serializer.dumps_typed(tool)
+    assert b"hunter2" not in stored[1]
+    assert serializer.dumps_typed(tool) == stored
+    monkeypatch.setenv("SEARCH_KEY", "new")
+    read = serializer.loads_typed(stored)
+    assert (read.headers, read.search.token, read.search._query) == ({"Authorization": "new"}, "token of new", "tea")
+
+
+def test_a_client_that_is_made_on_first_use_is_none_again() -> None:
+    class Model(BaseModel):
+        _client: Any = None
+
+    @dataclasses.dataclass
+    class Declared:
+        _client = None
+
+    @dataclasses.dataclass
+    class Initialized:
+        def __post_init__(self) -> None:
+            self._client = None
+
+    values: list[Any] = [Model(), Declared(), Initialized()]
+    for each in values:
+        each._client = threading.Lock()
+    assert [each._client for each in read_back(values)] == [None] * 3
 
 
 def test_a_model_is_stored_as_it_dumps_itself_if_its_fields_cannot_be() -> None:

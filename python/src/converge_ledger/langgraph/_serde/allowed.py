@@ -63,6 +63,8 @@ class AllowedTypes:
         self._unlisted = ClassLookup(may_import=not self._is_strict)
         self.filled_gaps: set[str] = set()
         """What a writer has left out, and has seen a constructor rebuild."""
+        self.rebuilt_attributes: dict[tuple[type, bytes], list[str]] = {}
+        """By the class and digest of an object, the attributes that its constructor has made again."""
         seen: set[type] = set()
         for each in self.given:
             if not isinstance(each, type):

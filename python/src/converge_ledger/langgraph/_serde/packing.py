@@ -4,9 +4,11 @@ flatten nested models, and lose attributes and the classes of containers. See do
 """
 
 import datetime
+import hashlib
 import re
 import zoneinfo
 from collections import Counter, defaultdict, deque
+from contextlib import suppress
 from enum import Enum
 from functools import cached_property
 from inspect import getattr_static
@@ -39,6 +41,7 @@ from .packed import (
 
 _DATETIME_FIELDS = ("year", "month", "day", "hour", "minute", "second", "microsecond", "tzinfo", "fold")
 _PACK_OPTIONS = ormsgpack.OPT_NON_STR_KEYS | ormsgpack.OPT_REPLACE_SURROGATES
+_REMEMBERED_OBJECTS_MAX = 16_384
 _LANGGRAPH = JsonPlusSerializer()
 _REMEDY = "store plain data in its place, or let the constructor of its class or a cached_property make it"
 
@@ -54,7 +57,8 @@ def pack(value: Any, allowed: AllowedTypes) -> bytes:
             again.pack(unpack(data, allowed))
         except Exception as cause:
             raise TypeError(f"{min(untried)} cannot be stored or rebuilt ({cause}): {_REMEDY}") from cause
-        if lost := packer.gaps - again.gaps:
+        # A client that is made on first use is None until then.
+        if lost := [gap for gap in packer.gaps - again.gaps if gap.partition(",")[0] not in again.unset]:
             raise TypeError(f"{min(lost)} cannot be stored, and no constructor rebuilds it: {_REMEDY}")
         allowed.filled_gaps |= untried
     return data
@@ -70,6 +74,8 @@ class _Packer:
         self._place = "a value"
         self.gaps = Counter[str]()
         """Describes what is not stored, and so must come from a constructor."""
+        self.unset: set[str] = set()
+        """The attributes that are None, each after the name of its class."""
 
     def pack(self, value: Any) -> bytes:
         return ormsgpack.packb(self._packable(value), option=_PACK_OPTIONS)
@@ -146,20 +152,49 @@ class _Packer:
                     raise
                 packable |= self._dumped(value, name, error)
                 rebuilt += packable.keys() & {name}
-        attributes = {}
+        attributes: dict[str, bytes] = {}
+        may_be_secret: list[str] = []
         for name, item in attributes_of(value, fields).items():
+            declared = getattr_static(cls, name, ...)
+            if isinstance(declared, cached_property):
+                continue
+            if item is None:
+                self.unset.add(f"{cls.__name__}.{name}")
             try:
                 attributes[name] = self._attribute_packer().pack(item)
+                may_be_secret += [name] * (item is not None and not isinstance(item, (int, float)))
             except TypeError, ValueError, RecursionError:
-                if not isinstance(getattr_static(cls, name, None), cached_property):
+                if declared is not None or self._is_attribute:
                     self._note_gap(f"{cls.__name__}.{name}, a {type(item).__name__},")
-                    rebuilt.append(name)
+                rebuilt.append(name)
         if code != PYDANTIC and not is_restorable(cls):
             self._note_gap(f"a {cls.__name__}")
+        content = [packable, *([sorted(value.model_fields_set)] if code == PYDANTIC else [])]
+        if may_be_secret and not self._is_attribute and self._allowed.runs_code(cls):
+            bare = self._extension(code, cls, *content, {"rebuilt": rebuilt})
+            for name in self._made_by_constructor(cls, bare, {name: attributes[name] for name in may_be_secret}):
+                del attributes[name]
+                rebuilt.append(name)
         notes = {name: each for name, each in (("attributes", attributes), ("rebuilt", rebuilt)) if each}
-        return self._extension(
-            code, cls, packable, *[sorted(value.model_fields_set)] if code == PYDANTIC else [], notes
-        )
+        return self._extension(code, cls, *content, notes)
+
+    def _made_by_constructor(self, cls: type, bare: ormsgpack.Ext, attributes: dict[str, bytes]) -> list[str]:
+        """Such an attribute may be a key from the environment. If stored, it would leak, and outlive its rotation."""
+        known = self._allowed.rebuilt_attributes
+        key = cls, hashlib.sha256(ormsgpack.packb([bare, attributes])).digest()
+        if (names := known.get(key)) is not None:
+            return names
+        names, made = [], {}
+        with suppress(Exception):
+            made = attributes_of(unpack(ormsgpack.packb(bare), self._allowed))
+        for name, data in attributes.items():
+            with suppress(KeyError, TypeError, ValueError, RecursionError):
+                if self._attribute_packer().pack(made[name]) == data:
+                    names.append(name)
+        if len(known) >= _REMEMBERED_OBJECTS_MAX:
+            known.clear()
+        known[key] = names
+        return names
 
     def _attribute_packer(self) -> _Packer:
         return self if self._is_attribute else _Packer(self._allowed, self._visited.copy())
