@@ -139,3 +139,43 @@ test.each<[object]>([
 ])("the members of the usage %j are read by their words", (counts) => {
   expect(tokensOf(counts)).toEqual({ input: 10_000, output: 100, cached: 8000, reasoning: 40 });
 });
+
+test.each<[string, object, object]>([
+  [
+    "a cache that only the provider's own usage has",
+    {
+      inputTokens: 205,
+      inputTokenDetails: { noCacheTokens: 205 },
+      outputTokens: 22,
+      raw: { cached_tokens: 192 },
+    },
+    { input: 205, output: 22, cached: 192 },
+  ],
+  [
+    "the provider's own usage before the framework's",
+    { raw: { candidatesTokenCount: 20 }, inputTokens: { total: 100 }, outputTokens: { total: 320 } },
+    { input: 100, output: 320 },
+  ],
+  [
+    "OpenAI's writes to the cache",
+    { input_tokens: 1000, output_tokens: 20, cached_input_tokens: 0, cache_write_input_tokens: 900 },
+    { input: 1000, output: 20, cacheWritten: 900 },
+  ],
+  [
+    "as many cached as reasoning tokens",
+    { inputTokens: 100, outputTokens: 20, totalTokens: 184, reasoningTokens: 64, cachedInputTokens: 64 },
+    { input: 100, output: 84, cached: 64, reasoning: 64 },
+  ],
+  [
+    "Cohere's billed units",
+    { billedUnits: { inputTokens: 5, outputTokens: 20 }, tokens: { inputTokens: 205, outputTokens: 22 } },
+    { input: 205, output: 22 },
+  ],
+  [
+    "numbers of images",
+    { input_tokens: 9, output_tokens: 100, generated_images: 1, prompt_tokens_details: { image_count: 2 } },
+    { input: 9, output: 100 },
+  ],
+])("a usage with %s has its true counts", (_, counts, tokens) => {
+  expect<unknown>(tokensOf(counts)).toEqual(tokens);
+});

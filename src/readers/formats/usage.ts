@@ -27,8 +27,8 @@ type RareCounts = {
 /** What only a provider's convention tells. A name in brackets stands for the item of a list that has this modality or lifetime. */
 const conventions: ReadonlyMap<string, Kind> = new Map([
   // Cohere also has billed units under these names.
-  ["tokens.input_tokens", "input"],
-  ["tokens.output_tokens", "output"],
+  ...pathsOf("input", "tokens.input_tokens tokens.inputTokens"),
+  ...pathsOf("output", "tokens.output_tokens tokens.outputTokens"),
   ["cacheDetails.[1h]", "writtenForAnHour"],
   ...pathsOf("documentInput", "input_document_tokens prompt_tokens_details.document_tokens"),
   ...pathsOf("documentInput", "input_token_details.document_tokens input_tokens_details.document_tokens"),
@@ -58,11 +58,12 @@ const kindsApart: Readonly<Partial<Record<Count, Kind>>> = {
   reasoning: "reasoningApart",
 };
 const depthMax = 3;
+const numberOfImages = /image(?:s|_?count)$/i;
 const decimalText = /^ *\d+(?:\.\d+)? *$/;
 
 /** A provider's own name further inside is a framework's copy, whose input and output include that part. */
 const kindAt = cachedByName((path): Kind | undefined => {
-  const count = path.includes("[") ? undefined : countNamed(`usage.${path}`);
+  const count = path.includes("[") || numberOfImages.test(path) ? undefined : countNamed(`usage.${path}`);
   if (count === undefined || path.includes(".")) return count;
   if (count === "input" && isNamedWhole(path)) return "wholeInput";
   return (isNamedApart(path) && kindsApart[count]) || count;
@@ -83,8 +84,9 @@ export function tokensOf(usage: unknown): Tokens | undefined {
   const includesCache =
     cacheApart === 0 || (input >= cacheApart && (wholeInput !== undefined || total === input + output));
   const cache = cached + cacheWritten;
+  const hasOnlyUncached = uncached !== undefined && (wholeInput ?? counts.input) === undefined;
   if (!includesCache) input += cacheApart;
-  else if (cache > 0 && (cache > input || input === uncached || total === input + output + cache))
+  else if (cache > input || hasOnlyUncached || (total === input + output + cache && cache !== reasoning))
     input += cache;
   if (total === input + output + reasoning) output += reasoning;
   if (input + output === 0) return undefined;
@@ -153,7 +155,7 @@ function pathsOf(kind: Kind, paths: string): [string, Kind][] {
   return paths.split(/\s+/).map((path) => [path, kind]);
 }
 
-/** Of two names for one count, the outer one wins. */
+/** Of two names for one count, the outer one wins, and a framework's own wins over the provider's in `raw`. */
 function countsIn(usage: unknown): Counts {
   const counts: Counts = {};
   const add = (path: string, value: unknown): void => {
@@ -164,7 +166,13 @@ function countsIn(usage: unknown): Counts {
     const kind = known ?? kindAt(path);
     if (kind !== undefined && (known !== undefined || counts[kind] === undefined)) counts[kind] = count;
   };
-  const holders = [{ members: asObject(usage), path: "", depth: 1 }];
+  const { raw, ...own }: Record<string, unknown> = asObject(usage);
+  // Beside OpenAI's `cached_input_tokens`, Bedrock's name for the writes is a part of the input.
+  if ("cached_input_tokens" in own) {
+    add("cache_write_tokens", own["cache_write_input_tokens"]);
+    delete own["cache_write_input_tokens"];
+  }
+  const holders = [{ members: asObject({ ...own, raw }), path: "", depth: 1 }];
   for (const { members, path, depth } of holders)
     for (const name in members) {
       const value = members[name];
