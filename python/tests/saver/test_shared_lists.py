@@ -207,7 +207,7 @@ def test_a_graph_with_a_delta_channel_has_no_shared_values(new: NewSaver, ledger
 
 
 def test_a_wrong_switch_is_refused(ledger: Ledger) -> None:
-    with pytest.raises(TypeError, match="share_lists is 'off'"):
+    with pytest.raises(TypeError, match="share_lists is of type str"):
         LedgerSaver(ledger, share_lists="off")
 
 

@@ -85,7 +85,7 @@ class Transport:
         body = encode_request(method, request)
         return await self.retried(lambda patience: self.attempt(method, body, patience))
 
-    def retried(self, attempt: Callable[[Patience], Awaitable[Message]]) -> Awaitable[Message]:
+    def retried[T](self, attempt: Callable[[Patience], Awaitable[T]]) -> Awaitable[T]:
         return self.policy.run(attempt, len(self.settings.servers))
 
     async def attempt(self, method: str, body: bytes, patience: Patience, token: str | None = None) -> Message:

@@ -69,8 +69,6 @@ class LedgerSaver(BaseCheckpointSaver[Any]):
         user_id: UserId | Callable[[RunnableConfig], UserId] = None,
         share_lists: bool = True,
     ) -> None:
-        if type(share_lists) is not bool:
-            raise TypeError(f"share_lists is {share_lists!r:.200}: give True or False")
         default = LedgerSerializer(types)
         if serde is not None and default.allowed.given:
             raise ValueError("types has no effect on another serde: give it to the LedgerSerializer inside that serde")
