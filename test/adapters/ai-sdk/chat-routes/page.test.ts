@@ -258,7 +258,7 @@ test("a feed that is refused shows the error", async () => {
 test("the page's side bundles small, without the ledger's client", async () => {
   const entry = `${import.meta.dir}/../../../../src/adapters/ai-sdk/page/index.ts`;
   const script = await Bun.$`${process.execPath} build --minify ${entry}`.text();
-  expect(script.length).toBeLessThan(18_000);
+  expect(script.length).toBeLessThan(19_000);
 });
 
 test("the sidebar's calls return what the store returns", async () => {

@@ -173,7 +173,7 @@ test(
     chat.generate = (history) => {
       seen = JSON.stringify(history);
       if (hasExpired && seen.includes(`${expired}"`))
-        throw failure(403, `Failed to download ${expired}: 403`)[0];
+        throw new DownloadError({ url: expired, statusCode: 403, statusText: "Forbidden" });
       return chat.assistant.answer([{ role: "user", parts: [{ type: "text", text: "Hi" }] }]);
     };
     expect(await chat.ask([file("image/png", expired), file("image/png", good)])).toBe("+");
