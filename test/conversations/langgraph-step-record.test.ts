@@ -43,12 +43,13 @@ test("a record has the facts of its messages, and none of their contents", async
   ];
   await fc.assert(
     fc.property(fc.array(facts), (all) => {
-      const lines = all.map((each) => stepLineOf({ ...each, parts } as Message, undefined));
+      const lines = all.map((each) => stepLineOf({ ...each, parts } as unknown as Message, undefined));
       const text = firstLineOf(7n) + lines.join("");
       expect(text).not.toContain("walrus");
       const record = parseStepRecord(encodeUtf8(text));
       expect(record?.asOfNs).toBe(7n);
-      expect<unknown>(record?.steps.map(({ message: { parts: _parts, ...rest } }) => rest)).toEqual(all);
+      const read: unknown = record?.steps.map(({ message: { parts: _parts, ...rest } }) => rest);
+      expect(read).toEqual(all);
     }),
   );
 });

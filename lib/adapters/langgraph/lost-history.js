@@ -70,7 +70,7 @@ export async function checkSubgraphCheckpoints(thread, { configurable }) {
     }
 }
 export function isSubgraphReplay({ configurable = {} }) {
-    return (configurable["__pregel_replay_state"] != null && keepsState(String(configurable["checkpoint_ns"] ?? "")));
+    return (Boolean(configurable["__pregel_replay_state"]) && keepsState(String(configurable["checkpoint_ns"] ?? "")));
 }
 export function checkSubgraphState(thread, laterParentId, foundId) {
     if (laterParentId > foundId)

@@ -1,5 +1,4 @@
 import { TASKS } from "@langchain/langgraph-checkpoint";
-import { firstIndexWhere } from "../../core/bisect.js";
 import { unlessThrown } from "../../core/unless-thrown.js";
 import { parseObject } from "../json.js";
 import { idOf } from "../names.js";
@@ -75,8 +74,10 @@ export class NeededEntries {
             if (!keepsState(idOf(name) ?? name))
                 continue;
             const ids = [...checkpoints.keys()].toSorted();
-            for (const bound of this.#replayBounds) {
-                const next = firstIndexWhere(ids.length, (at) => (ids[at] ?? "") >= bound);
+            let next = 0;
+            for (const bound of [...this.#replayBounds].toSorted()) {
+                while (next < ids.length && (ids[next] ?? "") < bound)
+                    next += 1;
                 for (const id of ids.slice(Math.max(next - 1, 0), next + 1))
                     await this.addIfComplete(checkpoints.get(id));
             }

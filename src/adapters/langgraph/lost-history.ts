@@ -100,7 +100,7 @@ export async function checkSubgraphCheckpoints(
 /** Tells if a list is LangGraph's search for the state that a subgraph had before the checkpoint of a run. */
 export function isSubgraphReplay({ configurable = {} }: RunnableConfig): boolean {
   return (
-    configurable["__pregel_replay_state"] != null && keepsState(String(configurable["checkpoint_ns"] ?? ""))
+    Boolean(configurable["__pregel_replay_state"]) && keepsState(String(configurable["checkpoint_ns"] ?? ""))
   );
 }
 

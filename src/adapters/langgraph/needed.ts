@@ -7,7 +7,6 @@
 
 import { TASKS } from "@langchain/langgraph-checkpoint";
 import type { LedgerEntry } from "../../client/index.ts";
-import { firstIndexWhere } from "../../core/bisect.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import { parseObject } from "../json.ts";
 import { idOf } from "../names.ts";
@@ -97,8 +96,9 @@ export class NeededEntries {
     for (const [name, { checkpoints }] of namespaces) {
       if (!keepsState(idOf(name) ?? name)) continue;
       const ids = [...checkpoints.keys()].toSorted();
-      for (const bound of this.#replayBounds) {
-        const next = firstIndexWhere(ids.length, (at) => (ids[at] ?? "") >= bound);
+      let next = 0;
+      for (const bound of [...this.#replayBounds].toSorted()) {
+        while (next < ids.length && (ids[next] ?? "") < bound) next += 1;
         for (const id of ids.slice(Math.max(next - 1, 0), next + 1))
           await this.addIfComplete(checkpoints.get(id) as OutlineEntry);
       }

@@ -18,7 +18,7 @@ const told = (thread: string) => toldSteps(ledger, `langgraph/${thread}`);
 const months = ["2025-01", "2025-02", "2025-03"];
 
 function answer(content: string, more: object = {}): AIMessage {
-  const usage_metadata = { input_tokens: 60, output_tokens: 10, total_tokens: 70 };
+  const usage_metadata = { input_tokens: 60, output_tokens: 10, total_tokens: 70 } as never;
   return new AIMessage({ content, usage_metadata, response_metadata: { model_name: "gpt-4o" }, ...more });
 }
 

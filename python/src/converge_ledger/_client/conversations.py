@@ -226,11 +226,11 @@ async def read_conversation(transport: Transport, context: str) -> Transcript:
 async def read_step_record(transport: Transport, context: str) -> str:
     body = encode_request(_READ, {"contextId": checked_text("context", context), "stepRecord": True})
 
-    async def attempt(patience: Patience) -> str:
+    async def attempt(patience: Patience) -> Message:
         async with aclosing(transport.stream(_READ, body, patience)) as stream:
-            return "".join([answer.get("stepRecord", "") async for answer in stream])
+            return {"stepRecord": "".join([answer.get("stepRecord", "") async for answer in stream])}
 
-    return await transport.retried(attempt)
+    return str((await transport.retried(attempt))["stepRecord"])
 
 
 def _refuse_gap(gap: str) -> None:

@@ -123,7 +123,7 @@ async function act(
   const id = `${node}-${seen}`;
   const tokens = textOf(id).length;
   const usage_metadata = { input_tokens: tokens, output_tokens: 1, total_tokens: tokens + 1 };
-  const reply = new AIMessage({ id, content: textOf(id), usage_metadata });
+  const reply = new AIMessage({ id, content: textOf(id), usage_metadata: usage_metadata as never });
   const chosen = messages[Number.parseInt(seen, 16) % messages.length] ?? reply;
   switch (action) {
     case "say":

@@ -135,7 +135,7 @@ export class TwinThreads {
 
   /** A run, a resumption and an update from a pruned or unknown checkpoint are refused. */
   async editLost(saver: Saver): Promise<void> {
-    const checkpointId = this.random.pick([...this.#pruned.ids, crypto.randomUUID()]);
+    const checkpointId = this.random.pick([crypto.randomUUID(), ...this.#pruned.ids]);
     const invocation = { ...this.#randomInvocation(), checkpointId };
     const asNode = this.graph.stages[0]?.nodes[0]?.name ?? "";
     const operations: Operation[] = [
