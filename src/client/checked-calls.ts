@@ -63,7 +63,7 @@ function checkedMethod(call: string, method: Method, row: AnyRow | { readonly it
       checkArguments(call, given, typeof rules === "function" ? rules(given[0], given[1]) : rules);
     } catch (error) {
       if (iterates) throw error;
-      return Promise.reject(error as Error);
+      return Promise.reject(error);
     }
     return method(...given);
   };

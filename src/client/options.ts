@@ -79,7 +79,7 @@ export const flag = ruleOf("true or false", (value) => typeof value === "boolean
 export const callback = ruleOf("a function", (value) => typeof value === "function");
 export const object = ruleOf("an object", (value) => typeof value === "object" && value !== null);
 export const record = ruleOf("a plain object", isRecord);
-export const bytes = ruleOf("a Uint8Array", ArrayBuffer.isView);
+export const bytes = ruleOf("a Uint8Array", (value) => ArrayBuffer.isView(value));
 export const textList = ruleOf("a list of texts", isTextList);
 export const texts = ruleOf("a text or a list of texts", (value) => isText(value) || isTextList(value));
 /** As for `fetch`, null is none. */
