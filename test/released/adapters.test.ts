@@ -16,6 +16,17 @@ import { versionsOfTier, versionsSince } from "./releases.ts";
 const executable = await builtExecutable();
 const timeoutMs = 120_000;
 
+/** Releases have put the time, id and author of a dump's entry in its metadata. A copy has them as its own. */
+const dumpedContext = "imported";
+
+function withoutDumpedMetadata(observed: unknown): unknown {
+  return JSON.parse(JSON.stringify(observed), (name, value: unknown) =>
+    name === dumpedContext && Array.isArray(value)
+      ? value.map(({ key, text }: { key: string; text: string }) => ({ key, text }))
+      : value,
+  );
+}
+
 for (const version of versionsOfTier(versionsSince("0.2.0"))) {
   const folder = `${dataFolder}/${version}/adapters`;
   const packed = await Bun.file(`${folder}/expected.json.gz`).bytes();
@@ -74,10 +85,14 @@ for (const version of versionsOfTier(versionsSince("0.2.0"))) {
             expect(await latestSequences(setup.client)).toEqual(before);
 
             const { resumed, layout } = await observeResume(scenario, setup);
-            expect(resumed).toEqual(recorded.resumed);
+            expect(withoutDumpedMetadata(resumed)).toEqual(withoutDumpedMetadata(recorded.resumed));
             // The release's adapters may still run beside today's, and need all that they wrote themselves.
             if (writer === "javascript")
-              expect(recorded.layout.filter((fact) => !layout.includes(fact))).toEqual([]);
+              expect(
+                recorded.layout.filter(
+                  (fact) => !layout.includes(fact) && !fact.startsWith(`${dumpedContext} `),
+                ),
+              ).toEqual([]);
           },
           timeoutMs,
         );

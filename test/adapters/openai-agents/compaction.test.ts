@@ -81,7 +81,7 @@ describe.each(compactions)("%s", (_, compact, left) => {
     });
     await expect(compact(newSession(failing, await other.getSessionId()))).rejects.toThrow("killed");
     expect(seen[0]).toEqual(messages("old")[0]);
-    expect<unknown>(await other.getItems()).toEqual(seen);
+    expect(seen).toEqual(await other.getItems());
   });
 
   test.each(["clearSession", "erase"] as const)("does not undo %s", async (remove) => {
