@@ -93,13 +93,12 @@ function signOf(a, b) {
     return Number(a > b) - Number(a < b);
 }
 function numberOf(value) {
-    if (typeof value === "bigint")
-        return value;
-    const digits = typeof value === "string" || value instanceof Number ? value.toString() : "";
+    const isExact = typeof value === "string" || (isNumber(value) && typeof value !== "number");
+    const digits = isExact ? String(value) : "";
     return /^-?\d{16,4300}$/.test(digits) ? BigInt(digits) : Number(value);
 }
 function isNumber(value) {
-    return typeof value === "number" || typeof value === "bigint" || value instanceof Number;
+    return typeof value === "bigint" || Object.prototype.toString.call(value) === "[object Number]";
 }
 function isBlank(value) {
     return typeof value === "string" && value.trim() === "";
@@ -126,5 +125,5 @@ function isEqual(a, b) {
         names.every((name) => isEqual(a[name], b[name])));
 }
 function isContainer(value) {
-    return typeof value === "object" && value !== null && !(value instanceof Date || value instanceof Number);
+    return typeof value === "object" && value !== null && !(value instanceof Date || isNumber(value));
 }

@@ -120,14 +120,14 @@ function signOf(a: number | bigint, b: number | bigint): number {
 
 /** Whole numbers stay exact. */
 function numberOf(value: unknown): number | bigint {
-  if (typeof value === "bigint") return value;
-  const digits = typeof value === "string" || value instanceof Number ? value.toString() : "";
+  const isExact = typeof value === "string" || (isNumber(value) && typeof value !== "number");
+  const digits = isExact ? String(value) : "";
   return /^-?\d{16,4300}$/.test(digits) ? BigInt(digits) : Number(value);
 }
 
 /** A number that a double cannot hold is read as a `Number` object. */
-function isNumber(value: unknown): boolean {
-  return typeof value === "number" || typeof value === "bigint" || value instanceof Number;
+function isNumber(value: unknown): value is number | bigint {
+  return typeof value === "bigint" || Object.prototype.toString.call(value) === "[object Number]";
 }
 
 /** `Number` takes these for 0. */
@@ -158,5 +158,5 @@ function isEqual(a: unknown, b: unknown): boolean {
 }
 
 function isContainer(value: unknown): value is Filter {
-  return typeof value === "object" && value !== null && !(value instanceof Date || value instanceof Number);
+  return typeof value === "object" && value !== null && !(value instanceof Date || isNumber(value));
 }
