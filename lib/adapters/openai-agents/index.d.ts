@@ -3,4 +3,5 @@
  *
  * @module
  */
+export { withAtomicCompaction } from "./atomic-compaction.js";
 export { LedgerSession, type LedgerSessionOptions } from "./session.js";

@@ -1,1 +1,2 @@
+export { withAtomicCompaction } from "./atomic-compaction.js";
 export { LedgerSession } from "./session.js";

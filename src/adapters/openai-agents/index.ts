@@ -4,4 +4,5 @@
  * @module
  */
 
+export { withAtomicCompaction } from "./atomic-compaction.ts";
 export { LedgerSession, type LedgerSessionOptions } from "./session.ts";

@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import * as sdk from "@openai/agents";
 import { assistantMessage } from "@openai/agents/testing";
-import { LedgerSession } from "../../../src/adapters/openai-agents/index.ts";
+import { LedgerSession, withAtomicCompaction } from "../../../src/adapters/openai-agents/index.ts";
 import { createLedgerClient } from "../../../src/client/index.ts";
 import { temporaryDirectory } from "../../store/temporary-directory.ts";
 import { linkPackages } from "../../support/linked-packages.ts";
@@ -22,6 +22,14 @@ async function twoWriters(): Promise<[own: Session, other: Session]> {
   await other.addItems(messages("old"));
   return [own, other];
 }
+
+test("withAtomicCompaction refuses a session whose compactions would not be one step", () => {
+  const session = compacting(newSession(ledger));
+  expect(withAtomicCompaction(session)).toBe(session);
+  const renamed = { underlyingSession: newSession(ledger) };
+  for (const other of [renamed, compacting(new sdk.MemorySession())])
+    expect(() => withAtomicCompaction(other)).toThrow("is a LedgerSession");
+});
 
 const hello = assistantMessage("Hello", { id: "hello" });
 
