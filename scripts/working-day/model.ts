@@ -14,7 +14,8 @@ interface Message {
   readonly content: string | readonly { readonly text: string }[] | null;
 }
 
-export const refusalText = "the stand-in refuses this request";
+/** It blames a setting. After a refusal of its contents, the chat store would give the model a note in their place. */
+export const refusalText = "the stand-in refuses the temperature of this request";
 
 const chunkPauseMs = 150;
 const wordsPerChunk = 12;

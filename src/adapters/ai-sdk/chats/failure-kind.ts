@@ -14,6 +14,11 @@ const sdkRefusal =
   /^AI_(?:UnsupportedFunctionality|InvalidDataContent|InvalidPrompt|MessageConversion|NoSuchProviderReference)/;
 /** Anthropic and Google report some of these with the status 400. */
 const accountWords = /api.?key|credit|billing|quota|usage limit|rate.?limit|location is not supported/i;
+/** The application has chosen a parameter, a tool or a model that the provider refuses for every history. */
+const settingWords =
+  /temperature|top_?[pk]\b|(?:max|budget)\w*tokens|(?:frequency|presence)_?penalty|reasoning.?effort|thinking.?(?:budget|level)|tool_?choice|response_format|service_tier|invalid schema|\btools[.[]\d|function_declarations|(?:unsupported|unknown|unrecognized) (?:parameter|request argument)|(?:invalid|unknown|not a valid) model|model identifier|decommissioned|\bmodel \S+ (?:does not exist|(?:is |was )?not found)/i;
+/** An error that names a setting may be about the history all the same, as when the two exceed the context together. */
+const historyWords = /\b(?:messages?|contents?|inputs?|prompt|context (?:length|limit|size|window))\b/i;
 const outageWords =
   /^AI_RetryError|overload|unavailable|too many requests|time(?:d )?out|server.(?:had an )?error|network|connect|fetch failed/i;
 const fileWords =
@@ -35,6 +40,7 @@ export function failureKindOf(run: Run): FailureKind | undefined {
   // An address or the name of a file may have any of the words.
   const words = cause.replaceAll(/\S*(?::\/\/|\w\.\w)\S*/g, "");
   if (accountWords.test(words)) return "passing";
+  if (settingWords.test(cause) && !historyWords.test(cause) && !speaksOfFiles(cause)) return "passing";
   if (status === undefined) {
     if (outageWords.test(words)) return "passing";
     const isOfRequest = speaksOfFiles(cause) || cause.startsWith("AI_APICallError");

@@ -73,6 +73,8 @@ test.each([
   [400, "Expected an image/png or application/pdf, but got 'application/vnd.ms-excel'."],
   [404, "No endpoints found that support file input"],
   [413, "Payload Too Large"],
+  [400, "input length and `max_tokens` exceed context limit: 199000 + 8192 > 200000"],
+  [400, "Unknown parameter: 'messages[2].content[1].name'."],
 ])(
   "after %d %s only the refused file is left out, also after a move",
   async (status, message) => {
@@ -106,6 +108,11 @@ test.each([
   [503, "The file service is down"],
   [401, "Unauthorized"],
   [400, "Your credit balance is too low"],
+  [400, "Unsupported parameter: 'temperature' is not supported with this model."],
+  [400, "max_tokens: 100000 > 64000, which is the maximum allowed number of output tokens"],
+  [400, "Invalid schema for function 'weather': In context=(), 'required' is required."],
+  [400, "tools.0.custom.input_schema.type: Field required"],
+  [400, "acme/large-2 is not a valid model ID"],
 ])(
   "%d %s costs the model no file and no words, however long it lasts",
   async (status, message) => {
