@@ -4,6 +4,7 @@
  * @module
  */
 
+import { jsonText } from "../../../client/json-text.ts";
 import { defined } from "../../../core/defined.ts";
 import { createdAtMs, createdAtOf } from "../../../core/ui-message/created-at.ts";
 import type { UiMessage } from "../../../core/ui-message/message.ts";
@@ -23,6 +24,7 @@ export async function save(log: ChatLog, given: unknown, settings: Settings): Pr
   const ids = new Set<string>();
   const messages = given.map((one: unknown, at): StoredMessage => {
     const message = checkedMessage(`messages[${at}]`, one, settings.maxMessageBytes);
+    checkJson(`messages[${at}]`, one as UiMessage);
     // Without the SDK's option generateMessageId, saved answers have the empty id.
     const id = ids.has(message.id) ? "" : message.id;
     ids.add(id);
@@ -30,6 +32,15 @@ export async function save(log: ChatLog, given: unknown, settings: Settings): Pr
   });
   const result = await change(log, ({ tree }) => entriesFor(tree, withTimesOfTurns(messages), settings));
   if (result === "deleted") throw new ChatRefusal(409, "The chat was deleted while its messages were saved.");
+}
+
+/** Unlike the messages of a page, these have not been JSON before. */
+function checkJson(field: string, { metadata, parts }: UiMessage): void {
+  try {
+    jsonText({ metadata, parts }, field);
+  } catch (error) {
+    throw error instanceof TypeError ? new ChatRefusal(400, error.message) : error;
+  }
 }
 
 function timeOf(field: string, given: UiMessage): Pick<StoredMessage, "createdAt" | "timeMs"> {

@@ -96,6 +96,16 @@ test("a createdAt that is no time is refused", async () => {
   await expect(saving).rejects.toThrow("createdAt of messages[0] is no time");
 });
 
+test.each([
+  [{ metadata: { tags: new Set(["a"]) } }, "messages[1].metadata.tags is of type Set"],
+  [{ parts: [{ type: "data-sum", data: { total: Number.NaN } }] }, "messages[1].parts[0].data.total is NaN"],
+])("save refuses a value that JSON would change, and stores nothing: %#", async (more, text) => {
+  const store = storeOf();
+  const saving = store.save("c", [message("user", "q", "Hi?"), message("assistant", "a", "Hi.", more)]);
+  await expect(saving).rejects.toMatchObject({ status: 400, message: expect.stringContaining(text) });
+  expect(await store.load("c")).toEqual([]);
+});
+
 test(
   "a page cannot date its question, but the metadata that 0.7.0 has saved counts",
   async () => {
