@@ -147,6 +147,25 @@ test("the copy is erased in the places of the source, and for its reasons", asyn
   expect(copy).toEqual(ours);
 });
 
+test("an earlier dump does not bring back what a later one tells to be erased", async () => {
+  await add("a", "one", "two", "three");
+  await source.client.erase(`${own}a`, 1);
+  await source.client.append(`${own}a`, "note", "five", { causes: [`${own}a@3`] });
+  const earlier = await dump(source);
+  await source.client.erase(`${own}a`, 5);
+  await add("a", "seven");
+  const later = await dump(source);
+  for (const [at, lines] of [earlier + later, later + earlier].entries()) {
+    const prefix = `${own}${at}/`;
+    expect(await imported(lines, "--prefix", prefix)).toStartWith("3 entries added");
+    const entries = await target.client.last(`${prefix}${own}a`);
+    const notes = entries.filter(({ key }) => key === "note");
+    expect(notes.map((entry) => entry.text())).toEqual(["two", "three", "seven"]);
+  }
+  await imported(earlier);
+  await expectRefusal(earlier + later, "has an entry at sequence 5");
+});
+
 test("an import that stopped between an effect and its cause is continued", async () => {
   await add("facts", "late");
   await source.client.append(`${own}acts`, "k", "paid", { causes: [`${own}facts@1`] });

@@ -17,8 +17,8 @@ export interface ContextCopy {
   /** The ledger has the context up to this sequence. */
   storedThrough: number;
   isLangGraphThread: boolean;
-  /** Those that the dump tells of. */
-  erasures?: readonly DumpedErasure[];
+  /** Those that the dumps tell of, by the sequences of their records. */
+  erasures?: Map<number, DumpedErasure>;
   /** The sequences of the parts into which the import has split large values. */
   ownParts?: Set<number>;
 }

@@ -49,6 +49,16 @@ export class CopyTable implements Disposable {
       .run(contextId, sequence, wire, contentHash);
   }
 
+  /** Returns the number of entries that it has removed. Both ends are inclusive. */
+  remove(contextId: string, from: number, to: number): number {
+    const removeFrom = (table: string): number =>
+      this.#database
+        .query(`DELETE FROM ${table} WHERE context = ? AND sequence BETWEEN ? AND ?`)
+        .run(contextId, from, to).changes;
+    removeFrom("effects");
+    return removeFrom("entries");
+  }
+
   row(contextId: string, sequence: number): Row | undefined {
     const sql = `SELECT ${columns} FROM entries WHERE context = ? AND sequence = ?`;
     return this.#database.query<Row, [string, number]>(sql).get(contextId, sequence) ?? undefined;

@@ -24,6 +24,7 @@ import { fillGaps } from "./gaps.ts";
 import { loadCopy } from "./load-copy.ts";
 import { PartCheck, splitLargeValues } from "./split-values.ts";
 import { adoptStored } from "./stored-copy.ts";
+import { removeErased } from "./told-erasures.ts";
 
 const lanes = 8;
 
@@ -77,7 +78,10 @@ class DumpImporter {
     const [run, table, copies] = [this.#run, this.#table, [...this.#copies.values()]];
     const { session, options, totals } = run;
     const hasher = await loadHasher();
-    for (const copy of copies) await splitLargeValues(table, copy);
+    for (const copy of copies) {
+      removeErased(table, copy);
+      await splitLargeValues(table, copy);
+    }
     await inLanes(copies, lanes, (copy) => adoptStored(session, table, copy));
     const withGaps = copies.filter((copy) => fillGaps(table, copy, hasher) > 0);
     const linker = new CauseLinker(session, table, options.prefix ?? "");
@@ -117,7 +121,8 @@ class DumpImporter {
     const copy = this.#copyOf(imported.contextId, draft.context ?? imported.contextId);
     const { contextId } = copy;
     const erasures = draft.fields.members.get("erasures");
-    if (erasures !== undefined) copy.erasures = erasuresOfJson(erasures);
+    for (const erasure of erasures === undefined ? [] : erasuresOfJson(erasures))
+      (copy.erasures ??= new Map()).set(erasure.sequence, erasure);
     const earlier = entry.sequence > copy.last ? undefined : this.#table.entry(contextId, entry.sequence);
     if (earlier?.id === entry.id) return;
     if (earlier !== undefined)

@@ -35,7 +35,7 @@ export async function adoptStored(
     if (dumped !== undefined && !isSame(stored, dumped))
       throw refusal(contextId, `has another entry at sequence ${sequence} than the dump`, prefixRemedy);
     const hasContents = (stored.erased ?? recordedErasure(stored)) === undefined;
-    if (dumped === undefined && hasContents && sequence < copy.last)
+    if (dumped === undefined && hasContents && sequence <= copy.last)
       throw refusal(
         contextId,
         `has an entry at sequence ${sequence}, which the dump lacks`,

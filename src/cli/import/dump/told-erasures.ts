@@ -6,6 +6,12 @@ import type { ContextCopy } from "./context-copy.ts";
 import type { CopyTable } from "./copy-table.ts";
 import { putErased, recordId, type Stamp } from "./erased-rows.ts";
 
+/** An earlier dump has entries that a later one tells to be erased, and so has a dump that an erasure has overtaken. */
+export function removeErased(table: CopyTable, copy: ContextCopy): void {
+  for (const { from, to } of copy.erasures?.values() ?? [])
+    copy.entries -= table.remove(copy.contextId, from, to);
+}
+
 /** The erasures that the dump tells of, after the entries that the ledger has. Their records wait in the table without contents. */
 export class ToldErasures {
   /** The sequence of the last record; 0 if there is none. */
@@ -22,9 +28,9 @@ export class ToldErasures {
     erasure: undefined,
   };
 
-  constructor(table: CopyTable, { contextId, storedThrough, erasures = [] }: ContextCopy, hasher: Hasher) {
+  constructor(table: CopyTable, { contextId, storedThrough, erasures }: ContextCopy, hasher: Hasher) {
     [this.#table, this.#contextId, this.#hasher] = [table, contextId, hasher];
-    const usable = erasures
+    const usable = [...(erasures?.values() ?? [])]
       .filter(({ sequence }) => sequence > storedThrough && table.row(contextId, sequence) === undefined)
       .toSorted((left, right) => left.sequence - right.sequence);
     this.#erasures = new Map(usable.map((erasure) => [erasure.sequence, erasure]));
