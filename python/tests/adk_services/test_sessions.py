@@ -99,6 +99,17 @@ async def test_an_event_that_is_appended_again_is_stored_once(sessions, interrup
     assert await sessions.get_user_state(**USER) == {"a": 1}
 
 
+async def test_a_load_from_an_imported_dump_brings_no_erased_state_back(sessions, async_ledger, server, prefix):
+    session = await sessions.create_session(**IDS)
+    await sessions.append_event(session, event(state={"user:allergy": "nuts", "app:theme": "dark"}))
+    await async_ledger.erase(f"{prefix}app/users/user/state", "all")
+    copy_prefix = server.copy_by_dump(prefix)
+    dumped = server.run("dump", f"{copy_prefix}*")
+    copy = LedgerSessionService(async_ledger, prefix=copy_prefix)
+    assert (await load(copy)).state == (await load(sessions)).state == {"app:theme": "dark"}
+    assert server.run("dump", f"{copy_prefix}*") == dumped
+
+
 async def test_a_load_completes_shared_state_after_a_kill_and_keeps_newer_values(sessions, interrupt):
     session, other = await sessions.create_session(**IDS), await sessions.create_session(**USER)
     interrupt("/user/state")

@@ -17,7 +17,7 @@ from .. import ContextInfo, Token
 from .._adapters.concurrently import concurrently
 from .._adapters.connect import Target, connect
 from .._adapters.erase import erase_contexts
-from .._adapters.moved import MOVED
+from .._adapters.moved import is_copy
 from .._adapters.names import id_of
 from .._client.options import checked_call
 from ._events import CREATED, Change, change_in, encode_created, encode_events, events_in
@@ -166,7 +166,7 @@ class LedgerSessionService(BaseSessionService):
     async def _repair(self, session: Session, head: Head) -> None:
         """Finishes `_share` for the newest link, whose writer may have been killed."""
         # The app and user values of a copied event are history: the copy has stored the current ones.
-        if head.newest is not None and MOVED not in head.newest[0].metadata:
+        if head.newest is not None and not is_copy(head.newest[0]):
             entry, change = head.newest
             await concurrently(self._shared_deltas(session, change), lambda pair: pair[0].repair(entry, pair[1]))
 
