@@ -1,8 +1,10 @@
-const steps = [
+const sessionSteps = [
     ["backup", /\bgetAllUnderlyingSessionItems\b/],
     ["candidates", /\bensureCompactionCandidates\b/],
     ["restore", /\brestoreUnderlyingSessionItems\b/],
     ["replace", /\breplaceUnderlyingSessionItems\b/],
+];
+const directSteps = [
     [
         "inline",
         /\bgetItems\b.*openaiResponsesCompactionSession[^]*\b(?:persistRunItemsToSession|saveStreamInputToSession)\b/,
@@ -18,5 +20,6 @@ export function callingStep() {
     Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
     // Frames that only await the caller may be those of a step that has called the application.
     const frames = stack.split(/\n\s*at async /)[0] ?? "";
-    return steps.find(([, name]) => name.test(frames))?.[0] ?? "application";
+    const step = sessionSteps.find(([, name]) => name.test(stack)) ?? directSteps.find(([, name]) => name.test(frames));
+    return step?.[0] ?? "application";
 }

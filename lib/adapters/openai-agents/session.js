@@ -85,7 +85,7 @@ export class LedgerSession {
             return;
         const encoded = encodeItems("items", items);
         const basis = basisOf(items);
-        if (step === "replace" || (replacing === "summary" && basis === "summary"))
+        if (replacing === "summary" && (step === "replace" || basis === "summary"))
             return await this.#storeSummary(items);
         if (replacing === "inline" && basis === "summary") {
             this.#replacing = undefined;

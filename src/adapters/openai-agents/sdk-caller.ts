@@ -6,8 +6,8 @@
  * @module
  */
 
-/** The first match counts. */
-const steps = [
+/** These call nothing but the session. So they also count if they only await the caller, such as a session that encrypts items first. */
+const sessionSteps = [
   /** Reads the history only to restore it after a failure. */
   ["backup", /\bgetAllUnderlyingSessionItems\b/],
   /** Reads the history to summarise it. */
@@ -15,6 +15,10 @@ const steps = [
   /** Undoes a replacement that has failed. */
   ["restore", /\brestoreUnderlyingSessionItems\b/],
   ["replace", /\breplaceUnderlyingSessionItems\b/],
+] as const;
+
+/** These count only if they have made the call. */
+const directSteps = [
   /** The runner reads through the compaction session, before it stores a summary that came with an answer. */
   [
     "inline",
@@ -26,12 +30,12 @@ const steps = [
   ["wrapper", /openaiResponsesCompactionSession/],
 ] as const;
 
-type SdkStep = (typeof steps)[number][0];
+type SdkStep = (typeof sessionSteps | typeof directSteps)[number][0];
 
 /** Leaves room for a subclass, and a session around this one. */
 const framesMax = 10;
 
-/** Call it before the first `await` of a method. */
+/** Call it before the first `await` of a method. The first match counts. */
 export function callingStep(): SdkStep {
   const stackTraceLimit: unknown = Reflect.get(Error, "stackTraceLimit");
   Reflect.set(Error, "stackTraceLimit", framesMax);
@@ -39,5 +43,7 @@ export function callingStep(): SdkStep {
   Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
   // Frames that only await the caller may be those of a step that has called the application.
   const frames = stack.split(/\n\s*at async /)[0] ?? "";
-  return steps.find(([, name]) => name.test(frames))?.[0] ?? "application";
+  const step =
+    sessionSteps.find(([, name]) => name.test(stack)) ?? directSteps.find(([, name]) => name.test(frames));
+  return step?.[0] ?? "application";
 }

@@ -106,7 +106,7 @@ export class LedgerSession<Item = any> {
     if (step === "restore") return;
     const encoded = encodeItems("items", items);
     const basis = basisOf(items);
-    if (step === "replace" || (replacing === "summary" && basis === "summary"))
+    if (replacing === "summary" && (step === "replace" || basis === "summary"))
       return await this.#storeSummary(items);
     if (replacing === "inline" && basis === "summary") {
       this.#replacing = undefined;

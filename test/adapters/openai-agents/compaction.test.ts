@@ -137,6 +137,51 @@ test("the SDK's cache is renewed after a summary was dropped", async () => {
   expect(await other.getItems()).toEqual([summary]);
 });
 
+describe("within a session that awaits something before it passes items on", () => {
+  type Add = (inner: Session, items: sdk.AgentInputItem[]) => Promise<unknown>;
+
+  const around = (inner: Session, add: Add): sdk.Session => ({
+    getSessionId: () => inner.getSessionId(),
+    popItem: () => inner.popItem(),
+    clearSession: () => inner.clearSession(),
+    async getItems(limit) {
+      await Bun.sleep(0);
+      return await inner.getItems(limit);
+    },
+    async addItems(items) {
+      await Bun.sleep(0);
+      await add(inner, items);
+    },
+  });
+
+  test("the summary replaces the history, also if its type is hidden", async () => {
+    const [own, other] = await twoWriters();
+    const sealing = around(own, (inner) => inner.addItems(messages("sealed")));
+    await compacting(sealing, () => other.addItems(messages("meanwhile"))).runCompaction({ force: true });
+    expect(await other.getItems()).toEqual(messages("sealed", "meanwhile"));
+  });
+
+  test("a summary that comes item by item stays whole", async () => {
+    const [own, other] = await twoWriters();
+    const single = around(own, async (inner, items) => {
+      for (const item of items) await inner.addItems([item]);
+    });
+    const output = [summary, { ...summary, id: "cmp_2" }];
+    await compacting(single, undefined, output).runCompaction({ force: true });
+    expect(await other.getItems()).toEqual(output);
+  });
+
+  test("a failure leaves the history as it was", async () => {
+    const [own, other] = await twoWriters();
+    const failing = around(own, async (inner, items) => {
+      if (items[0]?.type === "compaction") throw new Error("no key");
+      await inner.addItems(items);
+    });
+    await expect(compacting(failing).runCompaction({ force: true })).rejects.toThrow("no key");
+    expect(await other.getItems()).toEqual(messages("old"));
+  });
+});
+
 test("the application's own clear is stored when it returns", async () => {
   const [own, other] = await twoWriters();
   const wrapper = compacting(own);
