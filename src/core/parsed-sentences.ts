@@ -13,6 +13,10 @@ export function silentNodesGap(nodes: readonly string[], loss: string): string {
   return `node ${nodes.join(", ")} did not answer, so ${loss}`;
 }
 
+export function isSilentNodesGap(gap: string): boolean {
+  return /^node .+ did not answer, so /.test(gap);
+}
+
 export function missingPartsGap(nodes: readonly string[]): string {
   return silentNodesGap(nodes, "parts of conversations may be missing");
 }

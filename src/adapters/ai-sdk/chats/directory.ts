@@ -6,7 +6,9 @@
 
 import { type ConversationSummary, type LedgerClient, readFailure } from "../../../client/index.ts";
 import { checkOptions } from "../../../client/options.ts";
+import { LedgerError } from "../../../core/errors.ts";
 import { limits } from "../../../core/limits.ts";
+import { isSilentNodesGap } from "../../../core/parsed-sentences.ts";
 import { faultOfTitle, normalizedTitle } from "../../../core/title.ts";
 import { userVoteName } from "../../../core/user-vote.ts";
 import { idOf, nameOf } from "../../names.ts";
@@ -114,6 +116,10 @@ async function listChats(
   const { conversations, nextPageToken, gaps } = await ledger
     .conversations({ prefix, text: text.trim() || undefined, asTyped: true, pageToken, limit })
     .catch(refuse);
+  const silence = gaps.find(isSilentNodesGap);
+  if (silence !== undefined)
+    throw new LedgerError("UNAVAILABLE", silence, { reason: "SCAN_INCOMPLETE", remedy: "retry later" });
+  // Any other gap is of one chat, and may last. It must not hide the others.
   if (gaps.length > 0) onError(new Error(`the list of chats may be incomplete: ${gaps.join("; ")}`));
   const chats: ListedChat[] = [];
   for (const conversation of conversations) {

@@ -77,8 +77,9 @@ function decoded(id: string): string {
 
 /** The page repeats a request after a 503, so an error of the application's own code must not count. */
 function isOutage(error: unknown): boolean {
+  const { transient, code, reason } = readFailure(error);
+  if (reason === "SCAN_INCOMPLETE") return true;
   if (!(error instanceof Error) || error.name !== "ConnectError") return false;
-  const { transient, code } = readFailure(error);
   return transient || code === "DEADLINE_EXCEEDED";
 }
 

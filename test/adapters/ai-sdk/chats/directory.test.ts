@@ -1,7 +1,8 @@
 import { afterAll, describe, expect, test } from "bun:test";
 import type { UIMessage } from "ai";
 import { ChatRefusal, type ChatStore, createChatStore } from "../../../../src/adapters/ai-sdk/index.ts";
-import { createLedgerClient } from "../../../../src/client/index.ts";
+import { createLedgerClient, type LedgerClient, readFailure } from "../../../../src/client/index.ts";
+import { silentNodesGap } from "../../../../src/core/parsed-sentences.ts";
 import { startWithTokens } from "../../../console/signed-in.ts";
 import { entriesWith } from "../../../conversations/erasing.ts";
 import { until } from "../../../support/until.ts";
@@ -50,6 +51,18 @@ describe("list", () => {
     expect(await entriesWith(admin, "Quokkaword")).toBe(0);
     await chats.save("old", turn("Again"));
     expect(await titlesOf(chats)).toEqual(["old: Again", "new: When?"]);
+  });
+
+  test("fails if it may lack a node's chats, and the route answers 503", async () => {
+    const gaps = [silentNodesGap(["b"], "contexts stored only there are lacking")];
+    const client: LedgerClient = {
+      ...admin,
+      conversations: async (options) => ({ ...(await admin.conversations(options)), gaps }),
+    };
+    const chats = createChatStore({ client, userId: crypto.randomUUID(), onError() {} });
+    expect(await chats.list().catch(readFailure)).toMatchObject({ reason: "SCAN_INCOMPLETE" });
+    const request = new Request("http://127.0.0.1/api/chat");
+    expect((await chats.handle(request, createAssistant().answer)).status).toBe(503);
   });
 
   test("gives the application's ids in pages, the last changed first", async () => {
