@@ -30,8 +30,9 @@ test("among many traces, the one that is quoted is found without a search", asyn
 });
 
 test("if the index cannot locate the quotes, the newest thousand mentions are read", async () => {
-  using _apart = spyOn(StoreIndex.prototype, "locateApart").mockResolvedValue(undefined);
-  using _together = spyOn(StoreIndex.prototype, "locate").mockResolvedValue(undefined);
+  using spies = new DisposableStack();
+  for (const method of ["locateApart", "locate"] as const)
+    spies.use(spyOn(StoreIndex.prototype, method).mockResolvedValue(undefined));
   await send(url, turnOf({ trace: "cited", conversation: "cited", word: "citedword" }));
   await client.append("chats/citing", "note", "see otel/shop/cited@1");
   const planCited = () => cli(url, ["erase", "--conversation", "otel/shop/cited", "--dry-run"]);

@@ -177,5 +177,5 @@ test.each<[string, object, object]>([
     { input: 9, output: 100 },
   ],
 ])("a usage with %s has its true counts", (_, counts, tokens) => {
-  expect<unknown>(tokensOf(counts)).toEqual(tokens);
+  expect(tokensOf(counts) as unknown).toEqual(tokens);
 });

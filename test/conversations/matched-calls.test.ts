@@ -27,7 +27,7 @@ async function runsBetween(calls: Asked[], ...spans: Node[]): Promise<string[]> 
 }
 
 function resultsIn(spans: readonly Node[]): unknown[] {
-  return spans.map(({ attributes }) => JSON.parse(String(attributes?.["output.value"] ?? '""')));
+  return spans.map(({ attributes }) => JSON.parse((attributes?.["output.value"] ?? '""') as string));
 }
 
 test.each(["tool - refund", "mcp__shop__refund", "RefundTool.run", "invoker"])(

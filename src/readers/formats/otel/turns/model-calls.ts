@@ -104,7 +104,7 @@ function partsOf(messages: readonly Message[]): Message["parts"] {
 /** A framework puts its summary before the newest messages. So a last one that only begins like a summary is the person's. */
 function withOwnRequest(input: readonly Message[]): readonly Message[] {
   const last = input.at(-1);
-  return last?.role === "summary" ? input.with(-1, { ...last, role: "user" }) : input;
+  return last?.role === "summary" ? [...input.slice(0, -1), { ...last, role: "user" }] : input;
 }
 
 /** An application may record its list of messages when it has added the answer already. */
