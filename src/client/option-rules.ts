@@ -260,6 +260,8 @@ const price = {
 const messagePlace = partOf({ context: text, sequence, index: whole });
 const log = argument("the log", partOf({ contextId: text, nodeLog: flag }));
 const changing = { ...call, prefix: text, dryRun: flag };
+/** The call refuses it itself, and names the remedy. */
+const refusedByConsume = { after: false };
 
 export const callTable: CallTable<LedgerClient> = {
   append: (_, second) =>
@@ -298,8 +300,7 @@ export const callTable: CallTable<LedgerClient> = {
       saveAfterEntries: true,
       onNotice: callback,
       onErased: callback,
-      // The call refuses it, and names the remedy.
-      ...{ after: false },
+      ...refusedByConsume,
     },
     null,
   ],
