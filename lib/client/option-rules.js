@@ -176,6 +176,7 @@ const price = {
 const messagePlace = partOf({ context: text, sequence, index: whole });
 const log = argument("the log", partOf({ contextId: text, nodeLog: flag }));
 const changing = { ...call, prefix: text, dryRun: flag };
+const refusedByConsume = { after: false };
 export const callTable = {
     append: (_, second) => typeof second === "string"
         ? [null, null, argument("payload", payload), entryOptions]
@@ -212,8 +213,7 @@ export const callTable = {
             saveAfterEntries: true,
             onNotice: callback,
             onErased: callback,
-            // The call refuses it, and names the remedy.
-            ...{ after: false },
+            ...refusedByConsume,
         },
         null,
     ],

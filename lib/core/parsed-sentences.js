@@ -3,6 +3,9 @@ import { priceRemedy, shortModelName } from "./price-hints.js";
 export function silentNodesGap(nodes, loss) {
     return `node ${nodes.join(", ")} did not answer, so ${loss}`;
 }
+export function isSilentNodesGap(gap) {
+    return /^node .+ did not answer, so /.test(gap);
+}
 export function missingPartsGap(nodes) {
     return silentNodesGap(nodes, "parts of conversations may be missing");
 }

@@ -1,6 +1,8 @@
 import { readFailure } from "../../../client/index.js";
 import { checkOptions } from "../../../client/options.js";
+import { LedgerError } from "../../../core/errors.js";
 import { limits } from "../../../core/limits.js";
+import { isSilentNodesGap } from "../../../core/parsed-sentences.js";
 import { faultOfTitle, normalizedTitle } from "../../../core/title.js";
 import { userVoteName } from "../../../core/user-vote.js";
 import { idOf, nameOf } from "../../names.js";
@@ -53,6 +55,10 @@ async function listChats({ ledger, userPrefix, onError }, options) {
     const { conversations, nextPageToken, gaps } = await ledger
         .conversations({ prefix, text: text.trim() || undefined, asTyped: true, pageToken, limit })
         .catch(refuse);
+    const silence = gaps.find(isSilentNodesGap);
+    if (silence !== undefined)
+        throw new LedgerError("UNAVAILABLE", silence, { reason: "SCAN_INCOMPLETE", remedy: "retry later" });
+    // Any other gap is of one chat, and may last. It must not hide the others.
     if (gaps.length > 0)
         onError(new Error(`the list of chats may be incomplete: ${gaps.join("; ")}`));
     const chats = [];

@@ -1,6 +1,8 @@
 const refusingStatuses = new Set([400, 413, 415, 422]);
 const sdkRefusal = /^AI_(?:UnsupportedFunctionality|InvalidDataContent|InvalidPrompt|MessageConversion|NoSuchProviderReference)/;
 const accountWords = /api.?key|credit|billing|quota|usage limit|rate.?limit|location is not supported/i;
+const settingWords = /temperature|top_?[pk]\b|(?:max|budget)\w*tokens|(?:frequency|presence)_?penalty|reasoning.?effort|thinking.?(?:budget|level)|tool_?choice|response_format|service_tier|invalid schema|\btools[.[]\d|function_declarations|(?:unsupported|unknown|unrecognized) (?:parameter|request argument)|(?:invalid|unknown|not a valid) model|model identifier|decommissioned|\bmodel \S+ (?:does not exist|(?:is |was )?not found)/i;
+const historyWords = /\b(?:messages?|contents?|inputs?|prompt|context (?:length|limit|size|window))\b/i;
 const outageWords = /^AI_RetryError|overload|unavailable|too many requests|time(?:d )?out|server.(?:had an )?error|network|connect|fetch failed/i;
 const fileWords = /(?<![a-z])(?:files?|images?|pdfs?|mime|media|documents?|audio|video|attachments?|url|download[a-z]*)(?![a-z])/i;
 const faultWords = /invalid|unsupported|not (?:supported|allowed)|(?:not|unable to) process|too large|too long|exceed|bad request/i;
@@ -20,6 +22,8 @@ export function failureKindOf(run) {
     // An address or the name of a file may have any of the words.
     const words = cause.replaceAll(/\S*(?::\/\/|\w\.\w)\S*/g, "");
     if (accountWords.test(words))
+        return "passing";
+    if (settingWords.test(cause) && !historyWords.test(cause) && !speaksOfFiles(cause))
         return "passing";
     if (status === undefined) {
         if (outageWords.test(words))

@@ -1,3 +1,4 @@
+import { jsonText } from "../../../client/json-text.js";
 import { defined } from "../../../core/defined.js";
 import { createdAtMs, createdAtOf } from "../../../core/ui-message/created-at.js";
 import { change } from "./change.js";
@@ -11,6 +12,7 @@ export async function save(log, given, settings) {
     const ids = new Set();
     const messages = given.map((one, at) => {
         const message = checkedMessage(`messages[${at}]`, one, settings.maxMessageBytes);
+        checkJson(`messages[${at}]`, one);
         // Without the SDK's option generateMessageId, saved answers have the empty id.
         const id = ids.has(message.id) ? "" : message.id;
         ids.add(id);
@@ -19,6 +21,14 @@ export async function save(log, given, settings) {
     const result = await change(log, ({ tree }) => entriesFor(tree, withTimesOfTurns(messages), settings));
     if (result === "deleted")
         throw new ChatRefusal(409, "The chat was deleted while its messages were saved.");
+}
+function checkJson(field, { metadata, parts }) {
+    try {
+        jsonText({ metadata, parts }, field);
+    }
+    catch (error) {
+        throw error instanceof TypeError ? new ChatRefusal(400, error.message) : error;
+    }
 }
 function timeOf(field, given) {
     const told = createdAtOf(given);

@@ -60,9 +60,11 @@ function decoded(id) {
     }
 }
 function isOutage(error) {
+    const { transient, code, reason } = readFailure(error);
+    if (reason === "SCAN_INCOMPLETE")
+        return true;
     if (!(error instanceof Error) || error.name !== "ConnectError")
         return false;
-    const { transient, code } = readFailure(error);
     return transient || code === "DEADLINE_EXCEEDED";
 }
 function refusal(status, text, headers = {}) {
