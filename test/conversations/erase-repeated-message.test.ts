@@ -5,7 +5,7 @@ import { attributes } from "../adapters/otel/requests.ts";
 import { startInProcessServer } from "../support/in-process-server.ts";
 import { patienceMs } from "../support/until.ts";
 import { cli } from "./erasing.ts";
-import { attributesOf, type Names, Shop, spanOf, type TestSpan } from "./late-turns.ts";
+import { attributesOf, type Names, nextMillisecond, Shop, spanOf, type TestSpan } from "./late-turns.ts";
 
 setDefaultTimeout(4 * patienceMs);
 const server = await startInProcessServer(new URL("../../src/server/store-writer.ts", import.meta.url));
@@ -77,4 +77,21 @@ test("a later call still names its user, although the erased message was that id
   await shop.export(callOf([user, "Here is all about egret."], { chat: "7", user }));
   await shop.forget(user, `otel/${shop.name}/`);
   expect(await shop.having("about egret")).toEqual([]);
+});
+
+test("a call before its root keeps an equal question after an equal greeting", async () => {
+  const shop = new Shop(server.url);
+  const opening = ["Hi", "Hello, how can I help?", question];
+  await shop.export(callOf(opening.slice(0, 2), chat));
+  await nextMillisecond();
+  const root = spanOf("", chat);
+  const erased = callOf([...opening, answer], {}, root);
+  await shop.export(erased, root);
+  const { code, out, err } = await cli(server.url, ["erase", `otel/traces/${erased.traceId}@1`]);
+  expect(code, out + err).toBe(0);
+  const [own, other] = [spanOf("", chat), spanOf("", { chat: "8", user: "u2" })];
+  await shop.export(callOf([...opening, ...later.slice(1)], {}, own), own);
+  expect(await shop.having(question, answer)).toEqual([]);
+  await shop.export(callOf([...opening, "Herons are birds."], {}, other), other);
+  expect(await shop.having(question)).toEqual([question]);
 });

@@ -25,6 +25,8 @@ export class MessageWords {
   /** Each has the times of the other messages that equal it, and of the earlier ones that contain it. */
   readonly #rivals = new Map<Wording, { readonly equal: bigint[]; readonly containing: bigint[] }>();
   readonly #position: number;
+  /** The last erased question, and then its answers, which may be erased too. */
+  readonly #exchange: readonly PlacedMessage[];
 
   /** `chat` has all messages in their order, and `erased` some of them. */
   constructor(chat: readonly PlacedMessage[], erased: readonly PlacedMessage[]) {
@@ -32,6 +34,10 @@ export class MessageWords {
     this.erased = erased;
     this.others = chat.filter((message) => !own.has(message));
     this.#position = chat.findIndex((message) => own.has(message));
+    this.#exchange = exchangeAt(
+      chat,
+      chat.findLastIndex((message) => own.has(message) && message.role === "user"),
+    );
     for (const wording of formsOf(erased).flatMap(wordingsOf))
       this.#rivals.set(wording, { equal: [], containing: [] });
     for (const [at, message] of this.others.entries()) {
@@ -52,10 +58,11 @@ export class MessageWords {
         .filter((text) => isRare(wordingOf(text)))
         .map(textKeyOf);
     const texts = new Set(keysOf(this.erased)).difference(new Set(keysOf(this.others)));
-    return {
-      texts: [...texts],
-      beside: keysOf(this.others.slice(Math.max(0, this.#position - 1), this.#position + 1)),
-    };
+    // Many people ask the same after the same greeting, so only its answer shows whose a question is.
+    const isQuestion = keysOf(this.#exchange.slice(0, 1)).some((key) => texts.has(key));
+    const ofAnswers = isQuestion ? keysOf(this.#exchange.slice(1)) : [];
+    const neighbours = this.others.slice(Math.max(0, this.#position - 1), this.#position + 1);
+    return { texts: [...texts], beside: ofAnswers.length > 0 ? ofAnswers : keysOf(neighbours) };
   }
 
   /** Returns the wordings that cannot be in the bytes by chance. */
@@ -105,4 +112,15 @@ function textOf(part: Part): string {
   if (part.kind === "file") return part.base64 ?? part.url ?? "";
   if (part.kind === "call") return decodeUtf8(part.arguments);
   return part.kind === "result" ? (firstText(parseJson(part.value)) ?? decodeUtf8(part.value)) : "";
+}
+
+function exchangeAt(chat: readonly PlacedMessage[], position: number): PlacedMessage[] {
+  if (position < 0) return [];
+  const end = chat.findIndex(({ role }, at) => at > position && role === "user");
+  return chat
+    .slice(position, end < 0 ? undefined : end)
+    .filter(
+      ({ role, parts }) =>
+        role === "user" || (role === "assistant" && parts.some(({ kind }) => kind === "text")),
+    );
 }

@@ -61,7 +61,12 @@ export async function withoutErasedTexts(
       });
     }
     // Where no record names the chat, a neighbouring message must show that this is its history.
-    const repeated = messages.filter(({ beside }) => id !== "" || beside.some((key) => found.has(key)));
+    const repeated = messages.filter(
+      ({ texts, beside }) =>
+        id !== "" ||
+        (beside.some((key) => found.has(key)) &&
+          texts.some((key) => found.has(key) && !beside.includes(key))),
+    );
     const erased = found.intersection(new Set(repeated.flatMap(({ texts }) => texts)));
     // A user may have typed an id, by which a later erasure must still find the record.
     for (const name of [nameIn(id), userId]) erased.delete(textKeyOf(name));

@@ -41,7 +41,7 @@ export interface ErasedMessage {
   readonly chat: Place;
   readonly users: readonly string[];
   readonly texts: readonly string[];
-  /** Those of the messages before and after it. */
+  /** Those of its answers, or else of the messages before and after it. */
   readonly beside: readonly string[];
 }
 
