@@ -6,6 +6,7 @@ import { type InProcessServer, startInProcessServer } from "../../support/in-pro
 import { memoryIo } from "../../support/memory-io.ts";
 import { SeededRandom } from "../../sim/harness/seeded-random.ts";
 import { until } from "../../support/until.ts";
+import { Shop, spanOf } from "../../conversations/late-turns.ts";
 import { clientTools } from "../client-tools.ts";
 
 setDefaultTimeout(60_000);
@@ -300,4 +301,16 @@ describe("nothing is stored", () => {
   ])("if %s is changed to %s", async (from, to, cause) => {
     await expectRefusal((await dump(source)).replace(from, to), cause);
   });
+});
+
+test("a traced conversation keeps its traces under a prefix", async () => {
+  const shop = new Shop(source.url);
+  await shop.export(spanOf("heron", { chat: "7" }), spanOf("egret", { chat: "7" }));
+  const lines = (await cli(source, ["dump", "otel/*"])).out;
+  await imported(lines, "--prefix", own);
+  expect(await imported(lines, "--prefix", own)).toStartWith("0 entries added");
+  const id = `otel/${shop.name}/7`;
+  const shown = (await cli(source, ["show", id])).out;
+  expect(shown).toContain("egret");
+  expect((await cli(target, ["show", own + id])).out).toBe(shown.replaceAll("otel/", `${own}otel/`));
 });

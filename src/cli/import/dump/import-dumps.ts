@@ -9,6 +9,7 @@ import { readFailure } from "../../../client/failure.ts";
 import { quote } from "../../../core/errors.ts";
 import { loadHasher } from "../../../hash/load-hasher.ts";
 import type { Draft } from "../../../readers/formats/import-shape.ts";
+import { pointedTrace, pointerPayloadOf, traceOfService } from "../../../readers/formats/otel/pointers.ts";
 import { frameworkOf } from "../../../readers/formats/recognise.ts";
 import { inLanes } from "../../../system/in-lanes.ts";
 import { erasuresOfJson } from "../../dumped-erasures.ts";
@@ -113,13 +114,16 @@ class DumpImporter {
   }
 
   #add(reader: DumpReader, imported: ImportedEntry, draft: Draft): void {
-    const { idField, timeField } = this.#run.options;
+    const { idField, timeField, prefix = "" } = this.#run.options;
     const { sent, secretCount } = this.#run.appender.prepare(imported);
     // The copy has the id and the time itself.
     const metadata = (idField ?? timeField) === undefined ? draft.metadata : sent.metadata;
-    const entry = reader.read(draft.fields, { ...sent, metadata });
     const copy = this.#copyOf(imported.contextId, draft.context ?? imported.contextId);
-    const { contextId } = copy;
+    const { contextId, sourceId } = copy;
+    // A pointer names its trace by the context id, which gets the prefix too.
+    const trace = prefix ? (pointedTrace(sourceId, sent) ?? traceOfService(sourceId, sent)) : undefined;
+    const payload = trace === undefined ? sent.payload : pointerPayloadOf(prefix + trace);
+    const entry = reader.read(draft.fields, { ...sent, payload, metadata });
     const erasures = draft.fields.members.get("erasures");
     for (const erasure of erasures === undefined ? [] : erasuresOfJson(erasures))
       (copy.erasures ??= new Map()).set(erasure.sequence, erasure);
