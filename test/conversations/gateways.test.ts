@@ -49,6 +49,35 @@ test("a failure with 0 tokens is the failure without tokens around it", async ()
 });
 
 test.each([
+  ["has answered", undefined, ["failed", 900], true],
+  ["has answered after an attempt without text", undefined, ["failed", 900], false],
+  ["has failed too", "502", ["failed", "failed"], true],
+] as const)(
+  "a gateway's fallback that %s comes after the failed attempt",
+  async (_, error, calls, hasText) => {
+    const { attributes: asked = {} } = model("", [bike]);
+    const attributes = error === undefined ? { ...answered, ...usage(900, 30) } : asked;
+    const outcome = { attributes, ...(error && { error }) };
+    const atGateway = { parent: 10, service: "gateway" };
+    const conversation = await read(
+      root,
+      { id: 10, end: 800, parent: 1, ...outcome },
+      {
+        id: 20,
+        end: 300,
+        ...atGateway,
+        attributes: hasText ? asked : { ...named, "gen_ai.operation.name": "chat" },
+        error: "429",
+      },
+      { id: 310, end: 790, ...atGateway, ...outcome },
+    );
+    expect(callsOf(conversation)).toEqual([...calls]);
+    expect(rolesOf(conversation)).toBe("user assistant assistant");
+    expect(stepsOf(conversation).at(-1)?.error).toBe(error);
+  },
+);
+
+test.each([
   ["within", 10],
   ["beside", 1],
 ])("a span with the same response id %s a call has that call's true counts", async (_, parent) => {

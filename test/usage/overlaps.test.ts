@@ -215,6 +215,22 @@ test.each<[string, Call[], number]>([
   }
 });
 
+const attempt: Call = { ...gateway, ...failure, endMs: 100 };
+const fallback: Call = { ...gateway, startMs: 110, model: "claude-haiku-4-5" };
+
+test("a gateway's failed attempts in one trace count as the client's failure", async () => {
+  const calls = [{ ...app, ...failure }, attempt, { ...fallback, ...failure }];
+  for (const order of [calls, calls.toReversed()]) {
+    const { listed, steps } = await figuresOf(await worldWith(...order));
+    expect([listed, steps]).toEqual([[chatId], { "user ok": 1, "model error": 1 }]);
+  }
+});
+
+test("a gateway's fallback adds the failure, but no second question", async () => {
+  const { steps } = await figuresOf(await worldWith(app, attempt, fallback));
+  expect(steps).toEqual({ "user ok": 1, "model error": 1, "model ok": 1 });
+});
+
 test("a span is joined with the one call that an erasure leaves within it", async () => {
   const world = await worldWith(slow, within(0), within(1));
   await eraseAll(world.ledger, traceContext(21));

@@ -86,6 +86,8 @@ function addCall(found: Findings, own: Telling, other: Telling, pair: CallPair):
   found.contexts.add(copy.contextId);
   found.copies.push(position, ...tools.map(([[at]]) => at));
   let start = position;
+  // Failed attempts may lie between a question and its answer.
+  while (steps[start - 1]?.kind === "model" && steps[start - 1]?.status === "error") start -= 1;
   while (start > 0 && steps[start - 1]?.kind !== "model") start -= 1;
   for (const [nth, { kind, durationMs }] of steps.slice(start, position).entries())
     if (kind === "user" || (kind === "tool" && start === 0 && durationMs === undefined))

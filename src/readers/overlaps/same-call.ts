@@ -22,24 +22,25 @@ export type CallRecord = readonly [Telling, ToldCall];
 /** Tells if an outer call has further inner calls, so that nothing says which of them is its own. */
 export type AmbiguityTest = (outer: CallRecord, inner: CallRecord) => boolean;
 
-/** Each call is in at most one pair. */
+/** Each call is in at most one pair, except a failure around several failed attempts. */
 export function callPairsOf(own: Telling, other: Telling, isAmbiguous: AmbiguityTest): CallPair[] {
   const pairs: CallPair[] = [];
   if (!mayShareCalls(own, other)) return pairs;
   const paired = new Set<StepRow>();
+  const isFree = (call: ToldCall): boolean =>
+    !paired.has(call.step) || (call.layer === "outer" && !hasResponse(call));
   const isCertain = (call: ToldCall, copy: ToldCall): boolean => {
     if (call.layer === "outer") return !isAmbiguous([own, call], [other, copy]);
     return copy.layer !== "outer" || !isAmbiguous([other, copy], [own, call]);
   };
   for (const name of (own.calls.size <= other.calls.size ? own : other).calls.keys())
-    for (const call of own.calls.get(name) ?? []) {
-      const isSame = (each: ToldCall): boolean =>
-        !paired.has(each.step) && isSameCall(own, call, other, each) && isCertain(call, each);
-      const copy = paired.has(call.step) ? undefined : other.calls.get(name)?.find(isSame);
-      if (copy === undefined) continue;
-      paired.add(call.step).add(copy.step);
-      pairs.push({ own: call, other: copy, isOwnRicher: isRicher(own, call, other, copy) });
-    }
+    for (const call of own.calls.get(name) ?? [])
+      for (const copy of other.calls.get(name) ?? []) {
+        if (!isFree(call)) break;
+        if (!isFree(copy) || !isSameCall(own, call, other, copy) || !isCertain(call, copy)) continue;
+        paired.add(call.step).add(copy.step);
+        pairs.push({ own: call, other: copy, isOwnRicher: isRicher(own, call, other, copy) });
+      }
   return pairs;
 }
 

@@ -8,6 +8,7 @@ import type { Finish, Message, Tokens } from "../../../message.ts";
 import type { Call } from "../calls.ts";
 import type { Span } from "../trace.ts";
 import { provesBlank } from "./blank-answers.ts";
+import { clientOf } from "./gateway-attempts.ts";
 import {
   byStart,
   finishOf,
@@ -62,7 +63,8 @@ export function modelCallOf(operation: Operation, tree: SpanTree): ModelCall {
   const isWholeRun = span.kind !== "llm";
   const surroundings = tree.aroundOperation(operation);
   const { agent } = surroundings;
-  const source = fullestLayer(layers, "input");
+  const client = clientOf(span);
+  const source = fullestLayer(client === undefined ? layers : [...layers, client], "input");
   const parts = isWholeRun
     ? (answerOf(span)?.parts ?? [])
     : partsOf(fullestLayer(layers, "output").contents.output.messages);

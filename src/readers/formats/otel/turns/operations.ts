@@ -9,6 +9,7 @@ import { isFlagged } from "../../../endings.ts";
 import type { Finish, Tokens } from "../../../message.ts";
 import { type Call, callsOf } from "../calls.ts";
 import type { PlacedRecord, Span } from "../trace.ts";
+import { lastAttemptStarts } from "./gateway-attempts.ts";
 import { InferredRoles } from "./inferred-roles.ts";
 import { laterEndsOf } from "./span-ends.ts";
 import { toolLayerComparison } from "./tool-layers.ts";
@@ -53,8 +54,14 @@ export class SpanTree {
     this.spans = spans;
     this.roles = new InferredRoles(spans);
     const lastSteps = lastStepsOfFailures(spans);
-    this.operations = callsOf(spans, toolLayerComparison())
-      .map((layers) => operationOf(layers, failedSpanAround(layers, lastSteps)))
+    const calls = callsOf(spans, toolLayerComparison());
+    const starts = lastAttemptStarts(calls);
+    this.operations = calls
+      .map((layers) => {
+        const operation = operationOf(layers, failedSpanAround(layers, lastSteps));
+        const startNs = starts.get(layers);
+        return startNs === undefined ? operation : { ...operation, startNs };
+      })
       .toSorted(byStart);
     const bySpan = new Map(this.operations.flatMap((each) => each.layers.map((layer) => [layer, each])));
     for (const span of spans) {
