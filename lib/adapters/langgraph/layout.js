@@ -1,6 +1,7 @@
 import { nameOf } from "../names.js";
 export const checkpointKeyPrefix = "checkpoint:";
 export const stepRecordKey = "pruned-steps";
+export const sendsChannel = "__pregel_tasks";
 export function checkpointKey({ name }) {
     return checkpointKeyPrefix + name;
 }

@@ -1,10 +1,9 @@
-import { TASKS } from "@langchain/langgraph-checkpoint";
 import { unlessThrown } from "../../core/unless-thrown.js";
 import { parseObject } from "../json.js";
 import { idOf } from "../names.js";
 import { userMetadataName } from "../user.js";
 import { isErased } from "./checkpoints.js";
-import { keepsState, keyOf, stepRecordKey } from "./layout.js";
+import { keepsState, keyOf, sendsChannel, stepRecordKey } from "./layout.js";
 import { parseSharedValue, sharedType } from "./shared-value.js";
 import { deltaChannelsOf, hasValue, hasVersion, readStored } from "./stored.js";
 export class IncompleteCheckpointError extends Error {
@@ -143,7 +142,7 @@ export class NeededEntries {
                 this.#replayBounds.add(parentId);
         }
         // Before format 4, what was sent to nodes was kept only among the writes of the parent.
-        const hasSends = this.#outline.namespaceOf(entry).firstWriteIds.has(TASKS);
+        const hasSends = this.#outline.namespaceOf(entry).firstWriteIds.has(sendsChannel);
         if (stored.checkpoint.v < 4 && parentId !== undefined && hasSends)
             this.#keys.add(await keyOf("write", namespace, parentId));
         return stored;

@@ -1,12 +1,12 @@
 import { decodeUtf8, encodeUtf8 } from "../../core/utf8.js";
 import { earliest, keysOf, matchedLength, matchesAt } from "./chains.js";
 import { isRandomized } from "./digests.js";
-import { entryOf, keyOf, randomName } from "./layout.js";
+import { entryOf, keyOf, randomName, sendsChannel } from "./layout.js";
 import { isList } from "./piece-cache.js";
 import { growthOf } from "./pieces.js";
 import { shareLists } from "./share-lists.js";
 import { savedBytesMin } from "./shared-value.js";
-const inputChannels = new Set(["__start__", "__pregel_tasks"]);
+const inputChannels = new Set(["__start__", sendsChannel]);
 export class ValuesPlan {
     entries = [];
     named = new Map();

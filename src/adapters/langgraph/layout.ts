@@ -26,6 +26,8 @@ export interface Namespace extends Thread {
 export const checkpointKeyPrefix = "checkpoint:";
 /** The key of the record in which a prune keeps the times and tokens of the steps that it erases. */
 export const stepRecordKey = "pruned-steps";
+/** LangGraph's `TASKS`, for the modules that the executable bundles without LangGraph. */
+export const sendsChannel = "__pregel_tasks";
 
 export function checkpointKey({ name }: Namespace): string {
   return checkpointKeyPrefix + name;

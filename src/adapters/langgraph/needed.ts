@@ -5,14 +5,13 @@
  * @module
  */
 
-import { TASKS } from "@langchain/langgraph-checkpoint";
 import type { LedgerEntry } from "../../client/index.ts";
 import { unlessThrown } from "../../core/unless-thrown.ts";
 import { parseObject } from "../json.ts";
 import { idOf } from "../names.ts";
 import { userMetadataName } from "../user.ts";
 import { isErased } from "./checkpoints.ts";
-import { keepsState, keyOf, stepRecordKey } from "./layout.ts";
+import { keepsState, keyOf, sendsChannel, stepRecordKey } from "./layout.ts";
 import type { Outline, OutlineEntry } from "./outline.ts";
 import { parseSharedValue, sharedType } from "./shared-value.ts";
 import { deltaChannelsOf, hasValue, hasVersion, readStored, type Stored } from "./stored.ts";
@@ -168,7 +167,7 @@ export class NeededEntries {
       if (isCopy && parentId !== undefined) this.#replayBounds.add(parentId);
     }
     // Before format 4, what was sent to nodes was kept only among the writes of the parent.
-    const hasSends = this.#outline.namespaceOf(entry).firstWriteIds.has(TASKS);
+    const hasSends = this.#outline.namespaceOf(entry).firstWriteIds.has(sendsChannel);
     if (stored.checkpoint.v < 4 && parentId !== undefined && hasSends)
       this.#keys.add(await keyOf("write", namespace, parentId));
     return stored;

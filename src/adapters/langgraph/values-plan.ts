@@ -9,7 +9,7 @@ import { decodeUtf8, encodeUtf8 } from "../../core/utf8.ts";
 import { type Chain, earliest, keysOf, type Match, matchedLength, matchesAt } from "./chains.ts";
 import type { ChannelValues, ValueKeys } from "./channel-values.ts";
 import { isRandomized } from "./digests.ts";
-import { entryOf, keyOf, type Namespace, randomName } from "./layout.ts";
+import { entryOf, keyOf, type Namespace, randomName, sendsChannel } from "./layout.ts";
 import { isList, type Piece } from "./piece-cache.ts";
 import { growthOf } from "./pieces.ts";
 import type { Serialized, SerializedSnapshot } from "./serialize.ts";
@@ -17,7 +17,7 @@ import { shareLists } from "./share-lists.ts";
 import { savedBytesMin } from "./shared-value.ts";
 
 /** The channels that may have a shared value. They are empty at the end of a run, so an older saver can continue from there. */
-const inputChannels: ReadonlySet<string> = new Set(["__start__", "__pregel_tasks"]);
+const inputChannels: ReadonlySet<string> = new Set(["__start__", sendsChannel]);
 
 export interface LargeValue extends SerializedSnapshot {
   /** As in the parent checkpoint. */
