@@ -38,12 +38,12 @@ test("a restored ledger has the same key and a new generation, and nobody sees a
   };
   await using server = await startServerProcess();
   const once = { idempotencyKey: "once" };
-  await createLedgerClient(server).append("c/0", "k", "first", once);
+  await createLedgerClient({ url: server.url }).append("c/0", "k", "first", once);
   const saved = await succeeds(["backup", place, "--url", server.url]);
   expect(saved).toMatchObject({ contexts: 1, entries: 1, added: 1, hasKey: true });
   for (const name of readdirSync(place)) expect(statSync(`${place}/${name}`).mode & 0o777).toBe(0o600);
   await audit(server.url, "lost");
-  const lost = await createLedgerClient(server).integrity.checkpoint({ nodeLog: true });
+  const lost = await createLedgerClient({ url: server.url }).integrity.checkpoint({ nodeLog: true });
 
   expect(await backupLine(server.url)).toBe("");
   const verify = ["backup", "verify", place, "--url", server.url, "--key", keys[1] ?? ""];
@@ -61,7 +61,7 @@ test("a restored ledger has the same key and a new generation, and nobody sees a
   expect(await fails(["restore", place, "--data", at("one")])).toContain("is not empty");
   await using restored = await startServerProcess({ data: at("one") });
   expect(restored.stdout()).toContain(String(one["verifierKey"]));
-  const client = createLedgerClient(restored);
+  const client = createLedgerClient({ url: restored.url });
   expect((await client.append("c/0", "k", "first", once)).entry.sequence).toBe(1n);
   await audit(restored.url, "new");
   await client.integrity.proveConsistency(
@@ -82,8 +82,9 @@ test("a restored ledger has the same key and a new generation, and nobody sees a
   expect(await fails(["backup", at("two"), "--url", other.url])).toContain("other files");
   expect(readdirSync(place).sort()).toEqual(files.sort());
   expect(await succeeds(["backup", "verify", place, "--url", other.url])).toMatchObject({ recorded: false });
-  const [foreign = ""] = (await createLedgerClient(other).integrity.verifierKeys({ nodeLog: true }))
-    .verifierKeys;
+  const [foreign = ""] = (
+    await createLedgerClient({ url: other.url }).integrity.verifierKeys({ nodeLog: true })
+  ).verifierKeys;
   expect(await fails(["backup", "verify", place, "--offline", "--key", foreign])).toContain("not signed by");
   const wrongKey = ["--key-file", `${other.data}/node.key`];
   expect(await fails(["restore", place, "--data", at("none"), ...wrongKey])).toContain("is not the key");
@@ -156,7 +157,7 @@ test("a cluster with more nodes than replicas is saved whole from any node, or n
   const place = at("cluster");
   expect(await succeeds(["backup", place, "--url", a.url])).toMatchObject({ contexts: 30, entries: 30 });
   await fill(b.url, 5);
-  await createLedgerClient(c).erase("c/7", "all");
+  await createLedgerClient({ url: c.url }).erase("c/7", "all");
   expect(await succeeds(["backup", place, "--url", b.url])).toMatchObject({ contexts: 30, added: 6 });
   expect(unpacked(place)).not.toContain("secret-7.");
   await succeeds(["backup", "verify", place, "--url", c.url]);
@@ -218,7 +219,7 @@ test.skipIf(lacksS3)("S3 gets no key unasked, and loses erased entries (needs rc
   const backup = ["backup", place, "--url", server.url];
   expect(await fails(backup, { ...s3.env, AWS_SECRET_ACCESS_KEY: "wrong" })).toContain("credentials");
   expect(await succeeds(backup, s3.env)).toMatchObject({ entries: 3, hasKey: false });
-  await createLedgerClient(server).erase("c/1", "all");
+  await createLedgerClient({ url: server.url }).erase("c/1", "all");
   expect(await succeeds(backup, s3.env)).toMatchObject({ added: 1 });
   expect(unpacked(at("s3/backups/a b/ledger")).match(/secret-\d|PRIVATE/g)).toEqual(["secret-0", "secret-2"]);
   const { stderr } = await runExecutable(["restore", place, "--data", at("from-s3")], s3);

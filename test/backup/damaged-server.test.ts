@@ -15,7 +15,7 @@ afterAll(() => intact[Symbol.dispose]());
 
 beforeAll(async () => {
   await using server = await startServerProcess({ data: `${intact.path}/data` });
-  const client = createLedgerClient(server);
+  const client = createLedgerClient({ url: server.url });
   await client.append("a", "k", "saved");
   await succeeds(["backup", `${intact.path}/place`, "--url", server.url]);
   for (const contextId of ["a", "a", "b"]) await client.append(contextId, "k", "new");
@@ -57,7 +57,7 @@ test.each([
     withEntryTable(db, () => db.run(sql));
   }
   await using server = await startServerProcess({ data, flags: ["--scrub-rate", "0"] });
-  if (erases) await createLedgerClient(server).erase("a", { from: 2n, to: 2n });
+  if (erases) await createLedgerClient({ url: server.url }).erase("a", { from: 2n, to: 2n });
   if (verifies) await runExecutable(["verify", "a", "--url", server.url]);
   const files = readdirSync(place);
   expect(await fails(["backup", place, "--url", server.url])).toMatch(says);

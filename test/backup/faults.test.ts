@@ -41,7 +41,7 @@ let server: BackupServer;
 
 beforeAll(async () => {
   running = await startServerProcess();
-  client = createLedgerClient(running);
+  client = createLedgerClient({ url: running.url });
   const calls = createClient(BackupService, ledgerTransport(running));
   await client.append("first", "k", "hello");
   // A new checkpoint takes up to a second.

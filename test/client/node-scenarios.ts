@@ -264,7 +264,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
 
   async "appends of one turn are one request, in order"(ledger) {
     const front = await proxyTo(ledger);
-    const sequences = await appendTogether(createLedgerClient(front), 50);
+    const sequences = await appendTogether(createLedgerClient({ url: front.url }), 50);
     assert.deepEqual(
       sequences,
       Array.from({ length: 50 }, (_, at) => at + 1),
@@ -282,7 +282,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
         failureOf(client.append("own", { key: "k", receivedLamport: -1n })),
         client.append("proved", "k", "x", { idempotencyKey: "once", proof: true }),
       ] as const);
-    const together = await outcomes(createLedgerClient(front));
+    const together = await outcomes(createLedgerClient({ url: front.url }));
     assert.deepEqual(front.methods(), ["AppendMany"]);
     const alone = await outcomes(createLedgerClient({ url: ledger, ...viaFetch }));
     assert.deepEqual([together[0].duplicate, together[4].duplicate], [false, false]);
@@ -294,7 +294,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
 
   async "each append of a request has its own causes"(ledger) {
     const front = await proxyTo(ledger);
-    const client = createLedgerClient(front);
+    const client = createLedgerClient({ url: front.url });
     const fact = await client.append("fact", "k", "");
     const [linked, plain] = await Promise.all([
       client.append("linked", "k", "", { causes: [fact] }),
@@ -306,7 +306,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
 
   async "requests stay within the limits of the server"(ledger) {
     const front = await proxyTo(ledger);
-    const client = createLedgerClient(front);
+    const client = createLedgerClient({ url: front.url });
     await appendTogether(client, 5, "x".repeat(30_000));
     assert.deepEqual(front.methods().toSorted(), ["Append", "AppendMany", "AppendMany"]);
     await appendTogether(client, 2, "x".repeat(70_000));

@@ -152,7 +152,7 @@ describePostgres("copy", (database) => {
     ];
     for (const isKept of [true, false]) {
       await using server = await serve(from);
-      const client = createLedgerClient(server);
+      const client = createLedgerClient({ url: server.url });
       await (isKept ? client.append("a", "k", "doomed") : client.erase("a", "all"));
       await stop(server);
       for (const target of [to, url])
