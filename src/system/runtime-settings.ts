@@ -30,12 +30,13 @@ export interface Start {
   readonly settingsPath: string | undefined;
 }
 
-/** Tells if a server should start again with the settings. They depend on each other, so it adds none if the environment has one. */
+/** Tells if a server should start again with the settings. They depend on each other, so it adds none if the environment differs in one. */
 export function wantsRuntimeSettings({ env, memoryBytes, settingsPath }: Start): boolean {
   // With less, the gauge decides when to collect.
   if (memoryBytes < ampleMemoryBytes) return false;
   // A pipe cannot be read a second time.
   if (settingsPath !== undefined && unlessThrown(() => statSync(settingsPath).isFile()) !== true)
     return false;
-  return Object.keys(runtimeSettings).every((name) => env[name] === undefined);
+  const lacking = Object.entries(runtimeSettings).filter(([name, value]) => env[name] !== value);
+  return lacking.length > 0 && lacking.every(([name]) => env[name] === undefined);
 }

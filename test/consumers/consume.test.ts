@@ -126,7 +126,7 @@ describe("consume()", () => {
     [{ saveAfterMs: 0 }, "saveAfterMs is 0"],
     [{ saveAfterEntries: 1.5 }, "saveAfterEntries is 1.5"],
     [{ after: "now" }, "begins at the saved position"],
-    ["orders/", "consume takes { prefix }"],
+    ["orders/", "give a plain object with any of signal, prefix"],
   ])("refuses the options %j", async (options, text) => {
     expect(await ledger.consume("x", options as never, () => {}).catch(String)).toContain(text);
   });

@@ -23,11 +23,11 @@ async function failOver(server: MemoryServer): Promise<{ keeper: ErasureKeeper; 
     erasures: ledger.erasures,
     clock,
     log: { warn() {} },
-    rollbacks: () => 1,
+    rollbacks: () => 0,
   };
   const keeper = new ErasureKeeper(parts);
   await keeper.learn(["c", "account", "team"]);
-  parts.store = store;
+  Object.assign(parts, { store, rollbacks: () => 1 });
   return { keeper, ledger };
 }
 
@@ -65,12 +65,14 @@ describe("after a failover, a server", () => {
     ledger.guardContexts((contextId) => keeper.checkContext(contextId));
     for (const call of [append, shape])
       await expect(call(ledger, "c")).rejects.toMatchObject({ code: "UNAVAILABLE" });
+    await erase(ledger, "team");
+    await keeper.learn(["team"]);
     await append(ledger, "team");
     await keeper.repeatLost(never);
     await append(ledger, "c");
     expect([await shape(ledger, "c"), await shape(ledger, "team")]).toEqual([
       "- - - R payload",
-      "payload payload",
+      "- R payload",
     ]);
   });
 

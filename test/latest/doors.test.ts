@@ -97,5 +97,5 @@ test("the client refuses a context in place of its options", async () => {
     await createLedgerClient({ url })
       .latest("users/7" as never)
       .catch(String),
-  ).toContain("takes options");
+  ).toContain("give a plain object");
 });

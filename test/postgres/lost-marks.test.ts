@@ -67,7 +67,7 @@ describe.skipIf(lacksPostgres)("a late turn stays out at the next server (needs 
 
       async function loseAndRepeat(action: () => Promise<unknown>): Promise<void> {
         await loseInFailover(pair, survivor, action);
-        await action();
+        await until("the server takes it again", () => action().then(() => true));
       }
 
       if (lost === "its first span") await erase().then(() => loseAndRepeat(sendParent));

@@ -23,7 +23,8 @@ test.each([
   ["other settings of the runtime", { env: { BUN_JSC_logGC: "1" } }, true],
   ["less memory", { memoryBytes: ampleMemoryBytes - 1 }, false],
   ["settings from a stream", { settingsPath: "/dev/null" }, false],
-  ["one of the settings", { env: { BUN_GC_TIMER_DISABLE: "0" } }, false],
+  ["one of the settings", { env: { BUN_GC_TIMER_DISABLE: "1" } }, true],
+  ["another value for one", { env: { BUN_GC_TIMER_DISABLE: "0" } }, false],
   ["all of them, as after the restart", { env: runtimeSettings }, false],
 ])("wantsRuntimeSettings() with %s", (_, start, wants) => {
   const usual = { env: {}, memoryBytes: ampleMemoryBytes, settingsPath: undefined };
@@ -86,7 +87,10 @@ describe.skipIf(process.platform !== "linux")("the executable", () => {
   test("leaves the user's own setting alone", async () => {
     await using server = await startServerProcess({ flags: ample, env: { BUN_GC_TIMER_DISABLE: "0" } });
     const environment = wordsOf(server.pid, "environ");
-    expect(settingWords.filter((word) => environment.includes(word))).toEqual([]);
+    const inherited = Object.entries(process.env).map(([name, value]) => `${name}=${value}`);
+    expect(settingWords.filter((word) => environment.includes(word) && !inherited.includes(word))).toEqual(
+      [],
+    );
   });
 
   test("reads settings from a pipe", async () => {

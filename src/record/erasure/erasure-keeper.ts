@@ -95,6 +95,7 @@ export class ErasureKeeper {
 
   async #learn(contextId: string): Promise<void> {
     const { store, clock } = this.#parts;
+    const rollbacks = this.#parts.rollbacks();
     const head = await store.head(contextId);
     if (head === undefined) return;
     const { log, latest } = head;
@@ -116,7 +117,10 @@ export class ErasureKeeper {
       // It covers all earlier records.
       if (isApplied && !isTidying(erasure) && from === 1 && to === sequence - 1) break;
     }
-    if (found.length > 0) this.#keep(contextId, found);
+    if (found.length === 0) return;
+    // No earlier rollback can have lost them.
+    if (newest === undefined && rollbacks > this.#checkedAt) this.#checked.set(contextId, rollbacks);
+    this.#keep(contextId, found);
   }
 
   #keep(contextId: string, found: readonly Kept[]): void {
