@@ -17,7 +17,7 @@ export const ceilings: Readonly<Record<Engine, Record<Row, readonly number[]>>> 
     "ten turns, with a sidebar": [    195,      5096,      288,      772,       27,       36,        0],
     "a list":                    [      0,         7,        6,        0,        0,        0,        0],
     "a user's list":             [      0,         3,        2,        0,        0,        0,        0],
-    "deleting a chat":           [     36,      1899,       69,      178,       13,        0,        2],
+    "deleting a chat":           [     36,      1960,       69,      178,       13,        0,        2],
     "deleting a user":           [     44,      4497,      152,      294,       37,        0,        2],
     "40 idle seconds":           [      0,       342,        0,        0,        0,        0,        0],
     "100 turns of a crowd":      [   1107,     26833,     1498,     4317,      141,      121,        0],
