@@ -66,7 +66,7 @@ async function upgrade(stage: Stage, at: (share: number) => Promise<void>): Prom
     journal.note(`upgrading ${server.name}`);
     await outages.during(async () => {
       await server.stop("SIGTERM");
-      // New features wait until every server is new. The kills then give them to all, and a calm day has none.
+      // New features wait until every server is new. The kills give them to all, but a calm day has none.
       const hasRetention = stage.isCalm || server === servers.at(-1);
       await server.start(hasRetention ? withRetention(stage) : { executable: to, flags: [] });
     });
