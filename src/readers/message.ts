@@ -77,7 +77,18 @@ export interface Message {
 }
 
 /** `length`: cut at a limit of tokens. `filtered`: stopped by the provider's filter. `refused`: declined by the model. `empty`: ended normally, but without an answer. */
-export type Finish = "stop" | "tool_calls" | "length" | "filtered" | "refused" | "empty" | "error" | "other";
+export type Finish = (typeof finishes)[number];
+
+export const finishes = [
+  "stop",
+  "tool_calls",
+  "length",
+  "filtered",
+  "refused",
+  "empty",
+  "error",
+  "other",
+] as const;
 
 export interface StoredMessage extends Message {
   readonly sequence: bigint;

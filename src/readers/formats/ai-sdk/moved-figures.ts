@@ -6,7 +6,7 @@
 
 import { defined } from "../../../core/defined.ts";
 import { asList, asObject, firstText, type JsonObject } from "../../../core/json-values.ts";
-import { dataPart, type Finish, jsonOf, type Message, type Notice, type Part } from "../../message.ts";
+import { dataPart, finishes, jsonOf, type Message, type Notice, type Part } from "../../message.ts";
 import { amountOf } from "../response/cost.ts";
 import { extrasOf, tokensOf } from "../usage.ts";
 import { objectsIn } from "../words.ts";
@@ -16,16 +16,6 @@ const wordless: Notice = {
   kind: "notice",
   text: "The words of this step were in traces, which a move has erased.",
 };
-const finishes: readonly Finish[] = [
-  "stop",
-  "tool_calls",
-  "length",
-  "filtered",
-  "refused",
-  "empty",
-  "error",
-  "other",
-];
 
 export function timeNsIn(timeMs: unknown): bigint | undefined {
   return typeof timeMs === "number" && Number.isSafeInteger(timeMs) && timeMs > 0

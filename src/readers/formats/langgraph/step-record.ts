@@ -9,7 +9,7 @@ import { defined } from "../../../core/defined.ts";
 import { asList, asObject, firstText, isJsonObject, type JsonObject } from "../../../core/json-values.ts";
 import { parsed } from "../../../core/payload.ts";
 import { utf8Of } from "../../../core/readable-payload.ts";
-import { type Finish, jsonOf, type Message, type Part, type Tokens } from "../../message.ts";
+import { finishes, jsonOf, type Message, type Part, type Tokens } from "../../message.ts";
 import { stopNoticeOf } from "../response/failure-texts.ts";
 
 /** The parts of `message` stand in for the erased ones. */
@@ -31,16 +31,6 @@ const prunedValue = jsonOf(prunedText);
 const stopped = stopNoticeOf("");
 /** Every abridged reading has this much of a text. */
 const checkedLength = 128;
-const finishes: readonly Finish[] = [
-  "stop",
-  "tool_calls",
-  "length",
-  "filtered",
-  "refused",
-  "empty",
-  "error",
-  "other",
-];
 
 export function firstLineOf(asOfNs: bigint): string {
   return `${JSON.stringify({ asOfNs: String(asOfNs) })}\n`;
